@@ -154,7 +154,7 @@ fn time_groups_tab(file: &str) -> Duration {
 }
 
 /// The time from starting the TUI until the last page of its list has the labels of all names. A
-/// name that has none yet is shortened by itself, and keeps `authorizations`.
+/// name that has none yet is shortened by itself, and keeps `authorizations`, as the status line does.
 fn time_short_names(file: &str) -> Duration {
     let start = Instant::now();
     let mut terminal = Terminal::shell(&format!("exec '{}' {file}", kafscope()), 120, 30);
@@ -162,7 +162,7 @@ fn time_short_names(file: &str) -> Duration {
     terminal.send("zG");
     terminal.first_frame("short names", |screen| {
         let text = screen.contents();
-        text.contains("000 of ") && text.contains("…49") && !text.contains("authoriz")
+        text.contains("000 of ") && text.contains("…49") && text.matches("authoriz").count() <= 1
     });
     let elapsed = start.elapsed();
     terminal.send("\x03");

@@ -3,7 +3,7 @@
 use foldhash::HashMap;
 
 use crate::analysis::history::endings::Endings;
-use crate::protocol::schema::{ApiKey, error_codes::*};
+use crate::protocol::schema::error_codes::is_start_up;
 use crate::source::session::{Exchange, Index, Message};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,13 +55,4 @@ pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, 
     };
     let unusual = index.exchanges().filter(is_unusual);
     unusual.filter_map(|exchange| Some((exchange.n, reason(&exchange)?))).collect()
-}
-
-/// Whether clients get this error when they connect or first find their coordinator.
-pub(super) fn is_start_up(api: ApiKey, code: i16) -> bool {
-    match code {
-        MEMBER_ID_REQUIRED | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS => true,
-        UNSUPPORTED_VERSION => api == ApiKey::API_VERSIONS,
-        _ => false,
-    }
 }

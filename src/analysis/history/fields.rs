@@ -182,7 +182,7 @@ impl Fields {
 
 /// The sink that builds [`Fields`].
 #[derive(Debug, Default)]
-struct FieldCollector {
+pub(crate) struct FieldCollector {
     root: Fields,
     open: Vec<OpenNode>,
     skipped: Option<&'static str>,
@@ -201,6 +201,10 @@ enum OpenNode {
 }
 
 impl FieldCollector {
+    pub(crate) fn finish(self) -> Fields {
+        self.root
+    }
+
     fn put(&mut self, name: &'static str, field: Field) {
         let parent = self.open.iter_mut().rfind(|open| !matches!(open, OpenNode::Transparent));
         match parent {

@@ -25,7 +25,8 @@ pub use exchange::{
     PROBLEM_MEMBERS, Presence, error_text, exchange_problems,
 };
 pub(crate) use exchange::{
-    has_only_error_codes, is_follower_fetch, is_routine, push_error, trouble_words,
+    has_only_error_codes, has_only_harmless_faults, ignored_trailing_bytes, is_follower_fetch,
+    is_routine, is_steady, push_error, trouble_words,
 };
 pub use hex::hex;
 pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_position};

@@ -2,6 +2,7 @@
 //! exchange field or a computed field, by its name or short name, or a path into a message body.
 
 use super::{
+    INFO,
     computed::{COMPUTED_FIELDS, ComputedField},
     error::{QueryError, suggestion},
     path::BodyPath,
@@ -205,6 +206,10 @@ impl Column {
     /// Whether the column's values are final only at the end of the input.
     pub(crate) fn is_provisional(&self) -> bool {
         matches!(self.source, ColumnSource::Computed(field) if field.is_provisional())
+    }
+
+    pub(crate) fn is_info(&self) -> bool {
+        matches!(self.source, ColumnSource::Computed(field) if field.name == INFO)
     }
 
     /// Whether the column may require decoding messages.

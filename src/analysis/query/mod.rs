@@ -27,7 +27,7 @@ pub use compat::*;
 pub use error::QueryError;
 pub use filter::{Filter, conjunction, text_literal, time_literal};
 pub(crate) use filter::{RecordFilter, time_operand};
-pub(crate) use info::info;
+pub(crate) use info::{INFO, Info};
 pub use observed::{ObservedValues, ValueCounter};
 pub use path::complete_path;
 pub(crate) use path::{Bodies, BodyPath};

@@ -70,7 +70,7 @@ pub fn filter_names() -> impl Iterator<Item = &'static str> {
 }
 
 /// All filter variables with their types: the top-level exchange fields except the constant `type`,
-/// plus the computed fields, `error`, `routine`, `body` and `embedded`.
+/// plus the computed fields, `error`, `routine`, `uneventful`, `body` and `embedded`.
 pub(super) fn variables() -> Vec<(&'static str, Ty)> {
     let fields = F::ALL.iter().copied();
     let fields = fields.filter(|&field| field.presence() != Presence::Inside && field != F::Type);
@@ -86,6 +86,7 @@ pub(super) fn variables() -> Vec<(&'static str, Ty)> {
         .chain([
             ("error", Ty::Text),
             ("routine", Ty::Bool),
+            ("uneventful", Ty::Bool),
             ("body", Ty::Bodies(&[Direction::Request, Direction::Response])),
             ("embedded", list(Ty::Object(Object::Embedded))),
         ])

@@ -36,7 +36,7 @@ pub(in crate::cli) fn resolve_names(
     session: &Session,
     filter: &mut Option<Filter>,
 ) -> anyhow::Result<()> {
-    if filter.as_ref().is_some_and(Filter::uses_topics) {
+    if filter.as_ref().is_some_and(Filter::uses_inferred_names) {
         infer_topic_names(session);
     }
     let Some((text, provisional)) = arg.filter.as_ref().zip(arg.shorthand.as_ref()) else {

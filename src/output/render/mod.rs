@@ -22,7 +22,7 @@ pub use list::{
     cell_cache_key, push_cell,
 };
 pub(crate) use list::{RecordParquet, RecordTable, RecordText};
-pub(crate) use list::{batch_cells, index_json, index_table};
+pub(crate) use list::{batch_cells, index_json, index_table, info_forms};
 pub use message::{
     BYTES_PER_ROW, LEGEND, Parts, UNCAPTURED_BYTE, ascii, grid, label_width, legend, message,
     notes, object_tree, problems, provenance, sections,

@@ -2,9 +2,25 @@
 
 use std::ops::RangeInclusive;
 
+use super::ApiKey;
+
 /// Kafka's codes are consecutive from -1. The upper bound allows for future ones. Framing depends on
 /// it, so a change can renumber exchanges.
 pub(crate) const PLAUSIBLE_CODES: RangeInclusive<i16> = -1..=160;
+
+/// Whether clients get this error when they connect or first find their coordinator.
+pub(crate) fn is_start_up(api: ApiKey, code: i16) -> bool {
+    match code {
+        MEMBER_ID_REQUIRED | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS => true,
+        UNSUPPORTED_VERSION => api == ApiKey::API_VERSIONS,
+        _ => false,
+    }
+}
+
+/// Whether every healthy client gets this code when it starts, rebalances or runs transactions.
+pub(crate) fn is_protocol_step(api: ApiKey, code: i16) -> bool {
+    is_start_up(api, code) || matches!(code, REBALANCE_IN_PROGRESS | CONCURRENT_TRANSACTIONS)
+}
 
 macro_rules! codes {
     ($($(#[$doc:meta])* $code:literal $name:ident)*) => {

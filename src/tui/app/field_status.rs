@@ -1,10 +1,10 @@
-//! What the status lines say about the selected field.
+//! What the status lines say about the selected field, or the selected row of the list.
 
 use ratatui::{layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::App;
-use crate::analysis::model::{Truncation, escape_str, node_text};
+use crate::analysis::model::{ExchangeField, Truncation, escape_str, node_text};
 use crate::message::tree::NodeId;
 use crate::output::render::problem_label;
 use crate::protocol::event::{Problem, Role, Value};
@@ -20,6 +20,9 @@ const MAX_RAW_BYTES: usize = 8;
 
 /// A path is not shortened to fewer cells than this.
 const MIN_PATH_WIDTH: usize = 16;
+
+/// The cells by which `info` shrinks until its words wrap into the status lines.
+const NAME_STEP: usize = 8;
 
 /// Text and its style.
 pub(super) type Part = (String, Style);
@@ -76,12 +79,7 @@ impl FieldStatus {
         let mut parts = candidates
             .find(|parts| fits(parts, area))
             .unwrap_or_else(|| self.essentials(MIN_PATH_WIDTH, &[]));
-        for extra in &self.extras {
-            parts.push(extra.clone());
-            if !fits(&parts, area) {
-                parts.pop();
-            }
-        }
+        add_fitting(&mut parts, &self.extras, area);
         parts
     }
 
@@ -91,7 +89,40 @@ impl FieldStatus {
     }
 }
 
-fn fits(parts: &[Part], area: Rect) -> bool {
+/// The problems of the message in the selected row of the list.
+pub(super) fn row_problems(app: &App, areas: &Areas) -> Vec<Part> {
+    app.panes.message().map(|message| problems(app, message, areas)).unwrap_or_default()
+}
+
+/// What to draw in `area` about the selected row of the list: its `info`, with names as long as they
+/// can be, and its `problems`. What TCP did, the meaning of an error and the client id follow if
+/// there is room.
+pub(super) fn row_parts(app: &App, info: &str, problems: &[Part], area: Rect) -> Vec<Part> {
+    let with_info = |width| {
+        let info = (app.traffic.names().shorten(info, width).into_owned(), Style::new());
+        [problems, &[info]].concat()
+    };
+    let mut candidates = (0..=info.width()).rev().step_by(NAME_STEP).map(with_info);
+    let mut parts = candidates.find(|parts| fits(parts, area)).unwrap_or_else(|| with_info(0));
+    let (row, mut extras) = (app.list.selected_row(), Vec::new());
+    extras.extend(row.map(|row| (row.tcp_analysis.clone(), app.theme.warning())));
+    let advice = app.panes.message().into_iter().flat_map(|it| error_texts(it, it.selected()));
+    extras.extend(advice.map(|text| (text.to_owned(), Style::new())));
+    extras.extend(row.map(|row| (row.text(ExchangeField::ClientId).to_owned(), app.theme.dim())));
+    add_fitting(&mut parts, &extras, area);
+    parts
+}
+
+fn add_fitting(parts: &mut Vec<Part>, extras: &[Part], area: Rect) {
+    for extra in extras {
+        parts.push(extra.clone());
+        if !fits(parts, area) {
+            parts.pop();
+        }
+    }
+}
+
+pub(super) fn fits(parts: &[Part], area: Rect) -> bool {
     let parts: Vec<_> = parts.iter().map(|(text, style)| (text.as_str(), *style)).collect();
     wrapped_height(&parts, area.width) <= usize::from(area.height)
 }

@@ -9,12 +9,13 @@ use ratatui::{
     layout::Rect,
 };
 
-use super::App;
+use super::{App, Screen};
 use crate::output::render::time_of_day;
 use crate::tui::{
     Effect, Pane, Target,
     header::{Summary, SummaryClick, TabBar},
     keys::Action,
+    list::Hidden,
     source::traffic::Traffic,
     tab::Tab,
 };
@@ -132,7 +133,10 @@ impl App {
             has_findings_tab: description.is_none() && self.has_tab(Tab::Findings),
             findings: self.findings_summary(),
             timeline: self.tables.timeline(),
-            hides_routine: self.list.hides_routine(),
+            hidden: match self.list.hidden() {
+                Hidden::Uneventful if self.screen() != Screen::Exchanges => Hidden::Routine,
+                hidden => hidden,
+            },
             description,
         }
     }

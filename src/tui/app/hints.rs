@@ -7,6 +7,7 @@ use super::{App, Screen, Subject};
 use crate::tui::{
     Link, Pane, Side,
     keys::{Action, Arrow, Hint, Key},
+    list::Hidden,
     overlay::{Help, Overlay},
     source::tables::model::{SegmentScope, TableId},
     tab::Tab,
@@ -290,7 +291,10 @@ fn follow_hint(follows: bool) -> Hint {
 }
 
 pub(super) fn routine_hint(app: &App) -> Hint {
-    routine_label(app.list.hides_routine())
+    match app.next_hidden() {
+        Hidden::Uneventful => (&[Action::HideRoutine], "hide more"),
+        next => routine_label(next == Hidden::Nothing),
+    }
 }
 
 fn routine_label(is_hidden: bool) -> Hint {
@@ -329,12 +333,13 @@ fn in_list(app: &App) -> Vec<Hint> {
     if !query.is_all() {
         hints.push((&[Action::ClearFilter], "clear"));
     }
-    hints.extend::<[Hint; 8]>([
+    hints.extend::<[Hint; 9]>([
+        (&[Action::Zoom], if app.layout.zoomed { "restore" } else { "maximise" }),
         SAVE,
         (&[Action::Sort], sort),
+        routine_hint(app),
         (&[Action::Segments], "segments"),
         (&[Action::Compare], "compare"),
-        routine_hint(app),
         (&[Action::Search], "find"),
         (&[Action::NextProblem], "next error"),
         (&[Action::NextPane], "pane"),

@@ -10,6 +10,7 @@ use crate::tui::{
     Effect, Pane, Step, Target, View,
     keys::Action,
     layout::MIN_PAIR_WIDTH,
+    list::Hidden,
     list::SLOWEST_FIRST,
     message::{OpenMessage, describe_interpretation, field_filter},
     overlay::Overlay,
@@ -391,16 +392,28 @@ impl App {
         if is_repaired { self.redecode() } else { Effect::None }
     }
 
+    /// What the key for routine traffic hides next. Only the exchange list has the second level.
+    pub(super) fn next_hidden(&self) -> Hidden {
+        match self.list.hidden() {
+            Hidden::Nothing => Hidden::Routine,
+            Hidden::Routine if self.screen() == Screen::Exchanges => Hidden::Uneventful,
+            Hidden::Routine | Hidden::Uneventful => Hidden::Nothing,
+        }
+    }
+
     pub(super) fn toggle_routine(&mut self) -> Effect {
         if !self.has_capture() || self.list.has_batches() {
             self.notify("only a capture has routine traffic to hide");
             return Effect::None;
         }
-        self.list.toggle_routine();
+        self.list.hide(self.next_hidden());
         let effect = self.set_query(self.list.query().clone());
-        self.notify(match self.list.hides_routine() {
-            true => "hiding heartbeats, empty fetches, replication and controller traffic",
-            false => "showing routine traffic",
+        self.notify(match self.list.hidden() {
+            Hidden::Nothing => "showing routine traffic",
+            Hidden::Routine => {
+                "hiding heartbeats, empty fetches, replication and controller traffic"
+            }
+            Hidden::Uneventful => "also hiding successful writes, fetches, commits and lookups",
         });
         effect
     }

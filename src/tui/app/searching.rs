@@ -59,7 +59,9 @@ impl App {
             true => self.panes.apply_pending_jump(),
             false => self.jump_to_side((hit.idx, hit.side)),
         }
-        self.layout.leave_list_for(Pane::Tree);
+        if hit.span != Hit::ROW || !matches!(self.search.pattern(), Some(Pattern::Text(_))) {
+            self.layout.leave_list_for(Pane::Tree);
+        }
         Effect::None
     }
 

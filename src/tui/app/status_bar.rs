@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     App, Screen,
-    field_status::{FieldStatus, Part},
+    field_status::{FieldStatus, Part, fits, row_parts, row_problems},
     hints,
 };
 use crate::analysis::model::escape_user_input;
@@ -39,11 +39,21 @@ pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
     // Details never share a line with a message, and give way to it.
     let n_lines = draw_parts(buffer, area, &messages(app), "");
     area = Rect { y: area.y + n_lines, height: area.height - n_lines, ..area };
-    let field = field_status(app, areas);
-    if field.as_ref().is_some_and(|field| !field.fits(area)) && !area.is_empty() {
-        area = area.union(areas.hints);
-    }
-    let parts = field.map_or_else(|| details(app), |field| field.parts(area));
+    let is_in_list = app.screen() == Screen::Exchanges && app.layout.focus == Pane::Exchanges;
+    let mut make_room = |fits: &dyn Fn(Rect) -> bool| {
+        if !fits(area) && !area.is_empty() {
+            area = area.union(areas.hints);
+        }
+        area
+    };
+    let parts = if let Some(info) = app.list.selected_info().filter(|_| is_in_list) {
+        let problems = row_problems(app, areas);
+        row_parts(app, info, &problems, make_room(&|area| fits(&problems, area)))
+    } else if let Some(field) = field_status(app, areas) {
+        field.parts(make_room(&|area| field.fits(area)))
+    } else {
+        details(app)
+    };
     let has_more = !app.screen().covers_panes();
     let more = has_more.then(|| format!(" {} more", app.keymap.name_of(Action::Whole)));
     draw_parts(buffer, area, &parts, &more.unwrap_or_default());

@@ -29,11 +29,12 @@ pub(super) fn draw(
     let selected = summary.selected.and_then(period_of);
     let range = summary.time_range.as_ref();
     let range = range.and_then(|times| Some(period_of(*times.start())?..=period_of(*times.end())?));
-    let (is_alarming, error) = (summary.is_alarming(), summary.error_style(theme));
     let peak = periods.iter().map(|it| it.n_exchanges).max().unwrap_or(0);
     let incidents = incidents(summary, traffic, width);
     for ((x, period), incident) in (0..area.width).zip(&periods).zip(incidents) {
         let (is_selected, has_errors) = (selected == Some(x.into()), period.first_error.is_some());
+        let is_alarming = period.first_trouble.is_some() && summary.is_alarming();
+        let error = if is_alarming { theme.error() } else { theme.dim() };
         let (symbol, style) = match (is_selected, has_errors) {
             (true, true) => ("◆", error),
             (true, false) => ("◆", theme.title(false).bg(Color::Reset)),
@@ -47,7 +48,7 @@ pub(super) fn draw(
         };
         let (symbol, style) = match incident.filter(|_| !is_selected) {
             Some((severity, true)) => ("!", theme.severity(severity)),
-            Some((severity, _)) if !has_errors => (symbol, theme.severity(severity)),
+            Some((severity, _)) if !is_alarming => (symbol, theme.severity(severity)),
             _ => (symbol, style),
         };
         let style = match range.as_ref().is_some_and(|it| it.contains(&usize::from(x))) {

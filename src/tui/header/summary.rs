@@ -17,6 +17,7 @@ use crate::protocol::event::{Severity, counted};
 use crate::tui::{
     Theme,
     keys::{Action, Key},
+    list::Hidden,
     source::{tables::findings::FindingsSummary, traffic::Traffic},
     tab::Tab,
     widgets::{DrawContext, text_at},
@@ -59,7 +60,7 @@ pub(crate) struct Summary<'a> {
     pub findings: Option<&'a FindingsSummary>,
     /// Says when the findings occurred.
     pub timeline: Option<&'a Timeline>,
-    pub hides_routine: bool,
+    pub hidden: Hidden,
 }
 
 /// What a click on the summary row asks for.
@@ -129,7 +130,7 @@ impl Summary<'_> {
         if (chart.x..chart.right()).contains(&x) {
             let periods = self.traffic?.periods(chart.width.into());
             let period = periods.get(usize::from(x - chart.x))?;
-            let n = period.first_error.or(period.first);
+            let n = period.first_trouble.or(period.first_error).or(period.first);
             let idx = n.and_then(|n| (n as usize).checked_sub(1));
             return Some(SummaryClick::Period(self.times_at(ui, area, x)?, idx));
         }
@@ -208,12 +209,17 @@ impl Summary<'_> {
             (n, 0) => format!("{n} malformed"),
             (n, _) => format!("{n} malformed, {errors}"),
         };
-        Some(Item::text(text, self.error_style(ui.theme)).with_key(ui, self.next_error))
+        let style = if traffic.has_trouble { self.error_style(ui.theme) } else { ui.theme.dim() };
+        Some(Item::text(text, style).with_key(ui, self.next_error))
     }
 
     fn hidden(&self, ui: DrawContext<'_>) -> Option<Item> {
-        let n = self.traffic.filter(|_| self.hides_routine)?.n_routine;
-        let item = Item::text(format!("{n} routine hidden"), ui.theme.notice());
+        let text = match self.hidden {
+            Hidden::Nothing => return None,
+            Hidden::Routine => format!("{} routine hidden", self.traffic?.n_routine),
+            Hidden::Uneventful => format!("{} hidden", self.traffic?.n_uneventful),
+        };
+        let item = Item::text(text, ui.theme.notice());
         Some(item.with_key(ui, Action::HideRoutine))
     }
 

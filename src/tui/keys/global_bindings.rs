@@ -168,7 +168,7 @@ pub(super) const GLOBAL: &[Section] = &[
                 &[Char('H')],
                 Everywhere,
                 HideRoutine,
-                "hide or show routine heartbeats, empty fetches and replication",
+                "hide routine traffic, then all successful work, then nothing",
             ),
             bind(
                 &[Char('I')],

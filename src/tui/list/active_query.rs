@@ -5,13 +5,23 @@ use std::sync::Arc;
 use crate::analysis::query::conjunction;
 use crate::tui::{Query, QueryResult};
 
+/// The exchanges that the list leaves out, whatever its filter.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Hidden {
+    #[default]
+    Nothing,
+    Routine,
+    /// Also successful writes, fetches, commits and lookups.
+    Uneventful,
+}
+
 /// The active query, which maps between list positions and exchange indexes.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ActiveQuery {
     /// The user's filter and sort order.
     pub query: Query,
-    /// Whether routine traffic is excluded as well.
-    pub hides_routine: bool,
+    /// What is excluded as well.
+    pub hidden: Hidden,
     /// `None` when the query selects everything.
     result: Option<QueryResult>,
     /// A label and the ascending indexes of a fixed set of exchanges, which replaces the filter.
@@ -50,17 +60,19 @@ impl ActiveQuery {
         }
     }
 
-    /// Whether routine traffic is being hidden. A subset is always listed whole.
-    pub(crate) fn is_hiding_routine(&self) -> bool {
-        self.hides_routine && self.subset.is_none()
+    /// What is being hidden. A subset is always listed whole.
+    pub(crate) fn hidden(&self) -> Hidden {
+        if self.subset.is_none() { self.hidden } else { Hidden::Nothing }
     }
 
     /// The query that a worker thread runs.
     pub(crate) fn effective(&self) -> Query {
-        let Query { mut filter, sort } = self.query.clone();
-        if self.is_hiding_routine() {
-            filter = conjunction(&filter, "!routine");
-        }
+        let Query { filter, sort } = self.query.clone();
+        let filter = match self.hidden() {
+            Hidden::Nothing => filter,
+            Hidden::Routine => conjunction(&filter, "!routine"),
+            Hidden::Uneventful => conjunction(&filter, "!uneventful"),
+        };
         Query { filter, sort }
     }
 

@@ -9,11 +9,9 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{
-    Bookmarks, ExchangeList, SLOWEST_FIRST,
-    columns::{ColumnLayout, INFO},
-};
+use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
 use crate::analysis::model::{ExchangeField, escape_unquoted};
+use crate::analysis::query::INFO;
 use crate::output::render::{cut_to_width, latency_text, time_of_day};
 use crate::tui::{
     Pane, Row,
@@ -109,7 +107,10 @@ impl ListWidget<'_> {
                 }
                 _ => text,
             });
-            let info = (column.name == INFO).then(|| info_cell(row, text, shows_errors));
+            let info = (column.name == INFO).then(|| {
+                let forms = exchange.and_then(|exchange| self.list.columns.info_forms(exchange));
+                info_cell(ui, row, &forms.unwrap_or_default(), shows_errors, visible.width)
+            });
             let text = info.as_deref().or(text);
             let style = match (column.name.as_str(), text) {
                 (_, None) => ui.theme.dim(),
@@ -157,22 +158,30 @@ impl ListWidget<'_> {
     }
 }
 
-/// The cell of the `info` column, whose `text` may still be pending. Unless the list `shows_errors`,
-/// it stands in for that column and its TCP trouble.
-fn info_cell<'a>(row: &'a Row, text: Option<&'a str>, shows_errors: bool) -> Cow<'a, str> {
-    let errors = row.text(ExchangeField::Errors);
-    let pending = if errors.is_empty() { row.text(ExchangeField::Topics) } else { errors };
-    let text = text.unwrap_or(pending);
-    match shows_errors || !errors.is_empty() || row.tcp_analysis.is_empty() {
-        true => text.into(),
-        false => format!("{}; {text}", row.tcp_analysis).into(),
-    }
+/// The cell of the `info` column, whose `forms` may still be pending. Unless the list `shows_errors`,
+/// what TCP did follows where there is room.
+fn info_cell(
+    ui: DrawContext<'_>,
+    row: &Row,
+    forms: &[&str],
+    shows_errors: bool,
+    width: usize,
+) -> String {
+    let Some(full) = forms.first() else {
+        let errors = row.text(ExchangeField::Errors);
+        return if errors.is_empty() { row.text(ExchangeField::Topics) } else { errors }.to_owned();
+    };
+    let has_trouble = !shows_errors && !row.tcp_analysis.is_empty();
+    let with_trouble = has_trouble.then(|| format!("{full}; {}", row.tcp_analysis));
+    let forms = Vec::from_iter(with_trouble.as_deref().into_iter().chain(forms.iter().copied()));
+    ui.names.fit_longest(&forms, width).into_owned()
 }
 
 fn trouble_style(ui: DrawContext<'_>, row: &Row) -> Style {
     match row.text(ExchangeField::Errors) {
         "" if row.tcp_analysis.is_empty() => Style::new(),
         "" => ui.theme.warning(),
+        _ if row.is_harmless => ui.theme.dim(),
         // The capture began after the request was sent.
         _ if row.lacks_message && !row.has_request => ui.theme.dim(),
         _ if row.lacks_message => ui.theme.warning(),

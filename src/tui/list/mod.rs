@@ -25,6 +25,7 @@ use active_query::ActiveQuery;
 use columns::ColumnLayout;
 
 pub(super) use super::source::SLOWEST_FIRST;
+pub(super) use active_query::Hidden;
 pub(super) use bookmarks::Anchor;
 pub use bookmarks::Bookmarks;
 pub(super) use columns::Columns;
@@ -55,6 +56,8 @@ pub(super) struct ExchangeList {
     anchor: Option<usize>,
     /// The selected exchange and its row, if it has left the window. Its message stays open.
     discarded: Option<(usize, Option<Row>)>,
+    /// Whether the selection has jumped since the list last scrolled to it.
+    has_jumped: bool,
     /// Whether the selection moves to each newly indexed exchange.
     pub follows: bool,
     pub columns: Columns,
@@ -99,6 +102,13 @@ impl ExchangeList {
         }
     }
 
+    /// The `info` of the selected exchange, which is empty until it has been computed; `None` without
+    /// that column.
+    pub(super) fn selected_info(&self) -> Option<&str> {
+        let forms = self.columns.info_forms(self.selected_exchange()?)?;
+        Some(forms.first().copied().unwrap_or_default())
+    }
+
     /// The position of an exchange or, if it is filtered out, of the next one that is listed.
     pub(super) fn position_of(&self, idx: usize) -> usize {
         self.query.position_of(idx)
@@ -122,7 +132,7 @@ impl ExchangeList {
         if is_hidden {
             self.query.clear();
         }
-        (self.selected, self.discarded) = (self.position_of(idx), None);
+        (self.selected, self.discarded, self.has_jumped) = (self.position_of(idx), None, true);
         is_hidden
     }
 
@@ -134,9 +144,15 @@ impl ExchangeList {
         }
     }
 
-    /// Clamps the selection to the list and scrolls it into `height` visible rows.
+    /// Clamps the selection to the list and scrolls it into `height` visible rows. A jump further
+    /// than to the next row outside them centres it.
     pub(super) fn scroll_to_selection(&mut self, height: usize) {
         self.select(self.selected);
+        let is_near =
+            (self.scroll.saturating_sub(1)..=self.scroll + height).contains(&self.selected);
+        if std::mem::take(&mut self.has_jumped) && !is_near {
+            self.scroll = self.selected.saturating_sub(height / 2);
+        }
         self.scroll = scroll_to_show(self.scroll, self.selected, height, self.len());
     }
 
@@ -174,13 +190,17 @@ impl ExchangeList {
         &self.query.query
     }
 
-    pub(super) fn hides_routine(&self) -> bool {
-        self.query.is_hiding_routine()
+    pub(super) fn hidden(&self) -> Hidden {
+        self.query.hidden()
     }
 
-    /// Hides or shows routine traffic, whatever the filter. Takes effect with the next query.
-    pub(super) fn toggle_routine(&mut self) {
-        self.query.hides_routine = !self.hides_routine();
+    pub(super) fn hides_routine(&self) -> bool {
+        self.hidden() != Hidden::Nothing
+    }
+
+    /// Hides exchanges whatever the filter. Takes effect with the next query.
+    pub(super) fn hide(&mut self, hidden: Hidden) {
+        self.query.hidden = hidden;
     }
 
     /// The listed exchanges; `None` when the query selects everything.

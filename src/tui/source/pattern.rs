@@ -30,6 +30,12 @@ pub struct Hit {
     pub nth: (usize, usize),
 }
 
+impl Hit {
+    /// The span of text that only the row of the list has: the size prefix.
+    pub(in crate::tui) const ROW: Span =
+        Span { buffer: BufferId::FRAME, at: 0, len: size_of::<i32>() };
+}
+
 /// A partial result of counting a pattern in consecutive exchanges.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MatchCount {

@@ -16,15 +16,15 @@ use super::{
     view::{View, ViewText},
 };
 use crate::analysis::history::waits::is_intended_wait;
-use crate::analysis::model::{ExchangeFields, escape_user_input};
+use crate::analysis::model::{ExchangeFields, escape_user_input, has_only_harmless_faults};
 use crate::analysis::query::{
-    Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter, info,
+    Column, Filter, Info, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
 };
 use crate::message::annotate::Interpretation;
 use crate::output::render::{ColumnCells, ExchangeRow, cut_to_width};
 use crate::protocol::event::DAY;
 use crate::protocol::schema::{Catalogue, Direction};
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::wire::Span;
 use crate::source::session::{Exchange, Index, Session, TcpTrouble};
 
 /// A capture session and the schemas used to decode its messages.
@@ -87,6 +87,7 @@ pub(super) fn list_row(session: &Session, index: &Index, exchange: &Exchange) ->
     row.broker.extend(broker.map(|node| node.to_string()));
     let troubles = index.tcp_troubles(exchange).into_iter();
     row.tcp_analysis = Vec::from_iter(troubles.map(TcpTrouble::name)).join(",");
+    row.is_harmless = has_only_harmless_faults(ExchangeFields { session, index, exchange });
     row.slow_latency = exchange.latency().filter(|&nanos| {
         Tone::of_latency(nanos) != Tone::Normal && !is_intended_wait(session, exchange)
     });
@@ -331,7 +332,7 @@ impl Exchanges for SessionSource<'_> {
         });
         let places =
             opened.map_or_else(Vec::new, |opened| pattern.find_in(opened.tree.into_shown()));
-        // The list shows the names of TCP trouble, so a search finds them, at the size prefix.
+        // The list shows the names of TCP trouble, so a search finds them.
         let trouble = match pattern {
             Pattern::Text(text) if places.is_empty() => TcpTrouble::abbreviated(text),
             _ => None,
@@ -343,11 +344,8 @@ impl Exchanges for SessionSource<'_> {
         let is_in_info = |exchange: &Exchange| {
             let last = if exchange.response.is_some() { Side::Response } else { Side::Request };
             let text = || {
-                info(ExchangeFields {
-                    session: self.session,
-                    index: &self.session.index(),
-                    exchange,
-                })
+                let (session, index) = (self.session, &self.session.index());
+                Info::of(ExchangeFields { session, index, exchange }).text()
             };
             side == last
                 && pattern.is_in(text().as_bytes())
@@ -355,7 +353,7 @@ impl Exchanges for SessionSource<'_> {
         };
         let is_text = matches!(pattern, Pattern::Text(_)) && places.is_empty();
         match is_affected || is_text && exchange.as_ref().is_some_and(is_in_info) {
-            true => vec![Span::new(BufferId(0), 0, size_of::<i32>())],
+            true => vec![Hit::ROW],
             false => places,
         }
     }
@@ -463,6 +461,7 @@ impl Exchanges for SessionSource<'_> {
                 continue;
             };
             let texts = cells.cells(self.session, &index, &exchange).into_iter();
+            drop(index);
             let texts = texts.map(|text| cut_to_width(&text, MAX_CELL_WIDTH));
             found(idx, texts.collect());
         }

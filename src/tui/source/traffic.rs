@@ -13,7 +13,10 @@ use super::{
     sampling::{Sampler, digits, widen},
     session::list_row,
 };
-use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeFields, is_follower_fetch, is_routine};
+use crate::analysis::model::{
+    DEFAULT_COLUMNS, ExchangeFields, has_only_harmless_faults, is_follower_fetch, is_routine,
+    is_steady,
+};
 use crate::output::render::{NameScan, NameSets};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index, Session};
@@ -34,7 +37,10 @@ pub(crate) struct Traffic {
     pub n_errors: usize,
     /// Number of exchanges with a malformed message.
     pub n_malformed: usize,
+    /// Whether any of them is not harmless.
+    pub has_trouble: bool,
     pub n_routine: usize,
+    pub n_uneventful: usize,
     /// The widest cell of each column of the list.
     pub widest: Row,
     /// The times of the earliest and the latest exchange.
@@ -52,6 +58,8 @@ pub(crate) struct Interval {
     /// The numbers of the first exchange, and of the first with an error code or a malformed message.
     pub first: Option<u32>,
     pub first_error: Option<u32>,
+    /// The number of the first whose fault is not one that healthy clients have too.
+    pub first_trouble: Option<u32>,
 }
 
 impl Interval {
@@ -60,6 +68,7 @@ impl Interval {
         self.n_exchanges += other.n_exchanges;
         self.first = earliest(self.first, other.first);
         self.first_error = earliest(self.first_error, other.first_error);
+        self.first_trouble = earliest(self.first_trouble, other.first_trouble);
     }
 }
 
@@ -172,10 +181,13 @@ impl TrafficScan {
         let has_error = exchange.is_complete() && !index.errors(exchange).is_empty();
         let fields = ExchangeFields { session, index, exchange };
         let is_malformed = exchange.is_complete() && fields.is_malformed();
+        let is_trouble = (has_error || is_malformed) && !has_only_harmless_faults(fields);
+        self.traffic.has_trouble |= is_trouble;
         let interval = Interval {
             n_exchanges: u64::from(n > self.examined),
             first: Some(exchange.n),
             first_error: (has_error || is_malformed).then_some(exchange.n),
+            first_trouble: is_trouble.then_some(exchange.n),
         };
         self.traffic.add(exchange.time(), interval);
         self.names.add(session, index, exchange);
@@ -187,7 +199,9 @@ impl TrafficScan {
             let cached = self.followers.entry(exchange.connection);
             *cached.or_insert_with(|| is_follower_fetch(session, exchange))
         };
-        self.traffic.n_routine += usize::from(is_routine(session, index, exchange, is_follower));
+        let is_routine = is_routine(session, index, exchange, is_follower);
+        self.traffic.n_routine += usize::from(is_routine);
+        self.traffic.n_uneventful += usize::from(is_routine || is_steady(fields));
         self.traffic.n_errors += usize::from(has_error);
         self.traffic.n_malformed += usize::from(is_malformed);
     }

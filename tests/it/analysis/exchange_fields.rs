@@ -128,7 +128,7 @@ fn computed_fields() -> Vec<String> {
 
 /// The member name of each computed field, in the same order.
 fn computed_members() -> Vec<&'static str> {
-    let others = ["error", "routine", "body", "embedded"];
+    let others = ["error", "routine", "uneventful", "body", "embedded"];
     let names = filter_names().filter(|name| Field::named(name).is_none());
     let members: Vec<&str> = names.filter(|name| !others.contains(name)).collect();
     assert_eq!(members.len(), computed_fields().len());

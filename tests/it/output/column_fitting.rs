@@ -106,7 +106,7 @@ fn the_narrow_list_says_who_is_talking() {
     let mut tui = tui(REBALANCES, 80);
     tui.enter("f", r#"api == "JoinGroup""#);
     let [header, row] = header_and_row(&tui.screen(80, 24), "latency│");
-    assert_eq!(header, "n time API client id latency info");
+    assert_eq!(header, "n time API v client id latency info");
     assert!(row.contains(" billi") && row.contains("a-3 "), "{row}");
     tui.enter(":", "columns client_id,api,n,time");
     let [header, _] = header_and_row(&tui.screen(80, 24), "API");

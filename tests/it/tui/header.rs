@@ -242,7 +242,7 @@ fn the_slowest_produce_is_four_keys_away() {
     let mut tui = tui(capture());
     assert_eq!(
         row(&tui, 23),
-        "? help  Enter open  r response  f filter  w save  o slowest  K segments  q quit"
+        "? help  Enter open  r response  f filter  z maximise  w save  o slowest  q quit"
     );
     tui.press("f");
     assert_has(&row(&tui, 23), "Produce,");

@@ -9,6 +9,7 @@ mod editing;
 mod evidence;
 mod header;
 mod help;
+mod info;
 mod layers;
 mod linked;
 mod navigation;

@@ -283,7 +283,10 @@ fn jump_to_an_error_selects_the_error_field() {
     tui.press("] e");
     let screen = tui.screen(140, 40);
     let status: Vec<&str> = screen.lines().rev().take(3).collect();
-    assert!(status.concat().contains("ErrorCode"), "{screen}");
+    assert!(status.concat().contains("TOPIC_ALREADY_EXISTS: ck-topic"), "{screen}");
+    tui.press("<tab>");
+    let screen = tui.screen(140, 40);
+    assert!(screen.lines().rev().take(3).any(|line| line.contains("ErrorCode")), "{screen}");
 }
 
 #[test]
@@ -442,9 +445,12 @@ fn search_matches_are_counted_and_marked_across_the_capture() {
     };
     let (here, all) = (number(" of ", " here"), number(" here, ", " in the capture"));
     assert!(here >= 1 && all > here, "{status}");
+    insta::assert_snapshot!("hits_140x40", tui.screen(140, 40));
+    // The scrollbar marks the matches that are out of view.
+    tui.enter(":", "1");
+    let screen = tui.screen(140, 40);
     let mut list = screen.lines().take_while(|line| !line.contains("request: "));
     assert!(list.any(|line| line.contains('╪')), "{screen}");
-    insta::assert_snapshot!("hits_140x40", tui.screen(140, 40));
     // A new pattern resets the marks.
     tui.enter("/", "nowhere to be found");
     assert!(!tui.shows("╪"), "{}", tui.screen(140, 40));

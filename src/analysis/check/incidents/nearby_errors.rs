@@ -9,7 +9,6 @@ use super::{
     incident::{Circumstance, Incident, Scope},
     kind::{IncidentKind::*, Property},
 };
-use crate::analysis::check::routine::is_start_up;
 use crate::analysis::history::{
     History,
     defaults::REQUEST_TIMEOUT,
@@ -198,11 +197,6 @@ fn errors_by_subject(history: &History<'_>, windows: &Periods) -> ErrorsBySubjec
         responses.sort_unstable();
     }
     errors
-}
-
-/// Whether every healthy client gets this code when it starts, rebalances or runs transactions.
-fn is_protocol_step(api: ApiKey, code: i16) -> bool {
-    is_start_up(api, code) || matches!(code, REBALANCE_IN_PROGRESS | CONCURRENT_TRANSACTIONS)
 }
 
 fn subjects(history: &History<'_>, exchange: &Exchange) -> Vec<SharedSubject> {

@@ -21,7 +21,7 @@ pub(crate) struct Workload {
 impl Workload {
     /// Reads the assignment of a SyncGroup response; `None` for other clients, or if Connect's leader
     /// reports an error.
-    pub(super) fn of(assignment: &Fields) -> Option<Workload> {
+    pub(crate) fn of(assignment: &Fields) -> Option<Workload> {
         if assignment.has("ConfigOffset") {
             return (assignment.int("Error")? == 0).then(|| Workload {
                 connectors: connectors(assignment, "Assignment"),

@@ -12,4 +12,6 @@ pub use fields::{
     PROBLEM_MEMBERS, Presence,
 };
 pub use problems::exchange_problems;
-pub(crate) use routine::{is_follower_fetch, is_routine};
+pub(crate) use routine::{
+    has_only_harmless_faults, ignored_trailing_bytes, is_follower_fetch, is_routine, is_steady,
+};

@@ -11,6 +11,8 @@ pub(super) struct Dependencies {
     pub(super) provisional: bool,
     /// The filter uses `topics` or `partitions`.
     pub(super) topics: bool,
+    /// The filter uses `info`, which has the names of topics.
+    pub(super) info: bool,
     /// The filter compares a timestamp.
     pub(super) time: bool,
     /// The ids of the string literals that the filter compares with a timestamp.

@@ -157,6 +157,11 @@ impl Filter {
         self.dependencies.topics
     }
 
+    /// Whether the filter sees the names that are inferred for topic ids.
+    pub(crate) fn uses_inferred_names(&self) -> bool {
+        self.dependencies.topics || self.dependencies.info
+    }
+
     /// Whether the filter's result is final only at the end of the input.
     pub(crate) fn is_provisional(&self) -> bool {
         self.dependencies.provisional
@@ -165,7 +170,7 @@ impl Filter {
     /// Whether resolving a topic id or a broker's address can change the filter's result. A topic's
     /// name also decides whether records are decoded as those of an internal topic.
     pub(crate) fn depends_on_names(&self) -> bool {
-        self.dependencies.topics || self.dependencies.provisional || self.dependencies.decoded
+        self.uses_inferred_names() || self.dependencies.provisional || self.dependencies.decoded
     }
 
     /// Whether `exchange` matches. A missing value makes the expression false.

@@ -22,6 +22,7 @@ use super::{
     source_map::SourceMap,
 };
 use crate::analysis::query::{
+    INFO,
     computed::ComputedField,
     error::{EXPECTED_NAME, QueryError, operator, suggestion},
     types::{Ty, variables},
@@ -140,6 +141,7 @@ impl Checker<'_> {
             self.dependencies.provisional |=
                 ComputedField::named(name).is_some_and(ComputedField::is_provisional);
             self.dependencies.topics |= matches!(name, "topics" | "partitions");
+            self.dependencies.info |= name == INFO;
             self.dependencies.either_message |= matches!(name, "body" | "embedded");
             return Ok(ty.clone());
         }

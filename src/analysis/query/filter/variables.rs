@@ -18,7 +18,7 @@ use super::{
 };
 use crate::analysis::model::{
     ExchangeField, ExchangeFields, FieldType, FieldValue, error_text, exchange_problems,
-    is_follower_fetch, is_routine,
+    is_follower_fetch, is_routine, is_steady,
 };
 use crate::analysis::query::computed::ComputedField;
 use crate::analysis::stats::partitions_of;
@@ -91,11 +91,12 @@ impl VariableResolver for Variables<'_> {
                 let text = error_text(state.fields.index, state.fields.exchange);
                 CowVal::owned(CelString::from(text))
             }
-            "routine" => {
+            "routine" | "uneventful" => {
                 let ExchangeFields { session, index, exchange } = state.fields;
                 let is_follower = || is_follower_fetch(session, exchange);
-                let is_routine = is_routine(session, index, exchange, is_follower);
-                CowVal::owned(CelBool::from(is_routine))
+                let is_true = name == "uneventful" && is_steady(state.fields)
+                    || is_routine(session, index, exchange, is_follower);
+                CowVal::owned(CelBool::from(is_true))
             }
             "partitions" => {
                 let ExchangeFields { session, index, exchange } = state.fields;

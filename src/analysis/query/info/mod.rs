@@ -1,79 +1,133 @@
 //! The `info` field: what an exchange asked and what was answered, in one line.
 //!
-//! It states only what the two messages contain. An error comes first, because the end of a cell may
-//! be cut.
+//! Invariant: a line states only what the tree shows unmasked, and does not depend on the order of
+//! topics or partitions in either message. An error comes first, because the end of a cell may be cut.
 
 mod apis;
 mod digest;
+mod errors;
 mod phrases;
+mod reader;
 
-use crate::analysis::model::{ExchangeFields, trouble_words};
-use crate::protocol::explain::ErrorCode;
-use crate::protocol::schema::Direction;
+use crate::analysis::model::{
+    ExchangeFields, has_only_error_codes, ignored_trailing_bytes, trouble_words,
+};
+use crate::protocol::event::n_trailing_bytes;
+use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::Kind;
-use apis::Sides;
+use apis::{Entry, FETCHED};
 use digest::Digest;
-use phrases::{joined, shortened, subjects};
+use errors::Errors;
+use phrases::{Detail, Sides, joined};
+use reader::Messages;
+
+/// The name of the column and of the filter variable.
+pub(crate) const INFO: &str = "info";
 
 /// The most characters of the field.
 const MAX_CHARS: usize = 200;
 
-/// The most characters of a name in a line that would otherwise be too long.
-const MAX_NAME_CHARS: usize = 48;
+/// The characters that are kept at each end of a name in a line that would otherwise be too long.
+const NAME_END_CHARS: usize = 24;
 
 /// The text of the field. It is not escaped.
-pub(crate) fn info(row: ExchangeFields<'_>) -> String {
-    match line(row, MAX_CHARS) {
-        text if text.chars().count() <= MAX_CHARS => text,
-        _ => shortened(line(row, MAX_NAME_CHARS), MAX_CHARS),
-    }
+pub(super) fn info(row: ExchangeFields<'_>) -> String {
+    Info::of(row).text()
 }
 
-fn line(row: ExchangeFields<'_>, max_name_chars: usize) -> String {
-    let exchange = row.exchange;
-    let digest = |direction| Digest::of(row, direction, max_name_chars);
-    let [request, response] = [Direction::Request, Direction::Response].map(digest);
-    let sides = Sides { request: &request, response: &response, n_records: exchange.records };
-    let (ask, answer) = apis::wording(exchange.api_key());
-    let asked = match request.is_whole {
-        _ if exchange.kind != Kind::Api => "SASL token".to_owned(),
-        true => ask(sides),
-        false => request.first_subject(),
-    };
-    let mut clauses = Vec::from_iter(trouble_words(exchange).map(str::to_owned));
-    let codes = row.index.errors(exchange);
-    if codes.is_empty() {
-        let answered = if response.is_whole { answer(sides) } else { String::new() };
-        let arrow = if answered.is_empty() { "" } else { "→" };
-        clauses.push(joined(" ", [asked, arrow.to_owned(), answered]));
-    } else {
-        clauses.splice(..0, errors(codes, &request, &response, asked));
-    }
-    match joined("; ", clauses) {
-        text if text.is_empty() => "no error".to_owned(),
-        text => text,
-    }
+/// What has been read of an exchange for its line.
+pub(crate) struct Info<'a> {
+    messages: Messages<'a>,
+    /// The API of the request in an envelope.
+    forwarded: Option<ApiKey>,
+    entry: Entry,
+    request: Digest,
+    response: Digest,
+    errors: Errors,
+    ignored_bytes: Option<usize>,
 }
 
-/// A clause for each of the error `codes` with what it concerns, and then what was `asked`.
-fn errors(codes: &[i16], request: &Digest, response: &Digest, mut asked: String) -> Vec<String> {
-    let mut clauses = Vec::new();
-    for &code in codes {
-        let failure = response.failures.iter().find(|failure| failure.code == code);
-        let subject = match failure.filter(|failure| !failure.subject.is_empty()) {
-            Some(failure) if failure.count > 1 => {
-                format!("{} and {} more", failure.subject, failure.count - 1)
-            }
-            Some(failure) => failure.subject.clone(),
-            None => std::mem::take(&mut asked),
+impl<'a> Info<'a> {
+    pub(crate) fn of(row: ExchangeFields<'a>) -> Info<'a> {
+        let messages = Messages { row };
+        let api = row.exchange.api_key();
+        let forwarded = (api == ApiKey::ENVELOPE).then(|| messages.forwarded_api()).flatten();
+        let entry = apis::entry(forwarded.unwrap_or(api));
+        let request = match entry.request {
+            Some(paths) => messages.read(Direction::Request, paths),
+            None => messages.subjects(Direction::Request),
         };
-        // Omit what was asked if the error already names the request's only subject.
-        let is_said = subject == asked || request.topics.len() == 1 && subject == subjects(request);
-        if is_said && asked.starts_with(&subject) {
-            asked.clear();
-        }
-        clauses.push(joined(": ", [ErrorCode(code).to_string(), subject]));
+        let response = match entry.response {
+            [] => Digest::default(),
+            // Most fetches are empty, which the index knows without decoding them.
+            FETCHED if row.exchange.records == 0 && has_only_error_codes(row.exchange) => {
+                Digest { is_whole: row.exchange.response.is_some(), ..Digest::default() }
+            }
+            paths => messages.read(Direction::Response, paths),
+        };
+        let (errors, ignored_bytes) = (Errors::of(messages), ignored_trailing_bytes(row));
+        Info { messages, forwarded, entry, request, response, errors, ignored_bytes }
     }
-    clauses.push(asked);
-    clauses
+
+    /// The line with all details and whole names, as far as [`MAX_CHARS`] allows.
+    pub(crate) fn text(&self) -> String {
+        let fits = |text: &String| text.len() <= MAX_CHARS || text.chars().count() <= MAX_CHARS;
+        let mut lines = [Detail::Full, Detail::Brief].into_iter().map(|detail| self.line(detail));
+        lines.find(fits).unwrap_or_else(|| {
+            let full = self.line(Detail::Full);
+            let text = joined(" ", full.split(' ').map(without_middle));
+            if fits(&text) {
+                text
+            } else {
+                text.chars().take(MAX_CHARS - 1).chain(['…']).collect()
+            }
+        })
+    }
+
+    /// The line for ever narrower cells, after [`Self::text`].
+    pub(crate) fn short_forms(&self) -> [String; 2] {
+        [Detail::Brief, Detail::Gist].map(|detail| self.line(detail))
+    }
+
+    fn line(&self, detail: Detail) -> String {
+        let Info { messages, entry, request, response, errors, .. } = self;
+        let exchange = messages.row.exchange;
+        let has_failed = !errors.is_empty();
+        let sides = Sides { messages: *messages, request, response, has_failed, detail };
+        let asked = match request.is_whole {
+            _ if exchange.kind != Kind::Api => "SASL token".to_owned(),
+            true => (entry.ask)(sides),
+            false => sides.first_subject(),
+        };
+        let asked =
+            joined(" ", [self.forwarded.map(|it| it.to_string()).unwrap_or_default(), asked]);
+        let has_answer = response.is_whole && (!has_failed || entry.answers_despite_errors);
+        let answer = if has_answer { (entry.answer)(sides) } else { String::new() };
+        let exchanged = match detail {
+            _ if answer.is_empty() => asked,
+            Detail::Gist => joined(" ← ", [answer, asked]),
+            Detail::Full | Detail::Brief => joined(" ", [asked, "→".to_owned(), answer]),
+        };
+        let mut clauses = errors.clauses(sides, exchanged);
+        match self.ignored_bytes {
+            Some(n) => clauses.push(sides.optional(n_trailing_bytes(n))),
+            // What else went wrong follows the codes that have clauses of their own.
+            None => {
+                let at = usize::from(has_failed).max(clauses.len().saturating_sub(1));
+                clauses.splice(at..at, trouble_words(exchange).map(str::to_owned));
+            }
+        }
+        joined("; ", clauses)
+    }
+}
+
+/// A word without its middle if it is long, because names differ at either end.
+fn without_middle(word: &str) -> String {
+    match word.chars().count().checked_sub(2 * NAME_END_CHARS) {
+        Some(n_dropped @ 2..) => {
+            let end = word.chars().skip(NAME_END_CHARS + n_dropped);
+            word.chars().take(NAME_END_CHARS).chain(['…']).chain(end).collect()
+        }
+        _ => word.to_owned(),
+    }
 }

@@ -2,7 +2,7 @@
 
 use std::{
     cmp::Reverse,
-    collections::{BTreeMap, BTreeSet},
+    collections::{BTreeMap, BTreeSet, btree_map::Entry},
 };
 
 use foldhash::{HashMap, HashSet};
@@ -22,7 +22,7 @@ use crate::analysis::history::{
     periods::{Period, Periods},
 };
 use crate::analysis::stats::tally::failures;
-use crate::protocol::explain::ErrorCode;
+use crate::protocol::{explain::ErrorCode, schema::error_codes::is_protocol_step};
 use crate::source::session::{Endpoint, Exchange};
 
 /// The number of time slots in all lanes together, which bounds the memory. A slot is the shortest
@@ -170,12 +170,21 @@ impl Builder<'_, '_> {
 
     fn add_errors(&mut self, id: &LaneId, connection: &TcpConnection<'_>) {
         for exchange in connection.exchanges() {
-            if let Some(code) = failures(connection.index, &exchange).next()
+            let is_harmless = |&code: &i16| is_protocol_step(exchange.api_key(), code);
+            if let Some(code) = failures(connection.index, &exchange).min_by_key(is_harmless)
                 && let Some(response) = exchange.response
             {
                 let text = || format!("{} got {}", exchange.api_key(), ErrorCode(code));
-                let period = Period::at(response.time);
-                self.mark(id.clone(), period, Some(exchange.n), MarkKind::Error, text);
+                let (period, n) = (Period::at(response.time), Some(exchange.n));
+                let is_harmless = is_harmless(&code);
+                let new = || Mark { period, kind: MarkKind::Error, text: text(), n, is_harmless };
+                // A real error takes the slot of a harmless one.
+                match self.slot(id.clone(), period, n, MarkKind::Error) {
+                    Some(Entry::Occupied(mut slot)) if slot.get().is_harmless && !is_harmless => {
+                        slot.insert(new());
+                    }
+                    slot => drop(slot.map(|slot| slot.or_insert_with(new))),
+                }
             }
         }
     }
@@ -187,8 +196,12 @@ impl Builder<'_, '_> {
             let group = span.groups.first().filter(|_| span.groups.len() == 1);
             for (n, time, detail) in std::mem::take(&mut span.evidence) {
                 let exchange = self.history.index.exchange(n as usize);
-                // An error has its own mark.
-                if exchange.is_some_and(|cited| failures(self.history.index, &cited).count() > 0) {
+                // An error has its own mark, which is dim if it is harmless.
+                let has_mark = |cited: Exchange| {
+                    let mut codes = failures(self.history.index, &cited);
+                    codes.any(|code| !is_protocol_step(cited.api_key(), code))
+                };
+                if exchange.is_some_and(has_mark) {
                     continue;
                 }
                 let client = exchange.and_then(|exchange| self.client_lane(&exchange));
@@ -304,12 +317,24 @@ impl Builder<'_, '_> {
         kind: MarkKind,
         text: impl FnOnce() -> String,
     ) {
-        let is_within = !self.slots.cells_of(period).is_empty();
-        if is_within && n.is_none_or(|n| self.is_kept(n)) {
-            let marks = &mut self.drafts.entry(id).or_default().marks;
-            let slot = marks.entry((self.slots.cell_at(period.start), kind));
-            slot.or_insert_with(|| Mark { period, kind, text: text(), n });
+        if let Some(slot) = self.slot(id, period, n, kind) {
+            slot.or_insert_with(|| Mark { period, kind, text: text(), n, is_harmless: false });
         }
+    }
+
+    /// The place of a mark, unless it is outside the timeline or its exchange is filtered out.
+    fn slot(
+        &mut self,
+        id: LaneId,
+        period: Period,
+        n: Option<u32>,
+        kind: MarkKind,
+    ) -> Option<Entry<'_, (usize, MarkKind), Mark>> {
+        let is_within = !self.slots.cells_of(period).is_empty();
+        (is_within && n.is_none_or(|n| self.is_kept(n))).then(|| {
+            let marks = &mut self.drafts.entry(id).or_default().marks;
+            marks.entry((self.slots.cell_at(period.start), kind))
+        })
     }
 
     fn is_kept(&self, n: u32) -> bool {

@@ -67,6 +67,15 @@ pub(crate) struct Mark {
     pub(crate) text: String,
     /// The number of the exchange that shows the mark's first change.
     pub(crate) n: Option<u32>,
+    /// Whether it stands only for error codes that healthy clients get too.
+    pub(crate) is_harmless: bool,
+}
+
+impl Mark {
+    /// A cell shows the mark with the highest rank.
+    fn rank(&self) -> (bool, MarkKind) {
+        (!self.is_harmless, self.kind)
+    }
 }
 
 /// The kinds of event that a lane marks, in ascending order of importance.
@@ -119,7 +128,7 @@ impl Lane {
             for (nth, reading) in covered.unwrap_or_default().iter_mut().enumerate() {
                 if nth > 0 || mark.period.start < axis.start {
                     reading.ongoing = Some(mark);
-                } else if reading.mark.is_none_or(|other| other.kind < mark.kind) {
+                } else if reading.mark.is_none_or(|other| other.rank() < mark.rank()) {
                     reading.mark = Some(mark);
                 }
             }

@@ -17,7 +17,7 @@ use super::{
 use crate::analysis::check::{Differences, Entry, check_redacted, kinds};
 use crate::analysis::history::infer_topic_names;
 use crate::analysis::model::{DecodedAs, JsonLine};
-use crate::analysis::query::{Column, columns};
+use crate::analysis::query::{Column, INFO, columns};
 use crate::cli::{
     Outcome,
     args::{ExportArgs, ExportFormat, api_spec, exchange_numbers},
@@ -39,7 +39,7 @@ use crate::output::render::{
 };
 use crate::parallel::write_in_order;
 use crate::protocol::event::counted;
-use crate::protocol::schema::{Catalogue, Direction};
+use crate::protocol::schema::{Catalogue, Direction, error_codes::is_protocol_step};
 use crate::source::session::{DecodedMessage, Exchange, Index, Session, unconfirmed_exchanges};
 
 /// Maximum number of rows in a document's exchange list without `--wide`. Web browsers are slow to
@@ -67,7 +67,10 @@ pub(super) fn run(
     // excerpt searches the entire capture.
     let mut session = indexing::index(inputs, &args.input, output)?;
     resolve_names(&args.filter, &session, &mut selection.filter)?;
-    if matches!(format, ExportFormat::Html | ExportFormat::Markdown | ExportFormat::Svg) {
+    let mut names = list.unwrap_or_default().split(',');
+    if matches!(format, ExportFormat::Html | ExportFormat::Markdown | ExportFormat::Svg)
+        || names.any(|name| name.trim().trim_start_matches('+') == INFO)
+    {
         infer_topic_names(&session);
     }
     warn_unresolved(selection.filter.as_ref(), &session, output);
@@ -405,7 +408,10 @@ impl SelectedExchanges<'_> {
             Some(ListRow {
                 n,
                 has_messages: contents.includes(n),
-                has_error: !index.errors(&exchange).is_empty(),
+                has_error: index
+                    .errors(&exchange)
+                    .iter()
+                    .any(|&code| !is_protocol_step(exchange.api_key(), code)),
                 cells: cells.cells(self.session, index, &exchange),
             })
         });

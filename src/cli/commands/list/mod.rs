@@ -72,7 +72,9 @@ fn list(
     } else {
         indexing::run_to_end(&session);
     }
-    let needs_names = !args.json || selection.filter.as_ref().is_some_and(Filter::uses_topics);
+    let needs_names = !args.json
+        || selection.filter.as_ref().is_some_and(Filter::uses_inferred_names)
+        || chosen.iter().flatten().any(Column::is_info);
     if needs_names && !rows.has_started() {
         infer_topic_names(&session);
     }

@@ -8,7 +8,7 @@ use crate::analysis::model::{
     DEFAULT_COLUMNS, ExchangeField as F, ExchangeFields, FieldValue, escape_str, escape_unquoted,
     is_plain, push_error,
 };
-use crate::analysis::query::{Bodies, Column, ColumnSource, default_columns};
+use crate::analysis::query::{Bodies, Column, ColumnSource, Info, default_columns};
 use crate::output::render::text::{push_integer, push_latency, push_spaces, push_time_of_day};
 use crate::protocol::{event::INFERRED_MARK, schema::ApiKey};
 use crate::source::session::{Endpoint, Exchange, Index, Kind, Message, Session};
@@ -84,6 +84,13 @@ impl<'a> RowCells<'a> {
             (_, None) => {}
         }
     }
+}
+
+/// The escaped cell of the `info` column, and its forms for ever narrower widths.
+pub(crate) fn info_forms(fields: ExchangeFields<'_>) -> [String; 3] {
+    let info = Info::of(fields);
+    let [brief, gist] = info.short_forms();
+    [info.text(), brief, gist].map(|text| escape_str(&text))
 }
 
 /// Appends the cell for one of the default columns, or nothing for any other field.

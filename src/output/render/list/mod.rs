@@ -18,6 +18,7 @@ pub(crate) use batches::batch_cells;
 pub(super) use batches::codec_name;
 pub use batches::{batch_head, batch_json, batch_row};
 pub use cache::{CellCache, cell_cache_key};
+pub(crate) use cells::info_forms;
 pub use cells::{ColumnCells, push_cell};
 pub use csv::ColumnCsv;
 pub(crate) use index_entries::{index_json, index_table};

@@ -31,12 +31,14 @@ pub struct ExchangeRow {
     has_error_code: bool,
     /// Whether decoding found a problem in either message.
     pub(crate) has_problems: bool,
-    /// The node id of the server. Only the TUI's list sets this and the next two.
+    /// The node id of the server. Only the TUI's list sets this and the fields below.
     pub(crate) broker: String,
     /// The names of what TCP did to the messages.
     pub(crate) tcp_analysis: String,
     /// The latency, if it is long and not an intended wait.
     pub(crate) slow_latency: Option<i64>,
+    /// Whether its faults are only those that healthy clients have too.
+    pub(crate) is_harmless: bool,
 }
 
 impl ExchangeRow {

@@ -9,9 +9,9 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     cache::{ColumnGroup, table_key},
-    cells::{RowCells, push_exchange_latency, push_exchange_number, push_sizes},
+    cells::{RowCells, info_forms, push_exchange_latency, push_exchange_number, push_sizes},
 };
-use crate::analysis::model::{ExchangeField as F, RecordField};
+use crate::analysis::model::{ExchangeField as F, ExchangeFields, RecordField};
 use crate::analysis::query::{Column, ListColumn, dated_columns, default_columns};
 use crate::output::render::{
     names::Names,
@@ -126,7 +126,16 @@ impl ColumnTable {
         exchange: &Exchange,
     ) {
         let mut cells = RowCells::new(Some(session), index, exchange);
-        self.push_row(out, index, exchange, |out, column| cells.push(out, column));
+        let info_idx = self.columns.iter().position(Column::is_info);
+        let info_width = info_idx.and_then(|idx| self.spacing.max_width.and(self.widths.get(idx)));
+        let fitted_info = info_width.map(|&width| {
+            let forms = info_forms(ExchangeFields { session, index, exchange });
+            self.names.fit_longest(&forms.each_ref().map(String::as_str), width).into_owned()
+        });
+        self.push_row(out, index, exchange, |out, column| match &fitted_info {
+            Some(text) if column.is_info() => out.extend_from_slice(text.as_bytes()),
+            _ => cells.push(out, column),
+        });
     }
 
     fn measure_sample(

@@ -19,6 +19,19 @@ impl Session {
         direction: Direction,
         sink: &mut S,
     ) -> Option<Decoded> {
+        // Valid content is recognised without the request, which saves decoding that.
+        self.decode_given(catalogue, exchange, direction, exchange.problems > 0, sink)
+    }
+
+    /// With `needs_request`, that tells what the bytes fields of a response contain.
+    pub(super) fn decode_given<S: Sink>(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+        needs_request: bool,
+        sink: &mut S,
+    ) -> Option<Decoded> {
         let message = exchange.message(direction)?;
         let (api, version) = exchange.api.filter(|_| exchange.kind == Kind::Api)?;
         let frame = self.frame(message);
@@ -27,9 +40,7 @@ impl Session {
             Direction::Request => request(catalogue, framing, bytes, sink),
             Direction::Response => {
                 let version = exchange.response_version.unwrap_or(version);
-                // Valid content is recognised without the request, which saves decoding that.
-                let context =
-                    (exchange.problems > 0).then(|| self.response_context(catalogue, exchange));
+                let context = needs_request.then(|| self.response_context(catalogue, exchange));
                 let context = context.flatten().unwrap_or_default();
                 response_given(catalogue, framing, bytes, (ApiKey(api), version), context, sink)
             }

@@ -4,7 +4,7 @@
 
 use crate::message::tree::Tree;
 use crate::protocol::decode::Decoded;
-use crate::protocol::event::{Descend, Node, Problem, RejectedAt, Sink, Value};
+use crate::protocol::event::{Descend, DynSink, Node, Problem, RejectedAt, Sink, Value};
 use crate::protocol::schema::{
     ApiKey, Catalogue,
     secrets::{HIDDEN, secret_fields},
@@ -27,6 +27,7 @@ impl Session {
         let is_damaged = exchange.problems > 0 || !message.is_fully_captured();
         let tree = self.masking_tree(exchange, direction, is_damaged);
         let original = self.is_redacting.then(|| self.frame(message));
+        let is_forwarded = exchange.api_key() == ApiKey::ENVELOPE && sink.wants_content();
         let mut mask = Mask {
             sink,
             tree: tree.as_ref(),
@@ -35,7 +36,15 @@ impl Session {
             has_ended: false,
             is_withheld: false,
         };
-        let decoded = self.decode_dyn(exchange, direction, &mut mask);
+        let (catalogue, needs_request) =
+            (Catalogue::current(), is_forwarded || exchange.problems > 0);
+        let decoded = self.decode_given(
+            catalogue,
+            exchange,
+            direction,
+            needs_request,
+            &mut DynSink(&mut mask),
+        );
         decoded.filter(|_| !mask.has_ended)
     }
 

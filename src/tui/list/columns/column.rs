@@ -3,7 +3,7 @@
 use unicode_width::UnicodeWidthStr;
 
 use crate::analysis::model::ExchangeField;
-use crate::analysis::query::{Column, column_names};
+use crate::analysis::query::{Column, INFO, column_names};
 use crate::output::render::ColumnWidth;
 use crate::tui::{Row, source::BatchColumn, suggest::unknown_name};
 
@@ -42,7 +42,7 @@ default_columns! {
     Server 47 47 47 9;
     Api 14 18 28 0;
     Version 2 2 4 0;
-    ClientId 9 24 72 3;
+    ClientId 10 24 72 3;
     Topics 7 10 72 4;
     Bytes 17 17 17 6;
     LatencyMs 11 11 11 1;
@@ -56,10 +56,9 @@ const EMPTY_PRIORITY: u8 = 5;
 const BROKER: &str = "broker";
 const BROKER_PRIORITY: u8 = 7;
 
-/// The column that says what each exchange did, and its minimum, preferred and largest width. Those
-/// do not depend on its cells, which arrive later, so no column moves when they do.
-pub(crate) const INFO: &str = "info";
-const INFO_WIDTHS: (usize, usize, usize) = (27, 40, 200);
+/// The minimum, preferred and largest width of `info`. They do not depend on its cells, which arrive
+/// later, so no column moves when they do.
+const INFO_WIDTHS: (usize, usize, usize) = (21, 40, 200);
 
 /// Minimum width and maximum automatic width of a computed column.
 const COMPUTED_MIN_WIDTH: usize = 8;
@@ -92,6 +91,8 @@ pub(crate) struct ListColumn {
     pub source: CellSource,
     /// The width set by the user; `None` for automatic.
     pub width: Option<usize>,
+    /// Whether the user asked for it, so that it is never hidden.
+    pub is_pinned: bool,
     /// Width of the widest cell that has been measured.
     widest_cell: usize,
     /// A floor for the user's width, because a truncated exchange number would be misleading.
@@ -100,7 +101,14 @@ pub(crate) struct ListColumn {
 
 impl ListColumn {
     fn new(name: &str, source: CellSource) -> ListColumn {
-        ListColumn { name: name.to_owned(), source, width: None, widest_cell: 0, width_floor: 0 }
+        ListColumn {
+            name: name.to_owned(),
+            source,
+            width: None,
+            is_pinned: false,
+            widest_cell: 0,
+            width_floor: 0,
+        }
     }
 
     /// The columns of exchanges when none are chosen.
@@ -167,6 +175,11 @@ impl ListColumn {
     /// Whether `name` is its name, or the long name of its field.
     pub(crate) fn is_named(&self, name: &str) -> bool {
         self.name == name || self.as_default().is_some_and(|default| default.field.name() == name)
+    }
+
+    /// Whether `info` says what this column does.
+    pub(crate) fn repeats_info(&self) -> bool {
+        self.is(ExchangeField::Topics) || self.is(ExchangeField::Errors)
     }
 
     pub(crate) fn is_computed(&self) -> bool {
@@ -242,7 +255,7 @@ impl ListColumn {
             min: unless_set(min.min(natural)),
             preferred: unless_set(preferred.min(natural)),
             full: unless_set(full),
-            hide_rank,
+            hide_rank: if self.is_pinned { 0 } else { hide_rank },
             is_optional: hide_rank > EMPTY_PRIORITY || self.widest_cell == 0,
         }
     }

@@ -4,12 +4,12 @@
 //! spare width goes to truncated columns. The time has microseconds only if nothing is hidden or cut.
 //! When it is scrolled, every column has its natural width and the first column stays pinned.
 
-use super::column::{INFO, ListColumn};
-use crate::analysis::model::ExchangeField;
-use crate::output::render::fit_columns;
+use super::column::ListColumn;
+use crate::analysis::{model::ExchangeField, query::INFO};
+use crate::output::render::{ColumnWidth, fit_columns};
 
-/// Cells between two columns.
-pub(crate) const GAP: usize = 2;
+/// Cells between two columns. Beside `info`, it is one less if that keeps the version or client id.
+const GAP: usize = 2;
 
 /// The width beyond which a client id grows only after `info` has its preferred width.
 const CLIENT_ID_BESIDE_INFO: usize = 14;
@@ -20,8 +20,11 @@ const LONG_CLIENT_ID_BESIDE_INFO: usize = 18;
 /// The version is hidden just before the client id.
 const VERSION_PRIORITY_BESIDE_INFO: u8 = 4;
 
-/// The width down to which `info` shrinks so that the client id stays.
-const INFO_BESIDE_CLIENT_ID: usize = 18;
+/// The width that `info` gets before long names grow, and before the columns that repeat it appear.
+const AMPLE_INFO_WIDTH: usize = 80;
+
+/// The width up to which other columns grow before `info` exceeds its preferred width.
+const SHORT_CELL_WIDTH: usize = 22;
 
 /// Cells reserved for the arrow that indicates more columns.
 const ARROW_WIDTH: usize = 1;
@@ -40,6 +43,8 @@ pub(crate) struct VisibleColumn {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ColumnLayout {
     pub columns: Vec<VisibleColumn>,
+    /// Cells between two columns.
+    gap: usize,
     /// Whether columns are scrolled out on the left, after the pinned first one.
     pub has_more_left: bool,
     pub has_more_right: bool,
@@ -87,18 +92,18 @@ impl ColumnLayout {
         let mut columns = self.columns.iter();
         columns.find(|visible| {
             let end = visible.x + visible.width;
-            (end..end + GAP).contains(&x)
+            (end..end + self.gap).contains(&x)
         })
     }
 }
 
 /// Assigns offsets to `(index, width)` pairs from left to right.
-fn assign_offsets(columns: impl Iterator<Item = (usize, usize)>) -> Vec<VisibleColumn> {
+fn assign_offsets(columns: impl Iterator<Item = (usize, usize)>, gap: usize) -> Vec<VisibleColumn> {
     let mut x = 0;
     columns
         .map(|(idx, width)| {
             let visible = VisibleColumn { idx, x, width };
-            x += width + GAP;
+            x += width + gap;
             visible
         })
         .collect()
@@ -108,21 +113,19 @@ fn assign_offsets(columns: impl Iterator<Item = (usize, usize)>) -> Vec<VisibleC
 fn fitted(all: &[ListColumn], available: usize, sorted: &str) -> ColumnLayout {
     let mut widths = Vec::from_iter(all.iter().map(ListColumn::widths));
     let has_info = all.iter().any(|column| column.name == INFO);
-    let wanted = all
-        .iter()
-        .zip(&widths)
-        .map(|(it, width)| if it.name == INFO { width.preferred } else { width.full });
+    let wanted = all.iter().zip(&widths).map(|(it, width)| {
+        if it.name == INFO { width.full.min(AMPLE_INFO_WIDTH) } else { width.full }
+    });
     let is_tight = wanted.map(|width| width + GAP).sum::<usize>() > available + GAP;
     for (column, width) in all.iter().zip(&mut widths) {
         if is_tight && column.is(ExchangeField::Time) {
             width.full = width.preferred;
         }
-        // `info` says what these two do, so they yield to it first.
-        if has_info && (column.is(ExchangeField::Topics) || column.is(ExchangeField::Errors)) {
+        if has_info && column.repeats_info() && !column.is_pinned {
             (width.hide_rank, width.is_optional) = (u8::MAX, true);
         }
         // The title of the tree has the version too.
-        if has_info && column.is(ExchangeField::Version) {
+        if has_info && column.is(ExchangeField::Version) && !column.is_pinned {
             width.hide_rank = VERSION_PRIORITY_BESIDE_INFO;
         }
         if has_info && column.is(ExchangeField::ClientId) && column.width.is_none() {
@@ -134,28 +137,62 @@ fn fitted(all: &[ListColumn], available: usize, sorted: &str) -> ColumnLayout {
             width.hide_rank = 0;
         }
     }
-    if let Some(info_idx) = all.iter().position(|it| it.name == INFO && it.width.is_none()) {
-        let kept = widths.iter().filter(|width| width.hide_rank < VERSION_PRIORITY_BESIDE_INFO);
-        let excess =
-            kept.map(|width| width.min + GAP).sum::<usize>().saturating_sub(available + GAP);
-        if let Some(info) = widths.get_mut(info_idx) {
-            info.min = info.min.saturating_sub(excess).max(INFO_BESIDE_CLIENT_ID);
-        }
-    }
-    let columns = assign_offsets(fit_columns(&widths, GAP, available).into_iter());
+    let info_idx = all.iter().position(|it| it.name == INFO && it.width.is_none());
+    let (shown, gap) = match info_idx {
+        Some(info_idx) => beside_info(&widths, info_idx, available),
+        None => (fit_columns(&widths, GAP, available), GAP),
+    };
+    let columns = assign_offsets(shown.into_iter(), gap);
     let end = columns.last().map_or(0, |last| last.x + last.width);
     ColumnLayout {
+        gap,
         has_more_left: false,
         has_more_right: columns.len() < all.len() || end > available,
         columns,
     }
 }
 
+/// The index and width of each column that is shown, and the gap between them.
+fn beside_info(
+    widths: &[ColumnWidth],
+    info_idx: usize,
+    available: usize,
+) -> (Vec<(usize, usize)>, usize) {
+    let essential = widths.iter().filter(|it| it.hide_rank <= VERSION_PRIORITY_BESIDE_INFO);
+    let needed: usize = essential.map(|it| it.min + GAP).sum();
+    let is_narrow = needed > available + GAP;
+    let gap = GAP - usize::from(is_narrow);
+    let roomy = Vec::from_iter(widths.iter().enumerate().map(|(idx, &it)| {
+        let wanted = if idx == info_idx { AMPLE_INFO_WIDTH } else { SHORT_CELL_WIDTH };
+        ColumnWidth { preferred: it.full.min(it.preferred.max(wanted)), ..it }
+    }));
+    // The columns of the highest rank repeat `info` or are empty, so they need more room to stay.
+    let [if_usual, if_roomy] = [widths, &roomy].map(|it| fit_columns(it, gap, available));
+    let kept = Vec::from_iter((0..widths.len()).filter(|&idx| {
+        let is_dispensable = widths.get(idx).is_some_and(|it| it.hide_rank == u8::MAX);
+        let shown = if is_dispensable { &if_roomy } else { &if_usual };
+        shown.iter().any(|&(other, _)| other == idx)
+    }));
+    let others = kept.iter().filter(|&&idx| idx != info_idx).filter_map(|&idx| roomy.get(idx));
+    let spare = available.saturating_sub(others.map(|it| it.preferred + gap).sum());
+    let unhidable = kept.iter().filter_map(|&idx| {
+        let it = *widths.get(idx)?;
+        let preferred = match idx == info_idx {
+            true => spare.clamp(it.preferred, AMPLE_INFO_WIDTH),
+            false if is_narrow => it.min,
+            false => it.preferred,
+        };
+        Some(ColumnWidth { preferred, hide_rank: 0, ..it })
+    });
+    let fitted = fit_columns(&Vec::from_iter(unhidable), gap, available);
+    (kept.into_iter().zip(fitted).map(|(idx, (_, width))| (idx, width)).collect(), gap)
+}
+
 /// The first column, then as many as fit of those after the next `skipped`.
 fn scrolled(all: &[ListColumn], skipped: usize, available: usize) -> ColumnLayout {
     let numbered = all.iter().map(ListColumn::natural_width).enumerate();
     let shown = numbered.filter(|&(idx, _)| idx == 0 || idx > skipped);
-    let mut columns = assign_offsets(shown);
+    let mut columns = assign_offsets(shown, GAP);
     columns.retain(|visible| visible.x < available);
     let mut is_clipped = columns.last().is_none_or(|last| last.idx + 1 < all.len());
     if let Some(last) = columns.last_mut()
@@ -164,7 +201,7 @@ fn scrolled(all: &[ListColumn], skipped: usize, available: usize) -> ColumnLayou
         last.width = available - last.x;
         is_clipped = true;
     }
-    ColumnLayout { columns, has_more_left: true, has_more_right: is_clipped }
+    ColumnLayout { columns, gap: GAP, has_more_left: true, has_more_right: is_clipped }
 }
 
 #[cfg(test)]

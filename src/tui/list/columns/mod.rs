@@ -8,10 +8,9 @@ use std::collections::HashMap;
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::analysis::model::ExchangeField as F;
+use crate::analysis::{model::ExchangeField as F, query::INFO};
 use crate::tui::{Row, source::BATCH_COLUMNS};
 
-pub(crate) use column::INFO;
 use column::{ListColumn, MAX_WIDTH, MIN_WIDTH};
 pub(crate) use layout::ColumnLayout;
 
@@ -23,7 +22,7 @@ const MAX_CACHED_ROWS: usize = 20_000;
 struct ComputedCells {
     /// The message sizes at the time of computation. They change when a response arrives.
     sizes: String,
-    /// One cell per computed column, in column order.
+    /// One cell per computed column, in column order, and then the short forms of `info`.
     texts: Vec<String>,
 }
 
@@ -59,7 +58,7 @@ impl Columns {
     }
 
     /// Parses a column list. If every name starts with `+` or `-`, the names are added to or
-    /// removed from `before`.
+    /// removed from `before`. A column that is added is never hidden, even if `before` has it.
     ///
     /// # Errors
     /// A name is invalid or repeated, or no column remains.
@@ -70,13 +69,20 @@ impl Columns {
             false => Vec::new(),
         };
         for name in names {
-            let column = ListColumn::parse(name.trim_start_matches(['+', '-']))?;
+            let mut column = ListColumn::parse(name.trim_start_matches(['+', '-']))?;
+            column.is_pinned = name.starts_with('+') || column.repeats_info();
             let is_same = |other: &ListColumn| other.name == column.name;
             let existing = all.iter().position(is_same);
             match (name.starts_with('-'), existing) {
                 (true, Some(idx)) => drop(all.remove(idx)),
                 (true, None) => {
                     return Err(format!("{} is not among the columns", column.name));
+                }
+                (false, Some(idx)) if name.starts_with('+') => {
+                    for existing in all.get_mut(idx).into_iter() {
+                        (existing.is_pinned, existing.width) =
+                            (true, column.width.or(existing.width));
+                    }
                 }
                 (false, Some(_)) => return Err(format!("{} is listed twice", column.name)),
                 (false, None) => all.push(column),
@@ -179,6 +185,16 @@ impl Columns {
         let nth = self.all.iter().take(idx).filter(is_computed).count();
         let computed = self.computed.get(&exchange)?;
         computed.texts.get(nth).map(String::as_str)
+    }
+
+    /// The `info` of an exchange, and its forms for ever narrower widths. There are none while they are
+    /// being computed; `None` without that column.
+    pub(crate) fn info_forms(&self, exchange: usize) -> Option<Vec<&str>> {
+        let computed = || self.all.iter().filter(|column| column.is_computed());
+        let nth = computed().position(|column| column.name == INFO)?;
+        let texts = self.computed.get(&exchange).map_or(&[][..], |cells| &cells.texts);
+        let forms = texts.get(nth).into_iter().chain(texts.iter().skip(computed().count()));
+        Some(Vec::from_iter(forms.map(String::as_str)))
     }
 
     /// Widens the automatic widths for `rows`.

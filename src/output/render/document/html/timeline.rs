@@ -112,7 +112,8 @@ impl Figures<'_> {
         for (cell, reading) in readings.iter().enumerate() {
             if let Some(mark) = reading.mark {
                 let element = format!(
-                    "<text class=\"mark\" x=\"{:.2}%\" y=\"45%\"><title>{}</title>{}</text>",
+                    "<text class=\"mark{}\" x=\"{:.2}%\" y=\"45%\"><title>{}</title>{}</text>",
+                    if mark.is_harmless { " harmless" } else { "" },
                     self.percent(cell),
                     Markup(&wording::mark_text(mark)),
                     wording::mark_names(mark.kind).0,

@@ -172,11 +172,13 @@ impl Chart<'_> {
         };
         match (reading.mark, level, reading.ongoing) {
             (mark, Some(level @ 1..), _)
-                if mark.is_none_or(|mark| mark.kind == MarkKind::Evidence) =>
+                if mark.is_none_or(|mark| mark.kind == MarkKind::Evidence || mark.is_harmless) =>
             {
                 (bar(level), Tone::Normal)
             }
-            (Some(mark), ..) | (.., Some(mark)) => (mark_names(mark.kind).0, Tone::Normal),
+            (Some(mark), ..) | (.., Some(mark)) => {
+                (mark_names(mark.kind).0, if mark.is_harmless { Tone::Dim } else { Tone::Normal })
+            }
             _ if reading.is_capture_gap => (self.gap_symbol(), Tone::Dim),
             (_, Some(_), _) => (bar(0), Tone::Dim),
             _ => (' ', Tone::Dim),

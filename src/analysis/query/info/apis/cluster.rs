@@ -1,0 +1,136 @@
+//! The APIs that describe a cluster, and those between its brokers and controllers.
+
+use super::{Entry, answers, asks, names_subjects};
+use crate::analysis::history::fields::Fields;
+use crate::analysis::query::info::phrases::{Sides, joined, listed, numbered, or, when};
+use crate::protocol::event::counted;
+
+pub(super) fn entry(api: &str) -> Option<Entry> {
+    let broker = || asks(&["BrokerId"], |it| numbered("broker", it.request.int("BrokerId")));
+    Some(match api {
+        "ApiVersions" => {
+            asks(&["ClientSoftwareName", "ClientSoftwareVersion"], |Sides { request, .. }| {
+                let version = request.text("ClientSoftwareVersion");
+                joined(" ", [request.text("ClientSoftwareName"), version])
+            })
+            .answers(&["ApiKeys"], |it| it.optional(it.count("ApiKeys", "API")))
+        }
+        "Metadata" => {
+            asks(&["Topics.Name"], metadata).answers(&["Brokers", "Topics.Partitions"], cluster)
+        }
+        "DescribeTopicPartitions" => asks(&["Topics.Name"], |it| or(it.asked(), "all topics"))
+            .answers(&["Topics.Partitions"], |it| it.count("Topics.Partitions", "partition")),
+        "DescribeCluster" => answers(&["EndpointType", "Brokers"], |it| {
+            let endpoints = or(it.response.text("EndpointType"), "brokers");
+            it.count("Brokers", endpoints.strip_suffix('s').unwrap_or("node"))
+        }),
+        "GetTelemetrySubscriptions" => {
+            answers(&["RequestedMetrics"], |it| it.count("RequestedMetrics", "metric subscription"))
+        }
+        "PushTelemetry" => asks(&["Terminating"], |it| {
+            when(it.request.is_set("Terminating"), "the client is terminating")
+        }),
+        "BrokerHeartbeat" => {
+            asks(&["BrokerId", "CurrentMetadataOffset", "WantShutDown"], heartbeat)
+                .answers(&["IsCaughtUp", "IsFenced", "ShouldShutDown"], broker_state)
+        }
+        "BrokerRegistration" => broker()
+            .answers(&["BrokerEpoch"], |it| numbered("epoch", it.response.int("BrokerEpoch"))),
+        "UnregisterBroker" | "AssignReplicasToDirs" => broker(),
+        "ControlledShutdown" => broker().answers(&["RemainingPartitions"], |it| {
+            it.count("RemainingPartitions", "remaining partition")
+        }),
+        "AllocateProducerIds" => broker().answers(&["ProducerIdStart"], |it| {
+            numbered("producer ids from", it.response.int("ProducerIdStart"))
+        }),
+        "ControllerRegistration" | "UnregisterController" => {
+            asks(&["ControllerId"], |it| numbered("controller", it.request.int("ControllerId")))
+        }
+        "AddRaftVoter" | "RemoveRaftVoter" | "UpdateRaftVoter" => {
+            asks(&["VoterId"], |it| numbered("voter", it.request.int("VoterId")))
+        }
+        "Vote" => {
+            let paths = &[
+                "Topics.Partitions.ReplicaId",
+                "Topics.Partitions.ReplicaEpoch",
+                "Topics.Partitions.PreVote",
+            ];
+            asks(paths, vote).answers(&["Topics.Partitions.VoteGranted"], |it| {
+                let rows = it.response.rows("Topics.Partitions").into_iter();
+                let votes = rows.filter_map(|row| row.flag("VoteGranted"));
+                listed(votes.map(|is_granted| if is_granted { "granted" } else { "refused" }))
+            })
+        }
+        "BeginQuorumEpoch" | "EndQuorumEpoch" => {
+            asks(&["Topics.Partitions.LeaderId", "Topics.Partitions.LeaderEpoch"], |it| {
+                leader(it.request.rows("Topics.Partitions"))
+            })
+        }
+        "DescribeQuorum" => names_subjects(&["Topics.Partitions.PartitionIndex"])
+            .answers(&["Topics.Partitions.LeaderId", "Topics.Partitions.LeaderEpoch"], |it| {
+                leader(it.response.rows("Topics.Partitions"))
+            }),
+        "AlterPartition" => names_subjects(&["Topics.Partitions.PartitionIndex"]),
+        "FetchSnapshot" => names_subjects(&["Topics.Partitions.Partition"]),
+        "LeaderAndIsr" | "UpdateMetadata" => names_subjects(&[
+            "UngroupedPartitionStates.PartitionIndex",
+            "TopicStates.PartitionStates.PartitionIndex",
+        ]),
+        "StopReplica" => names_subjects(&[
+            "UngroupedPartitions.PartitionIndex",
+            "Topics.PartitionIndexes",
+            "TopicStates.PartitionStates.PartitionIndex",
+        ]),
+        _ => return None,
+    })
+}
+
+fn metadata(it: Sides<'_>) -> String {
+    match (it.request.len("Topics"), it.messages.row.exchange.api) {
+        // Version 0 has no null array.
+        (None, _) | (Some(0), Some((_, 0))) => "all topics".to_owned(),
+        (Some(0), _) => "no topics".to_owned(),
+        _ => it.asked(),
+    }
+}
+
+fn cluster(it: Sides<'_>) -> String {
+    let count = |path, noun| {
+        it.response.len(path).filter(|&n| n > 0).map(|n| counted(n, noun)).unwrap_or_default()
+    };
+    let (brokers, partitions) =
+        (count("Brokers", "broker"), count("Topics.Partitions", "partition"));
+    match it.request.topics.is_empty() {
+        true => joined(", ", [brokers, count("Topics", "topic"), it.optional(partitions)]),
+        false => joined(", ", [it.optional(brokers), partitions]),
+    }
+}
+
+fn heartbeat(Sides { request, .. }: Sides<'_>) -> String {
+    let broker = numbered("broker", request.int("BrokerId"));
+    let offset = numbered("at offset", request.int("CurrentMetadataOffset"));
+    let shutdown = when(request.is_set("WantShutDown"), "wants to shut down");
+    joined(", ", [joined(" ", [broker, offset]), shutdown])
+}
+
+fn broker_state(Sides { response, .. }: Sides<'_>) -> String {
+    let progress = if response.is_set("IsCaughtUp") { "caught up" } else { "behind" };
+    let fenced = when(response.is_set("IsFenced"), "fenced");
+    let shutdown = when(response.is_set("ShouldShutDown"), "may shut down");
+    joined(", ", [shutdown, fenced, progress.to_owned()])
+}
+
+fn vote(it: Sides<'_>) -> String {
+    listed(it.request.rows("Topics.Partitions").into_iter().map(|row| {
+        let kind = when(row.flag("PreVote") == Some(true), "pre-vote");
+        let replica = numbered("for replica", row.int("ReplicaId"));
+        joined(" ", [kind, replica, numbered("in epoch", row.int("ReplicaEpoch"))])
+    }))
+}
+
+fn leader(partitions: Vec<&Fields>) -> String {
+    listed(partitions.into_iter().map(|row| {
+        let leader = or(numbered("leader", row.int("LeaderId")), "no leader");
+        joined(" ", [leader, numbered("in epoch", row.int("LeaderEpoch"))])
+    }))
+}

@@ -1,0 +1,227 @@
+//! The APIs of groups: membership, assignments and committed offsets.
+
+use std::collections::BTreeMap;
+
+use super::{Entry, answers, asks};
+use crate::analysis::history::groups::Workload;
+use crate::analysis::query::info::{
+    digest::Digest,
+    phrases::{Detail, MAX_LISTED, Sides, joined, labelled, listed, numbered, or, ranges},
+};
+use crate::protocol::event::counted;
+
+/// The assignments of a consumer, of Kafka Streams and of Kafka Connect.
+const ASSIGNMENT: &[&str] = &[
+    "Assignment.AssignedPartitions.Partitions",
+    "Assignment.UserData.ActiveTasks.Subtopology",
+    "Assignment.UserData.ActiveTasks.Partition",
+    "Assignment.UserData.StandbyTasks.Task.Subtopology",
+    "Assignment.UserData.StandbyTasks.Task.Partition",
+    "Assignment.Error",
+    "Assignment.ConfigOffset",
+    "Assignment.Assignment.Connector",
+    "Assignment.Assignment.Tasks",
+    "Assignment.Revoked.Connector",
+    "Assignment.Revoked.Tasks",
+];
+
+const STREAMS_TASKS: &[&str] = &[
+    "MemberEpoch",
+    "ActiveTasks.SubtopologyId",
+    "ActiveTasks.Partitions",
+    "StandbyTasks.SubtopologyId",
+    "StandbyTasks.Partitions",
+    "Status.StatusCode",
+];
+
+const STATES: &[&str] = &["Groups.GroupState", "Groups.Members"];
+
+pub(super) fn entry(api: &str) -> Option<Entry> {
+    let about_group = |paths| asks(paths, |it| it.about_group(it.asked()));
+    Some(match api {
+        "FindCoordinator" => asks(&["KeyType", "Key", "CoordinatorKeys"], find_coordinator)
+            .answers(&["NodeId", "Coordinators.NodeId"], |Sides { response, .. }| {
+                labelled(
+                    "broker",
+                    response.ints("NodeId").chain(response.ints("Coordinators.NodeId")),
+                )
+            }),
+        "JoinGroup" => about_group(&["GroupId"])
+            .answers(&["GenerationId", "ProtocolName", "Members"], generation),
+        "SyncGroup" => {
+            asks(&["GroupId", "GenerationId"], group_and_generation).answers(ASSIGNMENT, assignment)
+        }
+        "Heartbeat" => asks(&["GroupId", "GenerationId"], group_and_generation),
+        "LeaveGroup" => asks(&["GroupId", "Members.Reason"], |it| {
+            it.about_group(listed(it.request.texts("Members.Reason")))
+        }),
+        "ConsumerGroupHeartbeat" => {
+            asks(&["GroupId", "MemberEpoch", "TopicPartitions.Partitions"], heartbeat)
+                .answers(&["MemberEpoch", "Assignment.TopicPartitions.Partitions"], member_epoch)
+        }
+        "ShareGroupHeartbeat" => asks(&["GroupId", "MemberEpoch"], heartbeat)
+            .answers(&["MemberEpoch", "Assignment.TopicPartitions.Partitions"], member_epoch),
+        "StreamsGroupHeartbeat" => {
+            asks(&["GroupId", "MemberEpoch"], heartbeat).answers(STREAMS_TASKS, streams_epoch)
+        }
+        "OffsetCommit" | "TxnOffsetCommit" => {
+            asks(&["GroupId", "Topics.Partitions.CommittedOffset"], commit)
+        }
+        "OffsetFetch" => asks(&["GroupId", "Groups.GroupId"], |Sides { request, .. }| {
+            listed(request.texts("GroupId").chain(request.texts("Groups.GroupId")))
+        })
+        .answers(
+            &["Topics.Partitions.CommittedOffset", "Groups.Topics.Partitions.CommittedOffset"],
+            committed,
+        ),
+        "DescribeShareGroupOffsets" => {
+            asks(&["Groups.GroupId"], |it| listed(it.request.texts("Groups.GroupId")))
+                .answers(&["Groups.Topics.Partitions.StartOffset"], committed)
+        }
+        "AlterShareGroupOffsets" => asks(&["GroupId", "Topics.Partitions.StartOffset"], commit),
+        "OffsetDelete" => about_group(&["GroupId", "Topics.Partitions.PartitionIndex"]),
+        "DeleteShareGroupOffsets" => about_group(&["GroupId", "Topics.TopicName"]),
+        "InitializeShareGroupState"
+        | "ReadShareGroupState"
+        | "ReadShareGroupStateSummary"
+        | "WriteShareGroupState"
+        | "DeleteShareGroupState" => about_group(&["GroupId", "Topics.Partitions.Partition"]),
+        "StreamsGroupTopologyDescriptionUpdate" => about_group(&["GroupId"]),
+        "DescribeGroups" => {
+            asks(&["Groups"], |it| listed(it.request.texts("Groups"))).answers(STATES, group_states)
+        }
+        "ConsumerGroupDescribe" | "ShareGroupDescribe" | "StreamsGroupDescribe" => {
+            asks(&["GroupIds"], |it| listed(it.request.texts("GroupIds")))
+                .answers(STATES, group_states)
+        }
+        "ListGroups" => answers(&["Groups"], |it| it.count("Groups", "group")),
+        "DeleteGroups" => asks(&["GroupsNames"], |it| listed(it.request.texts("GroupsNames"))),
+        _ => return None,
+    })
+}
+
+fn find_coordinator(Sides { request, .. }: Sides<'_>) -> String {
+    let keys = listed(request.texts("Key").chain(request.texts("CoordinatorKeys")));
+    joined(" ", [or(request.text("KeyType"), "group"), keys])
+}
+
+fn generation(it: Sides<'_>) -> String {
+    let n_members = it.response.len("Members").filter(|&n| n > 0);
+    let leader = n_members.map(|n| format!("leader of {}", counted(n, "member")));
+    let details = joined(", ", [it.response.text("ProtocolName"), leader.unwrap_or_default()]);
+    joined(", ", [numbered("generation", it.response.int("GenerationId")), it.optional(details)])
+}
+
+fn group_and_generation(it: Sides<'_>) -> String {
+    let generation = numbered("generation", it.request.int("GenerationId"));
+    joined(", ", [it.request.text("GroupId"), it.optional(generation)])
+}
+
+/// An assignment of an unknown protocol has nothing to name.
+fn assignment(it: Sides<'_>) -> String {
+    let partitions = assigned(it, it.response, "Assignment.AssignedPartitions");
+    let Some(workload) = it.response.fields.inner("Assignment").and_then(Workload::of) else {
+        return partitions;
+    };
+    let tasks = [
+        labelled("connector", workload.connectors),
+        labelled("task", workload.tasks),
+        labelled("standby task", workload.standby_tasks),
+        labelled("revoked connector", workload.revoked_connectors),
+        labelled("revoked task", workload.revoked_tasks),
+    ];
+    let tasks = or(joined(", ", tasks), "no tasks");
+    match partitions.is_empty() {
+        true => tasks,
+        false => joined(", ", [partitions, it.optional(tasks)]),
+    }
+}
+
+/// The partitions in the array at `path`; empty if that is null or absent.
+fn assigned(it: Sides<'_>, message: &Digest, path: &str) -> String {
+    match (message.len(path), it.detail) {
+        (None, _) => String::new(),
+        _ if message.partitions.is_empty() => "no partitions".to_owned(),
+        (_, Detail::Full) => ranges(&message.partitions),
+        _ => it.partitions(&message.partitions),
+    }
+}
+
+fn heartbeat(it: Sides<'_>) -> String {
+    let group = it.request.text("GroupId");
+    match it.request.int("MemberEpoch") {
+        Some(0) => format!("joins {group}"),
+        Some(..0) => format!("leaves {group}"),
+        _ => match assigned(it, it.request, "TopicPartitions") {
+            unchanged if unchanged.is_empty() => group,
+            owned => it.about_group(format!("owns {owned}")),
+        },
+    }
+}
+
+fn member_epoch(it: Sides<'_>) -> String {
+    let epoch = numbered("epoch", it.response.int("MemberEpoch"));
+    joined(", ", [epoch, assigned(it, it.response, "Assignment.TopicPartitions")])
+}
+
+fn streams_epoch(it: Sides<'_>) -> String {
+    let response = it.response;
+    let tasks = |noun, array| {
+        let rows = response.rows(array).into_iter();
+        let ids = rows.flat_map(|row| {
+            let subtopology = row.text("SubtopologyId").unwrap_or_default();
+            row.ints("Partitions").map(move |partition| format!("{subtopology}_{partition}"))
+        });
+        labelled(noun, ids)
+    };
+    let tasks = match response.len("ActiveTasks") {
+        None => String::new(),
+        Some(_) => {
+            let active = or(tasks("task", "ActiveTasks"), "no active tasks");
+            joined(", ", [active, tasks("standby task", "StandbyTasks")])
+        }
+    };
+    let epoch = numbered("epoch", response.int("MemberEpoch"));
+    joined(", ", [epoch, tasks, listed(response.texts("Status.StatusCode"))])
+}
+
+/// A short line has either the offsets or the group, which the client id often repeats.
+fn commit(it: Sides<'_>) -> String {
+    let partitions = &it.request.partitions;
+    let count = || counted(partitions.len(), "partition");
+    match (it.detail, partitions.len()) {
+        (Detail::Full, _) | (_, 0) => it.about_group(it.offsets(partitions, "at")),
+        (_, ..=MAX_LISTED) => it.offsets(partitions, "at"),
+        (Detail::Brief, _) => it.about_group(count()),
+        (Detail::Gist, _) => joined(", ", [count(), it.request.text("GroupId")]),
+    }
+}
+
+fn committed(it: Sides<'_>) -> String {
+    let partitions = &it.response.partitions;
+    let n_without = partitions.iter().filter(|it| matches!(it.number, Some(..0))).count();
+    match it.response.len("Groups") {
+        _ if n_without == partitions.len() => "no offsets".to_owned(),
+        // The offsets of several groups would be mixed up.
+        Some(2..) => it.partitions(partitions),
+        _ if n_without > 0 && partitions.len() > MAX_LISTED => joined(
+            ", ",
+            [it.partitions(partitions), it.optional(format!("{n_without} without offset"))],
+        ),
+        _ => it.offsets(partitions, "at"),
+    }
+}
+
+fn group_states(it: Sides<'_>) -> String {
+    joined(", ", [states(it.response, "Groups.GroupState"), it.count("Groups.Members", "member")])
+}
+
+/// The state at `path`, or how many there are of each: `1 Empty, 2 Stable`.
+pub(super) fn states(response: &Digest, path: &'static str) -> String {
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    response.texts(path).for_each(|state| *counts.entry(state).or_default() += 1);
+    match counts.values().sum() {
+        1_usize => listed(counts.keys()),
+        _ => joined(", ", counts.iter().map(|(state, n)| format!("{n} {state}"))),
+    }
+}

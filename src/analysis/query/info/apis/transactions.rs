@@ -1,0 +1,67 @@
+//! The APIs of producer ids and transactions.
+
+use super::{Entry, answers, asks, groups::states, names_subjects};
+use crate::analysis::query::info::phrases::{Sides, joined, labelled, listed, numbered, when};
+
+pub(super) fn entry(api: &str) -> Option<Entry> {
+    Some(match api {
+        "InitProducerId" => asks(&["TransactionalId"], |it| it.request.text("TransactionalId"))
+            .answers(&["ProducerId", "ProducerEpoch"], |Sides { response, .. }| {
+                let id = numbered("producer", response.int("ProducerId"));
+                joined(", ", [id, numbered("epoch", response.int("ProducerEpoch"))])
+            }),
+        "AddPartitionsToTxn" => {
+            let paths = &[
+                "V3AndBelowTransactionalId",
+                "V3AndBelowTopics.Partitions",
+                "Transactions.TransactionalId",
+                "Transactions.VerifyOnly",
+                "Transactions.Topics.Partitions",
+            ];
+            asks(paths, add_partitions)
+        }
+        "AddOffsetsToTxn" => asks(&["TransactionalId", "GroupId"], |Sides { request, .. }| {
+            format!("{}: group {}", request.text("TransactionalId"), request.text("GroupId"))
+        }),
+        "EndTxn" => asks(&["TransactionalId", "Committed"], |Sides { request, .. }| {
+            joined(" ", [request.text("Committed"), request.text("TransactionalId")])
+        }),
+        "WriteTxnMarkers" => asks(
+            &["Markers.TransactionResult", "Markers.ProducerId", "Markers.Topics.PartitionIndexes"],
+            write_markers,
+        ),
+        "DescribeTransactions" => {
+            asks(&["TransactionalIds"], |it| listed(it.request.texts("TransactionalIds")))
+                .answers(&["TransactionStates.TransactionState"], |it| {
+                    states(it.response, "TransactionStates.TransactionState")
+                })
+        }
+        "ListTransactions" => {
+            answers(&["TransactionStates"], |it| it.count("TransactionStates", "transaction"))
+        }
+        "DescribeProducers" => names_subjects(&["Topics.PartitionIndexes"]).answers(
+            &["Topics.Partitions.ActiveProducers"],
+            |it| {
+                // A producer is listed for each partition that it writes to.
+                let count = it.count("Topics.Partitions.ActiveProducers", "producer");
+                when(it.response.partitions.len() == 1, &count)
+            },
+        ),
+        _ => return None,
+    })
+}
+
+fn add_partitions(it: Sides<'_>) -> String {
+    let request = it.request;
+    let ids = request.texts("V3AndBelowTransactionalId");
+    let ids = listed(ids.chain(request.texts("Transactions.TransactionalId")));
+    let rows = request.rows("Transactions");
+    let verifies = !rows.is_empty() && rows.iter().all(|row| row.flag("VerifyOnly") == Some(true));
+    joined(" ", [when(verifies, "verify"), joined(": ", [ids, it.asked()])])
+}
+
+fn write_markers(it: Sides<'_>) -> String {
+    let results = listed(it.request.texts("Markers.TransactionResult"));
+    let producers = labelled("producer", it.request.ints("Markers.ProducerId"));
+    joined(": ", [joined(" for ", [results, it.optional(producers)]), it.asked()])
+}
