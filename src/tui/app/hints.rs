@@ -17,6 +17,9 @@ use crate::tui::{
 /// Separator between hints.
 pub(super) const GAP: &str = "  ";
 
+/// On a narrower screen the list has few rows, so the key that maximises it is among the first.
+const SMALL_SCREEN_WIDTH: u16 = 100;
+
 const NEXT_PREVIOUS: &[Action] = &[Action::NextExchange, Action::PreviousExchange];
 
 const HELP: Hint = (&[Action::Help], "help");
@@ -333,13 +336,18 @@ fn in_list(app: &App) -> Vec<Hint> {
     if !query.is_all() {
         hints.push((&[Action::ClearFilter], "clear"));
     }
-    hints.extend::<[Hint; 9]>([
-        (&[Action::Zoom], if app.layout.zoomed { "restore" } else { "maximise" }),
+    let zoom: Hint = (&[Action::Zoom], if app.layout.zoomed { "restore" } else { "maximise" });
+    let is_small = app.layout.size.0 < SMALL_SCREEN_WIDTH;
+    hints.extend(is_small.then_some(zoom));
+    hints.extend::<[Hint; 5]>([
         SAVE,
         (&[Action::Sort], sort),
-        routine_hint(app),
         (&[Action::Segments], "segments"),
         (&[Action::Compare], "compare"),
+        routine_hint(app),
+    ]);
+    hints.extend((!is_small).then_some(zoom));
+    hints.extend::<[Hint; 3]>([
         (&[Action::Search], "find"),
         (&[Action::NextProblem], "next error"),
         (&[Action::NextPane], "pane"),
