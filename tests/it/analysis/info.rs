@@ -310,8 +310,7 @@ fn an_error_leads_with_its_partition_among_any_number() {
             2 | 3 if first == 0 => format!("{topic} 0@"),
             _ if first == 0 => "ggg".to_owned(),
             1 => format!("{topic}-{first}; "),
-            2 | 3 => format!("{topic} {first}-{}; ", n_partitions - 1),
-            n => format!("{topic}, {n} partitions; "),
+            _ => format!("{topic} {first}-{}; ", n_partitions - 1),
         };
         assert!(info.starts_with(&format!("ILLEGAL_GENERATION: {failed}")), "{info}");
         assert!(info.chars().count() <= 200, "{info}");

@@ -2,7 +2,7 @@
 
 use super::{
     digest::{Digest, Partition, Subject, are_same},
-    phrases::{Sides, joined, listed},
+    phrases::{Detail, Sides, joined, listed, ranges},
     reader::Messages,
 };
 use crate::protocol::explain::ErrorCode;
@@ -43,9 +43,10 @@ impl Errors {
         match self.codes[..] {
             [code] if self.concerns_all(&self.failed(code)) => vec![clause(code, rest)],
             _ => {
-                let subjects = |failed: Digest| match failed.names.is_empty() {
-                    true => sides.subjects(&failed),
-                    false => listed(&failed.names),
+                let subjects = |failed: Digest| match (&failed.names[..], &failed.partitions[..]) {
+                    (names @ [_, ..], _) => listed(names),
+                    (_, all @ [_, ..]) if sides.detail == Detail::Full => ranges(all),
+                    _ => sides.subjects(&failed),
                 };
                 let clauses = self.codes.iter().map(|&it| clause(it, subjects(self.failed(it))));
                 Vec::from_iter(clauses.chain([rest]))
