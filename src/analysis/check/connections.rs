@@ -10,6 +10,8 @@ use super::{
 };
 use crate::source::session::{Connection, Endpoint, Index, Note, Protocol, Subject};
 
+const SIZE_PREFIX_LEN: u64 = 4;
+
 pub(super) fn check(index: &Index, findings: &mut Findings) {
     // TLS and plaintext are tracked separately: an undecrypted connection to a port whose other TLS
     // connections were decrypted is not a foreign protocol.
@@ -46,6 +48,14 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
             && (connection.first.is_some() || connection.counts.b.lost == 0);
         if protocol == Protocol::Unknown && !is_complete {
             report_undetermined(client, n, findings);
+            continue;
+        }
+        if connection.counts.a.bytes + connection.counts.b.bytes < SIZE_PREFIX_LEN {
+            let subject = format!("non-Kafka traffic from {} to {server}", client.addr);
+            let evidence = first_data(n, format!("from {client}"));
+            let cause =
+                "fewer bytes than a size prefix, which a broker ignores, as from a port probe";
+            findings.add_with_cause(Severity::Note, Kind::NotKafka, subject, evidence, cause);
             continue;
         }
         let description = match protocol {

@@ -5,7 +5,7 @@
 
 use std::collections::HashMap;
 
-use crate::analysis::history::waits::allowed_wait;
+use crate::analysis::history::waits::{allowed_wait, is_wait_unknown};
 use crate::analysis::stats::is_unanswered;
 use crate::protocol::event::MILLISECOND;
 use crate::source::session::{Exchange, Index, Session};
@@ -29,7 +29,10 @@ impl Deadlines {
         }
         let request = exchange.request.filter(|_| is_unanswered(exchange))?;
         let start = request.last_time.max(*busy_until);
-        *busy_until = start.saturating_add(allowed_wait(session, index, exchange));
+        *busy_until = match is_wait_unknown(session, exchange) {
+            true => i64::MAX,
+            false => start.saturating_add(allowed_wait(session, index, exchange)),
+        };
         Some(*busy_until)
     }
 }

@@ -18,9 +18,11 @@ use super::{
 use crate::analysis::history::{
     ExchangeFilter, History,
     endings::{Outcome, Reason, TcpConnection},
+    fields::fields,
+    usable::usable_exchange,
 };
 use crate::protocol::explain::ErrorCode;
-use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, error_codes::INVALID_TOPIC_EXCEPTION};
 use crate::source::session::{
     Close, Connection, Endpoint, Exchange, Index, Kind as ExchangeKind, Status,
 };
@@ -93,11 +95,7 @@ pub(super) fn check(
                 kind,
                 subject,
                 Evidence::field(&exchange, FieldRef::error(code.0), String::new()),
-                || {
-                    code.meaning()
-                        .unwrap_or("no known Kafka release has this error code")
-                        .to_owned()
-                },
+                || describe_error(history, &exchange, code),
             );
         }
         if let (Some(slow), Some(latency)) = (slow, exchange.latency_to_last())
@@ -110,6 +108,24 @@ pub(super) fn check(
             });
         }
     }
+}
+
+/// What an error code means. A refused topic name is quoted, because its fault may be a blank.
+fn describe_error(history: &History<'_>, exchange: &Exchange, code: ErrorCode) -> String {
+    let meaning = code.meaning().unwrap_or("no known Kafka release has this error code");
+    let refused = (code.0 == INVALID_TOPIC_EXCEPTION).then(|| refused_topic(history, exchange));
+    match refused.flatten() {
+        Some(name) => format!("{meaning} The first refused name is \"{name}\"."),
+        None => meaning.to_owned(),
+    }
+}
+
+fn refused_topic(history: &History<'_>, exchange: &Exchange) -> Option<String> {
+    let usable = usable_exchange(history.session, exchange)?;
+    let response = fields(history.session, &usable, Direction::Response)?;
+    let mut topics = response.rows("Topics").chain(response.rows("Responses"));
+    let refused = topics.find(|topic| topic.errors().contains(&INVALID_TOPIC_EXCEPTION))?;
+    refused.text("Name").map(str::to_owned)
 }
 
 fn path(connection: &Connection) -> (IpAddr, Endpoint) {

@@ -38,7 +38,7 @@ pub(crate) use coverage::Coverage;
 pub(crate) use evidence::{Evidence, Place, Places, Pointer, SegmentRef, places};
 pub(crate) use findings::Cited;
 pub use findings::{Extent, Finding, Kind, Occurrence};
-pub(crate) use incidents::{Circumstance, Incident, Scope};
+pub(crate) use incidents::{Circumstance, Incident, Scope, list};
 pub(crate) use index_file::check_index_file;
 pub(crate) use meaning::{kind_names, meaning};
 pub(crate) use redacted::{Differences, check_redacted, kinds, redact_capture};

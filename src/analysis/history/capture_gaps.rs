@@ -11,7 +11,7 @@ use foldhash::HashMap;
 
 use super::{
     endings::{Endings, Outcome, TcpConnection},
-    periods::{Period, Periods},
+    periods::{Period, Periods, is_reaction},
     topology::canonical,
     waits::allowed_wait,
 };
@@ -307,7 +307,7 @@ fn missed_handshakes(index: &Index, connections: &[TcpConnection<'_>]) -> Vec<Pe
     };
     let missed = connections.iter().filter(|connection| {
         let first = connection.exchanges().next().map(|first| first.api_key());
-        let is_brief = |closed: i64| closed.saturating_sub(connection.tcp.start) <= MAX_REACTION;
+        let is_brief = |closed: i64| is_reaction(connection.tcp.start, closed, MAX_REACTION);
         let lacks_syn = match connection.tcp.handshake {
             Handshake::NotCaptured => {
                 first == Some(ApiKey::API_VERSIONS)

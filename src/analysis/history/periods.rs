@@ -57,6 +57,12 @@ impl From<&RangeInclusive<i64>> for Period {
     }
 }
 
+/// Whether something at `effect` can be a reaction to something at `cause`: it comes at most `limit`
+/// later, and never earlier.
+pub(crate) fn is_reaction(cause: i64, effect: i64, limit: i64) -> bool {
+    (0..=limit).contains(&effect.saturating_sub(cause))
+}
+
 /// A set of points in time, stored as sorted, disjoint periods.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Periods(Vec<Period>);

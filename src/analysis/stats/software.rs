@@ -13,6 +13,16 @@ pub struct Software {
     pub version: Box<str>,
 }
 
+impl Software {
+    /// The release of librdkafka, which a binding appends to its own as in `2.3.1-rdkafka-2.3.0`.
+    pub(crate) fn librdkafka_release(&self) -> Option<[u32; 3]> {
+        let own = (&*self.name == "librdkafka").then_some(&*self.version);
+        let release = self.version.split_once("rdkafka-").map(|(_, release)| release).or(own)?;
+        let mut numbers = release.split(['.', '-']).map(|number| number.parse().ok());
+        Some([numbers.next()??, numbers.next()??, numbers.next()??])
+    }
+}
+
 /// The first ApiVersions version with the client software fields.
 const MIN_VERSION_WITH_SOFTWARE: i16 = 3;
 
@@ -49,4 +59,23 @@ pub fn software(
         }
     }
     by_connection
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_release_of_librdkafka_is_not_that_of_its_binding() {
+        for (name, version, release) in [
+            ("librdkafka", "2.0.2", Some([2, 0, 2])),
+            ("librdkafka", "2.10.0-RC1", Some([2, 10, 0])),
+            ("confluent-kafka-python", "2.16.2-rdkafka-2.6.0", Some([2, 6, 0])),
+            ("confluent-kafka-go", "2.3.0", None),
+            ("apache-kafka-java", "2.4.1", None),
+        ] {
+            let software = Software { name: name.into(), version: version.into() };
+            assert_eq!(software.librdkafka_release(), release, "{name} {version}");
+        }
+    }
 }

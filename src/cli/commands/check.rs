@@ -1,9 +1,9 @@
 //! `check`: reports problems in a capture, log segment or index file.
 
-use std::fmt::Write;
+use std::{collections::HashMap, fmt::Write};
 
 use crate::analysis::check::{
-    Cited, Coverage, Entry, Evidence, Extent, Options, Places, Root, check_beside,
+    Cited, Coverage, Entry, Evidence, Extent, Options, Places, Root, Severity, check_beside,
     check_index_file, check_logs,
 };
 use crate::analysis::history::endings::Endings;
@@ -29,7 +29,7 @@ use crate::output::render::{
 };
 use crate::protocol::event::counted;
 use crate::source::log_segment::Logs;
-use crate::source::session::Exchange;
+use crate::source::session::{Exchange, Index};
 
 /// Maximum number of exchanges listed per finding, without `--all`.
 const MAX_LISTED_EXCHANGES: usize = 5;
@@ -84,7 +84,12 @@ fn run_on_capture(
         });
     let places = Places::in_capture(&session, &index, &printed_evidence(args, &entries));
     print_entries(args, &entries, &places, output)?;
-    if let Some(clients) = clients.filter(|_| !entries.is_empty() || !index.is_empty()) {
+    let has_facts = |clients: &Clients<'_>| {
+        let has_attempts = clients.accounts.iter().any(|it| it.activity.has_failed_attempts());
+        !entries.is_empty() || !index.is_empty() || has_attempts
+    };
+    if let Some(mut clients) = clients.filter(has_facts) {
+        link_findings(&mut clients, &entries, &index);
         let connections = index.connections();
         let n_silent = connections.iter().filter(|connection| connection.n_exchanges == 0).count();
         let others = match n_silent {
@@ -116,6 +121,36 @@ fn run_on_capture(
     }
     let worst = entries.iter().map(Entry::severity).max();
     Ok(args.fail_on.outcome(worst))
+}
+
+/// Gives each client the first warning or error that is about it. A host without a client id is
+/// known by its connections.
+fn link_findings(clients: &mut Clients<'_>, entries: &[Entry], index: &Index) {
+    let (mut by_id, mut by_host) = (HashMap::new(), HashMap::new());
+    let failures = entries.iter().filter(|entry| entry.severity() > Severity::Note);
+    for (entry_idx, entry) in failures.enumerate() {
+        // The evidence of an incident may be another client's.
+        let ids: Vec<&str> = match &entry.root {
+            Root::Incident(incident) => incident.scope.client_ids.iter().map(|id| &**id).collect(),
+            Root::Finding(finding) => {
+                let cited = finding.evidence.iter().filter_map(|it| index.exchange(it.n? as usize));
+                cited.filter_map(|exchange| Some(index.name(exchange.client_id?))).collect()
+            }
+        };
+        for id in ids {
+            by_id.entry(id).or_insert(entry_idx);
+        }
+        let cited = entry.evidence().iter().filter_map(|it| index.connection(it.connection?));
+        for connection in cited.filter(|connection| connection.n_exchanges == 0) {
+            by_host.entry(Some(connection.client.addr)).or_insert(entry_idx);
+        }
+    }
+    for account in &mut clients.accounts {
+        account.finding = match account.client.id {
+            "" => by_host.get(&account.client.address).copied(),
+            id => by_id.get(id).copied(),
+        };
+    }
 }
 
 fn run_on_logs(args: &CheckArgs, logs: &Logs, output: &mut Output) -> anyhow::Result<Outcome> {

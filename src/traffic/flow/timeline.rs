@@ -21,9 +21,6 @@ const MIN_RTO: i64 = 200_000_000;
 /// Just below the initial retransmission timeout of one second (RFC 6298 section 2.1).
 const MIN_SYN_TIMEOUT: i64 = 900_000_000;
 
-/// A pause that ends a turn of request and response.
-const MIN_SILENCE: i64 = 1_000_000_000;
-
 /// One Ethernet segment. The congestion window never holds back a sender with less in flight.
 const MAX_SMALL_FLIGHT: u32 = 1460;
 
@@ -50,8 +47,6 @@ pub(crate) struct Timeline {
     pub(crate) close: Option<(i64, End, Close)>,
     /// The end that closed first had acknowledged no data by then.
     pub(crate) is_closed_unread: bool,
-    /// The end whose data followed the last second of silence.
-    pub(crate) resumed_by: Option<End>,
     /// Why the proxy ended the connection.
     pub(crate) reset_cause: Option<Box<ResetCause>>,
     /// When each end last sent new data.
@@ -79,7 +74,8 @@ pub(crate) enum Handshake {
     NotCaptured,
     /// A SYN, with nothing to show what became of it.
     Sent,
-    /// The SYN or SYN-ACK was retransmitted, and no other segment but a RST followed.
+    /// The client retransmitted its SYN, and no other segment but a SYN-ACK or RST followed. If the
+    /// client's side was not captured, a retransmitted SYN-ACK stands for that.
     TimedOut,
     /// A RST answered the SYN.
     Refused,
@@ -122,7 +118,7 @@ pub(super) struct TimelineRecorder {
     timeline: Timeline,
     senders: Both<SenderState>,
     origin: Origin,
-    /// From the first SYN-ACK to the last SYN or SYN-ACK.
+    /// From the first SYN-ACK to the last sign that the client was still trying to connect.
     answered_syns: Option<RangeInclusive<i64>>,
 }
 
@@ -282,9 +278,13 @@ impl TimelineRecorder {
     fn record_syn(&mut self, segment: &Segment, from: End) {
         self.origin.record_syn(segment);
         let (time, start) = (segment.payload.time, self.timeline.start);
-        let answered = self.answered_syns.as_ref().map(|syns| *syns.start());
-        let answered = answered.or(segment.flags.has(Flags::ACK).then_some(time));
-        self.answered_syns = answered.map(|answered| answered..=time);
+        // A server repeats its SYN-ACK to a port scanner too, which never repeats its SYN.
+        let is_retry = !segment.flags.has(Flags::ACK) || self.timeline.lacks_syn;
+        match &mut self.answered_syns {
+            Some(syns) if is_retry => *syns = *syns.start()..=time,
+            None if segment.flags.has(Flags::ACK) => self.answered_syns = Some(time..=time),
+            _ => {}
+        }
         // The attempt goes on after a RST that rejects only a SYN-ACK.
         if self.is_in_handshake()
             && self.timeline.close.take_if(|&mut (_, closer, _)| closer == from).is_some()
@@ -393,10 +393,6 @@ impl TimelineRecorder {
             sender.hole = open.or(Some((time, next, segment.seq)));
         }
         self.timeline.sizes.of_mut(from).sent(len, end);
-        let latest = last_data.max(*self.timeline.last_data.of(from.other()));
-        if latest.is_some_and(|latest| time.saturating_sub(latest) >= MIN_SILENCE) {
-            self.timeline.resumed_by = Some(from);
-        }
         *self.timeline.last_data.of_mut(from) = Some(time);
         self.timeline.acks.of_mut(from).sent(end, time);
         if std::mem::take(&mut sender.is_at_start) && is_in_order {

@@ -13,7 +13,7 @@ const ALERT_LENS: [u16; 2] = [19, 35];
 /// How far a connection got, and the alert that ended it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Outline {
-    records: Vec<(Peer, ContentType, u16)>,
+    records: Vec<Record>,
     /// For the client and the server: the start of the next header, and the bytes before it.
     cursors: [(Vec<u8>, usize); 2],
     /// Some records are not listed.
@@ -22,9 +22,18 @@ pub(crate) struct Outline {
     pub(crate) alert: Option<(Peer, Alert)>,
 }
 
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Record {
+    pub(crate) from: Peer,
+    /// When its header was captured.
+    pub(crate) time: i64,
+    kind: ContentType,
+    len: u16,
+}
+
 impl Outline {
-    /// Processes the next bytes sent by `from`.
-    pub(crate) fn push(&mut self, from: Peer, bytes: &[u8]) {
+    /// Processes the next bytes sent by `from`, which were captured at `time`.
+    pub(crate) fn push(&mut self, from: Peer, bytes: &[u8], time: i64) {
         let [client, server] = &mut self.cursors;
         let (header, n_left) = if from == Peer::Client { client } else { server };
         let mut rest = bytes;
@@ -38,13 +47,24 @@ impl Outline {
             if header.len() == RecordHeader::LEN {
                 match RecordHeader::read(&std::mem::take(header)) {
                     Some(record) if self.records.len() < MAX_RECORDS => {
-                        self.records.push((from, record.kind, record.len as u16));
+                        let (kind, len) = (record.kind, record.len as u16);
+                        self.records.push(Record { from, time, kind, len });
                         *n_left = record.len;
                     }
                     _ => self.is_partial = true,
                 }
             }
         }
+    }
+
+    /// The outline without what `peer` sent after `time`.
+    pub(crate) fn until(&self, peer: Peer, time: i64) -> Outline {
+        let mut outline = self.clone();
+        outline.records.retain(|record| record.from != peer || record.time <= time);
+        // A fatal alert is its sender's last record.
+        let is_cut = outline.records.len() < self.records.len();
+        outline.alert.take_if(|&mut (from, _)| from == peer && is_cut);
+        outline
     }
 
     /// The sender and length of each record of type `application_data`, which in TLS 1.3 includes
@@ -58,19 +78,24 @@ impl Outline {
         ALERT_LENS.contains(&len)
     }
 
-    /// The sender of each encrypted record before the first alert, such as a `close_notify`, and the
-    /// sender of that alert.
-    pub(crate) fn until_alert(&self, is_tls13: bool) -> (Vec<Peer>, Option<Peer>) {
-        let mut senders = Vec::new();
-        for &(from, kind, len) in &self.records {
-            let is_encrypted = kind == ContentType::APPLICATION_DATA;
-            if kind == ContentType::ALERT || is_encrypted && is_tls13 && Outline::is_alert_len(len)
+    /// The encrypted records before the first alert, such as a `close_notify`, and that alert.
+    pub(crate) fn until_alert(&self, is_tls13: bool) -> (Vec<Record>, Option<Record>) {
+        let mut records = Vec::new();
+        for &record in &self.records {
+            let is_encrypted = record.kind == ContentType::APPLICATION_DATA;
+            if record.kind == ContentType::ALERT
+                || is_encrypted && is_tls13 && Outline::is_alert_len(record.len)
             {
-                return (senders, Some(from));
+                return (records, Some(record));
             }
-            senders.extend(is_encrypted.then_some(from));
+            records.extend(is_encrypted.then_some(record));
         }
-        (senders, None)
+        (records, None)
+    }
+
+    /// When `peer` sent its last listed record.
+    pub(crate) fn last_time(&self, peer: Peer) -> Option<i64> {
+        Some(self.records.iter().rfind(|record| record.from == peer)?.time)
     }
 
     /// The sender and length of each record of type `handshake`.
@@ -79,7 +104,7 @@ impl Outline {
     }
 
     fn of_type(&self, kind: ContentType) -> impl Iterator<Item = (Peer, u16)> {
-        let records = self.records.iter().filter(move |record| record.1 == kind);
-        records.map(|&(from, _, len)| (from, len))
+        let records = self.records.iter().filter(move |record| record.kind == kind);
+        records.map(|record| (record.from, record.len))
     }
 }

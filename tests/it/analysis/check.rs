@@ -1,6 +1,7 @@
 //! `check`: findings, false positives and exit status.
 
 mod advice;
+mod failed_attempts;
 mod healthy;
 mod incidents_groups;
 mod incidents_network;
@@ -10,6 +11,7 @@ mod members;
 mod no_progress;
 mod partial;
 mod reach;
+mod reactions;
 mod reads;
 mod survival;
 mod symptoms;

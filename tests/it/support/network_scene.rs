@@ -236,3 +236,29 @@ pub(crate) fn stall(n_brokers: usize, stalled: usize, start: usize, length: usiz
     }
     net
 }
+
+/// A TLS record with `len` encrypted bytes. One of 19 bytes is an alert.
+pub(crate) fn tls_record(len: u16) -> Vec<u8> {
+    [&[23, 3, 3][..], &len.to_be_bytes(), &vec![7; len.into()]].concat()
+}
+
+/// The ClientHello or ServerHello of TLS 1.3.
+pub(crate) fn tls_hello(from: usize) -> Vec<u8> {
+    let (kind, choices): (u8, &[u8]) = match from {
+        CLIENT => (1, &[0, 2, 0x13, 1, 1, 0, 0, 0]),
+        _ => (2, &[0x13, 1, 0, 0, 6, 0, 43, 0, 2, 3, 4]),
+    };
+    let body = [&[3, 3][..], &[7; 32], &[0], choices].concat();
+    let len = body.len() as u8;
+    [&[22, 3, 3, 0, len + 4, kind, 0, 0, len][..], &body].concat()
+}
+
+/// The packets of a TLS 1.3 handshake, and of `n_requests` answered requests.
+pub(crate) fn tls_session(n_requests: usize) -> Vec<(usize, Vec<u8>)> {
+    let mut packets = vec![(CLIENT, tls_hello(CLIENT)), (SERVER, tls_hello(SERVER))];
+    packets.extend([(SERVER, tls_record(1_197)), (CLIENT, tls_record(69))]);
+    for _ in 0..n_requests {
+        packets.extend([(CLIENT, tls_record(59)), (SERVER, tls_record(96))]);
+    }
+    packets
+}

@@ -62,6 +62,9 @@ impl TcpConnection<'_> {
             Handshake::TimedOut => {
                 ("timed out", SegmentRef::first(self.n, Sign::Retransmission, None))
             }
+            Handshake::Sent => {
+                ("got no answer to its SYN", SegmentRef::first(self.n, Sign::Any, None))
+            }
             _ => ("was accepted but not served", self.failure()),
         };
         let detail = format!("connection to {} {outcome}", self.info.server);

@@ -33,6 +33,7 @@ pub(super) use causes::Causes;
 pub(crate) use incident::{Circumstance, Incident, Scope};
 pub(super) use kind::IncidentKind;
 pub(super) use nearby_errors::{Warning, nearby_errors};
+pub(crate) use phrases::list;
 
 use std::{panic::resume_unwind, thread};
 

@@ -20,7 +20,7 @@ pub(super) fn occasions(lengths: &[i64]) -> String {
 }
 
 /// Lists the first three names and counts the rest, e.g. `a, b, c and 2 more`.
-pub(super) fn list(names: impl IntoIterator<Item = impl ToString>) -> String {
+pub(crate) fn list(names: impl IntoIterator<Item = impl ToString>) -> String {
     const MAX_LISTED: usize = 3;
     let mut names = names.into_iter();
     let mut items = Vec::from_iter(names.by_ref().take(MAX_LISTED).map(|name| name.to_string()));

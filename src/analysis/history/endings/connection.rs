@@ -3,12 +3,12 @@
 use std::{net::IpAddr, sync::LazyLock};
 
 use super::{ConnectionFailure, Ending, MAX_REACTION, Outcome, Reason};
-use crate::analysis::history::periods::Period;
+use crate::analysis::history::periods::{Period, is_reaction};
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{
-    Close, Connection, Endpoint, Exchange, Handshake, Index, Protocol, Session, StallCause, Status,
-    Timeline, canonical, canonical_server,
+    Close, Connection, Endpoint, Exchange, Handshake, Index, Outline, Peer, Protocol, Session,
+    StallCause, Status, Timeline, canonical, canonical_server,
 };
 
 /// How long data must stay unacknowledged for a connection to count as abandoned: two
@@ -62,10 +62,13 @@ impl<'a> TcpConnection<'a> {
             }
         }
         let finished = connections.iter().filter(|connection| connection.is_finished());
-        let capture_start = finished.map(|connection| connection.tcp.start).min().unwrap_or(0);
+        let capture = finished
+            .map(|connection| Period::new(connection.tcp.start, connection.tcp.end))
+            .reduce(Period::union)
+            .unwrap_or(Period::at(0));
         for connection in &mut connections {
-            connection.ending = connection.find_ending(capture_start);
-            connection.ending.failure = ConnectionFailure::of(connection);
+            connection.ending = connection.find_ending(capture.start);
+            connection.ending.failure = ConnectionFailure::of(connection, capture.end);
         }
         connections
     }
@@ -80,9 +83,8 @@ impl<'a> TcpConnection<'a> {
         let sent =
             cause.map(|exchange| exchange.time()).or(last_sent.filter(|_| last_sent > heard));
         let is_abandoned = self.is_abandoned(sent);
-        let is_rejected =
-            |&sent: &i64| self.server_close().is_some_and(|(time, _)| time - sent <= MAX_REACTION);
-        let sent = sent.filter(|sent| pending.is_some() || is_abandoned || is_rejected(sent));
+        let sent =
+            sent.filter(|&sent| pending.is_some() || is_abandoned || self.is_closed_upon(sent));
         let closed = self.tcp.close.map(|(time, ..)| time);
         let end = sent.into_iter().chain(closed).min().filter(|_| self.is_established());
         let earlier =
@@ -130,6 +132,21 @@ impl<'a> TcpConnection<'a> {
             && sent.is_some_and(|sent| self.tcp.end - sent >= MIN_ABANDONED)
     }
 
+    /// Whether the server closed the connection in reaction to something at `time`.
+    pub(super) fn is_closed_upon(&self, time: i64) -> bool {
+        self.server_close().is_some_and(|(closed, _)| is_reaction(time, closed, MAX_REACTION))
+    }
+
+    /// The TLS records that can explain the end: not those that one end sent after the other's close.
+    pub(super) fn records_before_close(&self) -> Option<Outline> {
+        let outline = self.index.tls_outline(self.n)?;
+        Some(match (self.client_close(), self.server_close()) {
+            (Some(closed), _) => outline.until(Peer::Server, closed),
+            (_, Some((closed, _))) => outline.until(Peer::Client, closed),
+            (None, None) => outline.clone(),
+        })
+    }
+
     /// Whether indexing has finished with the connection, so that its TCP events and counts are
     /// final.
     pub(crate) fn is_finished(&self) -> bool {
@@ -149,7 +166,8 @@ impl<'a> TcpConnection<'a> {
         let (closed, _) = self.server_close()?;
         let mut open = self.exchanges().rev().take_while(|exchange| exchange.response.is_none());
         open.find(|exchange| {
-            exchange.api_key() == ApiKey::PRODUCE && !exchange.answered && exchange.time() <= closed
+            let is_complete = exchange.request.is_some_and(|sent| sent.last_time <= closed);
+            exchange.api_key() == ApiKey::PRODUCE && !exchange.answered && is_complete
         })
     }
 
@@ -194,11 +212,16 @@ impl<'a> TcpConnection<'a> {
     }
 
     /// Whether the attempt was refused or timed out.
-    pub(crate) fn has_failed(&self) -> bool {
+    pub(crate) fn never_connected(&self) -> bool {
         matches!(
             self.ending.failure,
             Some(ConnectionFailure::Refused | ConnectionFailure::TimedOut)
         )
+    }
+
+    /// Whether the server accepted the connection, and closed it without sending anything.
+    pub(crate) fn is_dropped(&self) -> bool {
+        self.ending.failure == Some(ConnectionFailure::Dropped)
     }
 
     /// Whether the attempt timed out although the server answered its SYN.
@@ -234,7 +257,7 @@ impl<'a> TcpConnection<'a> {
     /// forwarded it, or the broker refused it or let it time out.
     pub(crate) fn is_like_direct(&self) -> bool {
         let cause = self.tcp.reset_cause.as_ref();
-        cause.is_none_or(|cause| self.has_failed() && !cause.is_skipped)
+        cause.is_none_or(|cause| self.never_connected() && !cause.is_skipped)
     }
 
     /// Whether the server answered a ClientHello.

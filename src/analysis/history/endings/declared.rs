@@ -59,7 +59,7 @@ fn refusal_time(connection: &TcpConnection<'_>) -> Option<i64> {
         .filter(|&sent| sent <= closed)
         .or_else(|| Some(connection.last_unacknowledged()?.time()))?;
     let due = sent.max(connection.last_heard().unwrap_or(sent));
-    (closed.saturating_sub(due) <= MAX_REACTION).then_some(due)
+    connection.is_closed_upon(due.min(closed)).then_some(due)
 }
 
 fn response(session: &Session, exchange: &Exchange) -> Option<Fields> {

@@ -5,14 +5,13 @@
 
 use std::fmt;
 
-use super::{ConnectionFailure, Reason, TcpConnection, declared::offers};
+use super::{Reason, TcpConnection, declared::offers};
 use crate::analysis::history::{fields::fields, usable::usable_exchange};
 use crate::protocol::schema::{ApiKey, Direction, error_codes::ILLEGAL_SASL_STATE};
 use crate::source::session::{Exchange, Protocol, Session};
 
-/// Ports up to this number belong to other services, so a ClientHello that is rejected there says
-/// nothing about Kafka.
-const MAX_WELL_KNOWN_PORT: u16 = 1023;
+/// Ports up to this number belong to other services, so TLS that fails there says nothing about Kafka.
+pub(crate) const MAX_WELL_KNOWN_PORT: u16 = 1023;
 
 /// The content type of a TLS alert, which precedes the major version 3 (RFC 8446 section 5.1).
 const TLS_ALERT: u8 = 21;
@@ -74,8 +73,7 @@ impl Listener {
     fn of(connections: &[TcpConnection<'_>]) -> Listener {
         let mut listener = Listener::default();
         for connection in connections {
-            listener.closes_unread |= connection.ending.failure == Some(ConnectionFailure::Dropped)
-                && connection.tcp.is_closed_unread;
+            listener.closes_unread |= connection.is_dropped() && connection.tcp.is_closed_unread;
             listener.serves_tls |= connection.has_tls_session();
             listener.serves_plaintext |= connection.info.tls.is_none()
                 && connection.exchanges().any(|exchange| exchange.response.is_some());
@@ -112,9 +110,7 @@ fn tls_rejection(connection: &TcpConnection<'_>, listener: &Listener) -> Option<
     let sent = *connection.tcp.head.of(client);
     let received = *connection.tcp.head.of(client.other());
     // A server that has received nothing has not judged the protocol.
-    let is_dropped = connection.is_server_silent()
-        && connection.server_close().is_some()
-        && !connection.tcp.is_closed_unread;
+    let is_dropped = connection.is_dropped() && !connection.tcp.is_closed_unread;
     Some(if connection.starts_with_tls() {
         // A plaintext broker reads a TLS record header as a request size above
         // `socket.request.max.bytes`, and closes the connection.
@@ -156,14 +152,14 @@ fn sasl_rejection(
     } else {
         // A write with `acks=0` never gets a response, so a close after such a write counts only if
         // other connections show that the port uses SASL.
-        let is_dropped = connection.is_fully_captured()
-            && connection.server_close().is_some()
+        let is_closed = connection.is_fully_captured()
+            && connection.server_close().is_some_and(|(closed, _)| first.time() <= closed)
             && !connection.tcp.is_closed_unread
             && connection
                 .exchanges()
                 .all(|exchange| exchange.n < first.n || exchange.response.is_none())
             && (first.answered || listener.serves_sasl);
-        let is_suspect = (is_dropped || is_illegal)
+        let is_suspect = (is_closed || is_illegal)
             && !listener.serves_without_sasl
             && !is_api(&first, ApiKey::SASL_AUTHENTICATE)
             && is_supported(session, connection, &first, listener);

@@ -3,6 +3,7 @@
 //!
 //! Invariant: a [`Reason`] needs evidence; a close that several causes could explain has none.
 
+mod brokers;
 mod connection;
 mod declared;
 mod failure;
@@ -15,9 +16,10 @@ use std::cell::OnceCell;
 
 use foldhash::HashSet;
 
+pub(crate) use brokers::{Brokers, Standing};
 pub(crate) use connection::{TcpConnection, is_kafka_address, is_kafka_name};
 pub(crate) use failure::ConnectionFailure;
-pub(crate) use mismatch::Mismatch;
+pub(crate) use mismatch::{MAX_WELL_KNOWN_PORT, Mismatch};
 pub(crate) use reasons::{Reason, is_removed};
 pub(crate) use restarts::{HANDOVER_ERRORS, is_expected as is_expected_in_restart, is_handover};
 pub(crate) use tls::{TlsCause, TlsFailure};

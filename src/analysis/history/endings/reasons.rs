@@ -75,7 +75,7 @@ pub(super) fn explain(connections: &mut [TcpConnection<'_>]) {
 fn evident_reason(connection: &TcpConnection<'_>) -> Option<Reason> {
     let earlier = connection.ending.reason;
     match &connection.tcp.reset_cause {
-        Some(_) if earlier == Some(Reason::Shutdown) && connection.has_failed() => earlier,
+        Some(_) if earlier == Some(Reason::Shutdown) && connection.never_connected() => earlier,
         Some(cause) => Some(Reason::NotForwarded(cause.failure.kind)),
         None => earlier.or_else(|| TlsFailure::of(connection).map(Reason::Tls)),
     }
@@ -128,7 +128,7 @@ impl<'c> Server<'c> {
             return false;
         };
         let is_reaction = write.request.is_some_and(|request| {
-            request.is_fully_captured() && closed.saturating_sub(request.last_time) <= MAX_REACTION
+            request.is_fully_captured() && connection.is_closed_upon(request.last_time)
         });
         is_reaction
             && connection.ending.pending.is_none_or(|n| n > write.n)
@@ -143,6 +143,8 @@ impl<'c> Server<'c> {
         let request = pending.and_then(|exchange| exchange.request);
         let last_data = request.map(|request| request.last_time).max(connection.last_heard());
         let due = last_data.unwrap_or(sent).max(sent);
+        // The close follows the request's first byte, but a broker that rejects the size prefix does
+        // not wait for the last.
         let is_late =
             connection.server_close().is_some_and(|(closed, _)| closed - due > MAX_REACTION);
         if !connection.is_kafka || is_late {
@@ -196,7 +198,8 @@ impl<'c> Server<'c> {
     /// Whether the first connection attempt after `time` failed, or had to retransmit its SYN.
     fn is_down(&self, time: i64) -> bool {
         self.next_connection(time).is_some_and(|next| {
-            next.has_failed() || next.tcp.stalls.iter().any(|stall| stall.start == next.tcp.start)
+            next.never_connected()
+                || next.tcp.stalls.iter().any(|stall| stall.start == next.tcp.start)
         })
     }
 

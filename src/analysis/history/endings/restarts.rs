@@ -85,17 +85,19 @@ pub(super) fn explain<'t>(
         })
     };
     let shutdowns: Vec<_> = stops.into_iter().filter(is_controlled).collect();
-    let last_failed = connections.iter().rfind(|connection| connection.has_failed());
+    let last_failed = connections.iter().rfind(|connection| connection.never_connected());
     let moved = shutdowns
         .last()
         .filter(|stop| stop.back.is_none())
         .zip(last_failed)
         .and_then(|(stop, attempt)| relisted(topology(), attempt.server(), stop.time));
     for connection in connections {
-        if connection.has_failed() && moved.is_some_and(|time| connection.tcp.end > time + SPREAD) {
+        if connection.never_connected()
+            && moved.is_some_and(|time| connection.tcp.end > time + SPREAD)
+        {
             continue;
         }
-        let failed = connection.has_failed().then_some(connection.tcp.start);
+        let failed = connection.never_connected().then_some(connection.tcp.start);
         let time = connection.server_close().map(|(time, _)| time).or(failed);
         let earlier = shutdowns.partition_point(|stop| Some(stop.time) <= time);
         // A connection that was opened before the broker returned ended because of the shutdown,

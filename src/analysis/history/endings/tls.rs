@@ -3,6 +3,7 @@
 use std::fmt;
 
 use super::{MAX_REACTION, TcpConnection};
+use crate::analysis::history::periods::is_reaction;
 use crate::source::session::{Alert, Outline, Peer, Version};
 
 /// A TLS record with a certificate has more than this many bytes; a key exchange or a first Kafka
@@ -37,7 +38,7 @@ pub(crate) enum TlsCause {
 
 impl TlsFailure {
     pub(super) fn of(connection: &TcpConnection<'_>) -> Option<TlsFailure> {
-        let outline = connection.index.tls_outline(connection.n)?;
+        let outline = connection.records_before_close()?;
         let facts = connection.info.tls.unwrap_or_default();
         let is_tls13 = facts.chosen.is_some_and(|(version, _)| version == Version::TLS13);
         let is_client = |record: &(Peer, u16)| record.0 == Peer::Client;
@@ -73,7 +74,7 @@ impl TlsFailure {
             };
             return Some(failure(from == Peer::Client, true, cause));
         }
-        let (closed, ..) = connection.tcp.close?;
+        connection.tcp.close?;
         let is_whole =
             connection.is_fully_captured() && !outline.is_partial && connection.has_tls_session();
         if !is_whole || !connection.is_kafka || connection.info.n_exchanges > 0 {
@@ -93,15 +94,19 @@ impl TlsFailure {
         // A broker that accepts the handshake sends a session ticket or a response.
         // Its alert may also answer the `close_notify` of a client that did not wait for those.
         let has_client_left = sent.get(1).is_some_and(is_alert)
-            || outline.until_alert(is_tls13).1 == Some(Peer::Client);
-        if is_only_alert(&replies) && !has_client_left {
+            || outline.until_alert(is_tls13).1.is_some_and(|alert| alert.from == Peer::Client);
+        if has_client_left {
+            return None;
+        }
+        if is_only_alert(&replies) {
             return Some(failure(false, true, client_certificate));
         }
-        // Node.js verifies the certificate after the handshake, and closes without an alert.
+        // Node.js closes without an alert once it has seen the certificate. In TLS 1.3 it has then
+        // not sent its Finished message, as a client that accepts the certificate has.
         let has_certificate = !is_tls13 || outline.encrypted().any(|record| !is_client(&record));
-        let is_unused = sent.iter().filter(|len| !is_alert(len)).count() <= usize::from(is_tls13);
-        let is_prompt = connection.last_heard().is_some_and(|heard| closed - heard <= MAX_REACTION);
-        (has_certificate && is_unused && is_prompt && connection.client_close().is_some())
+        let heard = outline.last_time(Peer::Server)?;
+        let is_prompt = is_reaction(heard, connection.client_close()?, MAX_REACTION);
+        (has_certificate && sent.is_empty() && is_prompt)
             .then(|| failure(true, false, TlsCause::BrokerCertificate))
     }
 }

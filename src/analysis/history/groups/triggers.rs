@@ -9,6 +9,7 @@ use super::{
     rebalance::{Rebalance, Trigger},
 };
 use crate::analysis::history::defaults::{MAX_POLL_INTERVAL, SESSION_TIMEOUT};
+use crate::analysis::history::periods::is_reaction;
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::schema::error_codes::*;
 
@@ -68,7 +69,7 @@ pub(super) fn rebalances(group: &Group, poll_timeouts: &[PollTimeout]) -> Vec<Re
             candidates.extend(earlier);
             candidates.retain(|change| {
                 change.trigger == Trigger::PollTimeout
-                    || epoch.start - change.time <= REPLACEMENT_PERIOD
+                    || is_reaction(change.time, epoch.start, REPLACEMENT_PERIOD)
             });
         }
         rebalances.push(rebalance(epoch_idx, epoch, &candidates));

@@ -50,7 +50,7 @@ pub(super) fn find<'a>(
             failed: Vec::new(),
             was_reached: false,
         });
-        if connection.has_failed() {
+        if connection.never_connected() {
             attempts.failed.push(connection);
         } else if connection.is_established() {
             attempts.failed.clear();

@@ -7,7 +7,9 @@
 mod requests;
 mod unintended;
 
-pub(crate) use requests::{RequestClass, allowed_wait, is_intended_wait};
+pub(crate) use requests::{
+    RequestClass, allowed_wait, is_intended_wait, is_wait_unknown, wait_field,
+};
 pub(crate) use unintended::UnintendedWait;
 
 use crate::protocol::event::MILLISECOND;
@@ -103,6 +105,9 @@ impl Wait {
             .map_or(0, |previous| throttle(index, &previous));
         split.until(WaitPart::Throttle, free.saturating_add(muted));
         split.take(WaitPart::Throttle, held_by_quota(index, exchange));
+        if is_wait_unknown(session, exchange) && allowed_wait(session, index, exchange) < i64::MAX {
+            split.until(WaitPart::Unknown, end);
+        }
         split.take(WaitPart::Intended, allowed_wait(session, index, exchange));
         if timeline.is_some_and(|tcp| is_held_back(tcp, connection.client_end().other(), end)) {
             split.until(WaitPart::Network, end);

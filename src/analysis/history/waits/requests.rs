@@ -4,7 +4,7 @@ use std::iter;
 
 use crate::analysis::history::defaults::{FETCH_MAX_WAIT, MAX_POLL_INTERVAL};
 use crate::protocol::event::{MILLISECOND, Node, Scope, Value};
-use crate::protocol::schema::{ApiKey, Direction};
+use crate::protocol::schema::{ApiKey, Catalogue, Definition, Direction};
 use crate::source::session::{Exchange, Index, Session};
 
 /// The shortest latency that can be an intended wait. Serving any request may take this long.
@@ -89,6 +89,26 @@ pub(crate) fn allowed_wait(session: &Session, index: &Index, exchange: &Exchange
         }
     };
     ms.unwrap_or(0).max(0) * MILLISECOND
+}
+
+/// The field in which a request says how long the broker may hold it.
+pub(crate) fn wait_field(api: ApiKey) -> &'static str {
+    match api {
+        ApiKey::FETCH | ApiKey::SHARE_FETCH => "MaxWaitMs",
+        ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP => "RebalanceTimeoutMs",
+        _ => "TimeoutMs",
+    }
+}
+
+/// Whether the capture lacks the [`wait_field`] of a request, so that any wait may be intended.
+pub(crate) fn is_wait_unknown(session: &Session, exchange: &Exchange) -> bool {
+    let api = exchange.api_key();
+    let name = wait_field(api);
+    let has_field = |it: &Definition| it.fields.iter().any(|it| it.name.eq_ignore_ascii_case(name));
+    exchange.request.is_some_and(|request| !request.is_fully_captured() && request.ended.is_none())
+        && !matches!(api, ApiKey::PRODUCE | ApiKey::LIST_OFFSETS)
+        && Catalogue::current().api(api, Direction::Request).is_some_and(has_field)
+        && integers(session, exchange, [name]) == [None]
 }
 
 /// Whether the latency of an exchange is waiting by design: a JoinGroup or SyncGroup that waited

@@ -6,7 +6,7 @@
 
 use std::{cell::LazyCell, iter};
 
-use super::{Wait, WaitPart, allowed_wait};
+use super::{Wait, WaitPart, allowed_wait, is_wait_unknown};
 use crate::analysis::history::{endings::TcpConnection, periods::Period};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index, Session};
@@ -43,6 +43,7 @@ impl UnintendedWait {
             _ if nanos_in(part) == 0 => 0,
             WaitPart::Intended | WaitPart::Throttle => 0,
             WaitPart::Queue | WaitPart::Unknown if *is_excused => 0,
+            WaitPart::Unknown if is_wait_unknown(session, exchange) => 0,
             // If the capture missed a TCP acknowledgment, the time of a long poll is classed as
             // unknown, although the request allowed it.
             WaitPart::Unknown => {

@@ -13,8 +13,8 @@ use super::{
 };
 use crate::analysis::history::{
     ExchangeFilter, History,
-    endings::{TcpConnection, is_expected_in_restart},
-    offsets::{ClientKey, JumpCause},
+    endings::{Brokers, Standing, TcpConnection, is_expected_in_restart},
+    offsets::{ClientKey, JumpCause, Position},
     periods::{Period, Periods},
 };
 use crate::protocol::event::SECOND;
@@ -123,16 +123,26 @@ impl<'a> Builder<'_, 'a> {
             sole_clients.entry(client.address).and_modify(|sole| *sole = None).or_insert(Some(idx));
         }
         let all = &history.endings.connections;
-        let brokers: HashSet<_> = all
-            .iter()
-            .filter(|connection| connection.is_kafka)
-            .map(|connection| connection.info.server)
-            .collect();
+        let kafka = || all.iter().filter(|connection| connection.is_kafka);
+        let servers: HashSet<_> = kafka().map(|connection| connection.info.server).collect();
+        let client_hosts: HashSet<_> = kafka().map(TcpConnection::host).collect();
+        let attempts = history.endings.attempts();
+        let brokers = Brokers::of(history, &attempts);
+        let failed: HashSet<_> =
+            attempts.iter().filter(|it| it.never_connected()).map(|it| it.n).collect();
+        let is_to_broker = |connection: &TcpConnection<'_>| {
+            let server = connection.info.server;
+            // A Kafka client's bootstrap addresses need not be among the capture's brokers.
+            let is_attempt = failed.contains(&connection.n)
+                && brokers.standing(connection.server()).is_some_and(|standing| {
+                    standing == Standing::Broker || client_hosts.contains(&connection.host())
+                });
+            is_attempt || servers.contains(&server) || brokers.is_advertised(server)
+        };
         for connection in all {
             if self.relays.is_upstream(connection.n) {
                 continue;
             }
-            let server = connection.info.server;
             if let Some(last) = connection.exchanges().rfind(has_client_id) {
                 if let Some(draft) = self.sender(&last) {
                     draft.connected.push(connections::lifetime(connection));
@@ -140,7 +150,7 @@ impl<'a> Builder<'_, 'a> {
                     connections::add_end(&mut draft.activity, history, connection, &last);
                 }
             } else if let Some(end) = connections::end_without_requests(connection)
-                && (brokers.contains(&server) || history.topology.first_listing(server).is_some())
+                && is_to_broker(connection)
             {
                 let dialling =
                     history.topology.dialling_host(connection.host(), connection.server());
@@ -229,7 +239,14 @@ impl<'a> Builder<'_, 'a> {
         }
         let consumers = history.fetch_attribution().progress.values();
         for jump in consumers.flat_map(|progress| &progress.jumps) {
+            // A new owner starts at the committed offset, even if the old one had fetched beyond it.
+            let client_at = |at: Position| {
+                Some(ClientKey::of(history.index, &history.index.exchange(at.n as usize)?))
+            };
+            let is_takeover =
+                jump.cause == JumpCause::Uncommitted && client_at(jump.from) != client_at(jump.to);
             if jump.distance() < 0
+                && !is_takeover
                 && jump.cause != JumpCause::Reset
                 && let Some(draft) = self.sender_of(jump.to.n)
             {
@@ -248,7 +265,7 @@ impl<'a> Builder<'_, 'a> {
             let draft = self.drafts.get_mut(idx).filter(|draft| draft.is_selected);
             if let Some(draft) = draft.map(std::mem::take) {
                 let activity = draft.finish(&mut reader, client, lacks_brokers);
-                accounts.push(ClientAccount { client, activity });
+                accounts.push(ClientAccount { client, activity, finding: None });
             }
         }
         let recovery = Recovery::of(self.history, &mut accounts);

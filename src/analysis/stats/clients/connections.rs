@@ -8,7 +8,7 @@ use crate::analysis::history::{
     defaults::OFFSETS_COMMIT_TIMEOUT,
     endings::{Outcome, Reason, TcpConnection},
     periods::Period,
-    waits::allowed_wait,
+    waits::{allowed_wait, is_wait_unknown},
 };
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange, Protocol};
@@ -20,8 +20,10 @@ const MIN_OVERDUE: i64 = OFFSETS_COMMIT_TIMEOUT;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum ConnectionEnd {
     Refused,
-    /// The SYN got no answer.
+    /// The SYN was retransmitted in vain.
     Unanswered,
+    /// The only SYN has no answer in the capture.
+    Ignored,
     ClosedByBroker(Stage),
     ClosedByClient(Stage),
     /// The capture shows no close.
@@ -52,6 +54,12 @@ pub(crate) struct EndCount {
     pub(crate) allowed_waits: BTreeSet<i64>,
 }
 
+impl ConnectionEnd {
+    pub(crate) fn never_connected(self) -> bool {
+        matches!(self, ConnectionEnd::Refused | ConnectionEnd::Unanswered | ConnectionEnd::Ignored)
+    }
+}
+
 impl EndCount {
     pub(super) fn add(&mut self, connection: &TcpConnection<'_>) {
         self.count += 1;
@@ -78,14 +86,15 @@ pub(super) fn add_end(
     };
     let wait = until.saturating_sub(pending.time());
     let allowed = allowed_wait(history.session, history.index, &pending);
-    if is_open && wait.saturating_sub(allowed) < MIN_OVERDUE {
+    let is_known = !is_wait_unknown(history.session, &pending);
+    if is_open && (wait.saturating_sub(allowed) < MIN_OVERDUE || !is_known) {
         return;
     }
     let api = pending.api_key();
     let ends = activity.ends.entry(end_at(connection, Stage::Awaiting(api))).or_default();
     ends.add(connection);
     ends.waits.insert(wait);
-    if matches!(api, ApiKey::FETCH | ApiKey::SHARE_FETCH) && allowed > 0 {
+    if matches!(api, ApiKey::FETCH | ApiKey::SHARE_FETCH) && allowed > 0 && is_known {
         ends.allowed_waits.insert(allowed);
     }
 }
@@ -95,6 +104,7 @@ pub(super) fn end_without_requests(connection: &TcpConnection<'_>) -> Option<Con
     match connection.ending.outcome {
         Outcome::Refused => Some(ConnectionEnd::Refused),
         Outcome::TimedOut => Some(ConnectionEnd::Unanswered),
+        Outcome::Connecting => connection.ending.failure.map(|_| ConnectionEnd::Ignored),
         _ => {
             let protocol = connection.info.protocol.filter(|&known| known != Protocol::Unknown)?;
             Some(end_at(connection, Stage::Speaking(protocol.name())))

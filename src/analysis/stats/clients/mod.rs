@@ -36,6 +36,8 @@ pub(crate) struct Clients<'a> {
 pub(crate) struct ClientAccount<'a> {
     pub(crate) client: ClientKey<'a>,
     pub(crate) activity: Activity,
+    /// The index of the first warning or error of `check` that is about this client.
+    pub(crate) finding: Option<usize>,
 }
 
 #[derive(Default)]
@@ -70,6 +72,12 @@ pub(crate) struct Activity {
     /// a connection stayed open.
     pub(crate) connected: Vec<Period>,
     pub(crate) ends: BTreeMap<ConnectionEnd, EndCount>,
+}
+
+impl Activity {
+    pub(crate) fn has_failed_attempts(&self) -> bool {
+        self.ends.keys().any(|end| end.never_connected())
+    }
 }
 
 pub(crate) type RequestCounts = BTreeMap<ApiKey, u64>;

@@ -89,7 +89,7 @@ impl<'a> Decryptor<'a> {
                 let seq = run.seq.wrapping_add(skipped as u32);
                 connection.streams.of_mut(from).push(piece, seq);
                 let bytes = self.capture.bytes(piece.place, piece.len as usize);
-                connection.outline.push(peer, bytes);
+                connection.outline.push(peer, bytes, piece.time);
                 connection.tls.push(peer, bytes, keys, &mut self.output);
             }
         }

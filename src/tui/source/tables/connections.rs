@@ -49,7 +49,7 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
         counts.any(|it| it.retransmits > 0 || it.lost > 0)
     };
     let mut title = counted(rows.len(), "connection");
-    if let n @ 1.. = connections.iter().filter(|connection| connection.has_failed()).count() {
+    if let n @ 1.. = connections.iter().filter(|connection| connection.never_connected()).count() {
         title.push_str(&format!(", {n} failed to connect"));
     }
     TableData {

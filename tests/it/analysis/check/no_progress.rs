@@ -237,6 +237,8 @@ fn recordings_lead_with_their_cause_or_else_the_outcome() {
         ("mesh-broken", "tls", "internal_error"),
         ("join-cut", "rebalance-wait", "waited 29 s"),
         ("sidecar-refused", "produce-failures", " 1 of "),
+        ("connect-timeout-kafkajs", "no-progress", "closed by the client. The server accepted"),
+        ("scram-nonce-kcat", "auth-failures", "upgrade librdkafka to 2.6.1"),
     ] {
         let (status, report) = check(name);
         assert!(report.starts_with(&format!("warning [{kind}]")), "{name}: {report}");
@@ -257,11 +259,56 @@ fn recordings_without_a_failed_packet_have_no_warning() {
         ("impatient-tls-clients", None),
         ("idle-tls-closed", None),
         ("consumer-jobs", None),
+        ("draining-job-franz-go", None),
+        ("certificate-monitor-nagios", None),
+        ("certificate-monitor-openssl", None),
+        ("https-post-to-connect", Some("Only its port or name")),
     ] {
         let (_, report) = check(name);
         assert!(!report.contains("warning"), "{name}: {report}");
         assert_eq!(report.contains("[no-progress]"), note.is_some(), "{name}: {report}");
         assert!(note.is_none_or(|note| report.contains(note)), "{name}: {report}");
+    }
+}
+
+#[test]
+fn recordings_get_the_facts_that_they_show_and_no_others() {
+    for (name, fact, is_shown) in [
+        ("tls-idle-dropped-librdkafka", "idle timeout", true),
+        ("tls-black-hole-librdkafka", "idle timeout", false),
+        ("topic-ends-in-blank-java", "\"orders-20022 \"", true),
+        ("connect-timeout-kafkajs", "certificate", false),
+        ("headers-only", "[snap-cut]", true),
+        ("headers-only", "[slow-broker]", false),
+        ("headers-only", "[long-wait]", false),
+    ] {
+        let (_, report) = check(name);
+        assert_eq!(report.contains(fact), is_shown, "{name}: {report}");
+    }
+}
+
+#[test]
+fn a_job_that_receives_records_or_closes_its_session_has_not_timed_out() {
+    let records = json!([{"records": [{}]}]);
+    let found = json!({"Responses": [{"Topic": "orders", "Partitions": [{"Records": records}]}]});
+    for (request, response, is_job) in [
+        (json!({}), found, true),
+        (json!({"SessionId": 7, "SessionEpoch": -1}), json!({}), true),
+        (json!({"SessionId": 0, "SessionEpoch": -1}), json!({}), false),
+        (json!({"SessionId": 7, "SessionEpoch": 0}), json!({}), false),
+    ] {
+        let mut net = Network::new();
+        for _ in 0..5 {
+            let mut socket = net.bootstrap(1, 9092);
+            net.call(&mut socket, ("Fetch", 12), &request, &response);
+            let [fetch, _] = net.encode(("Fetch", 12), &json!({"MaxWaitMs": 10_000}), &json!({}));
+            net.packet(&mut socket, CLIENT, ".", &fetch);
+            net.packet(&mut socket, SERVER, ".", &[]);
+            net.wait(3_000);
+            net.close(&mut socket, CLIENT);
+            net.wait(100);
+        }
+        assert_eq!(net.findings().is_empty(), is_job, "{request}");
     }
 }
 

@@ -5,12 +5,11 @@ use crate::analysis::check::{
     evidence::SegmentRef,
     incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
 };
-use crate::analysis::history::endings::{Reason, TcpConnection, TlsCause, TlsFailure};
+use crate::analysis::history::endings::{
+    MAX_WELL_KNOWN_PORT, Reason, TcpConnection, TlsCause, TlsFailure,
+};
 use crate::protocol::event::{SECOND, counted};
 use crate::protocol::schema::Direction;
-
-/// Ports up to this number belong to other services, so a TLS alert there is not an incident.
-const MAX_WELL_KNOWN_PORT: u16 = 1023;
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Vec<Incident> {
     let by_host = group(connections, |connection| {

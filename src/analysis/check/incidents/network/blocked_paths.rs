@@ -34,7 +34,7 @@ pub(super) struct BlockedPath<'c> {
 pub(super) fn find<'c>(connections: &'c Connections<'c>) -> Vec<BlockedPath<'c>> {
     let mut paths = Vec::new();
     for (&server, connections) in &connections.by_server {
-        if !connections.iter().any(TcpConnection::has_failed) || !is_broker(connections) {
+        if !connections.iter().any(TcpConnection::never_connected) || !is_broker(connections) {
             continue;
         }
         let mut by_host: BTreeMap<IpAddr, Vec<_>> = BTreeMap::new();
@@ -43,7 +43,7 @@ pub(super) fn find<'c>(connections: &'c Connections<'c>) -> Vec<BlockedPath<'c>>
         }
         let (failing, others): (BTreeMap<_, _>, BTreeMap<_, _>) = by_host
             .into_iter()
-            .partition(|(_, own)| own.iter().any(|connection| connection.has_failed()));
+            .partition(|(_, own)| own.iter().any(|connection| connection.never_connected()));
         let service: Periods = others.into_values().flatten().flat_map(service_times).collect();
         for (host, own) in failing {
             paths.extend(BlockedPath::of(host, server, &own, &service));
@@ -74,7 +74,7 @@ impl<'c> BlockedPath<'c> {
         let mut attempts = Vec::new();
         let mut periods = Vec::new();
         for run in connections.split(|connection| connection.is_established()) {
-            let failed = || run.iter().copied().filter(|connection| connection.has_failed());
+            let failed = || run.iter().copied().filter(|connection| connection.never_connected());
             let spans =
                 failed().map(|attempt| Period::new(attempt.attempt_start(), attempt.tcp.end));
             let Some(period) = spans.reduce(Period::union) else { continue };

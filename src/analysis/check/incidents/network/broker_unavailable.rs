@@ -183,7 +183,7 @@ impl<'c> Failover<'c> {
 
 /// Whether an outage has more evidence than closed connections, which may just have been idle.
 fn is_proven(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Topology) -> bool {
-    let n_failed = outage.attempts.iter().filter(|connection| connection.has_failed()).count();
+    let n_failed = outage.attempts.iter().filter(|connection| connection.never_connected()).count();
     // Clients absorb an interruption that is over within their reconnect backoff.
     if outage.recovered.is_some_and(|time| time - outage.start < RECONNECT_BACKOFF_MAX) {
         return false;

@@ -21,7 +21,9 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::history::{defaults::CLASSIC_HEARTBEAT_INTERVAL, periods::Period};
+use crate::analysis::history::{
+    defaults::CLASSIC_HEARTBEAT_INTERVAL, endings::Reason, periods::Period,
+};
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
 use crate::source::session::{Exchange, MAX_STALLS, Stall, StallCause};
 
@@ -183,7 +185,7 @@ fn incident(
         if is_request { ("request", "client", "broker") } else { ("response", "broker", "client") };
     let occasions = occasions(&delays.iter().map(Delay::nanos).collect::<Vec<_>>());
     let library = traffic.library(connections.iter().map(|connection| connection.n));
-    let (what, detail, advice) = match cause {
+    let (what, detail, mut advice) = match cause {
         StallCause::Retransmission => (
             format!("lost or late packets held up data {occasions} (TCP retransmission timeout)"),
             "waiting for a retransmission",
@@ -225,6 +227,12 @@ fn incident(
             },
         ),
     };
+    let was_idle =
+        |it: &&TcpConnection<'_>| matches!(it.ending.reason, Some(Reason::IdleTimeout(_)));
+    if cause == StallCause::Retransmission && connections.iter().any(was_idle) {
+        advice += "; data was lost after a pause, so also check the idle timeout of any load \
+                   balancer, firewall or NAT on the path";
+    }
     let is_capped = connections.iter().any(|connection| connection.tcp.stalls.len() == MAX_STALLS);
     let at_least = if is_capped { "at least " } else { "" };
     let evidence = delays.iter().map(|delay| Evidence {

@@ -57,7 +57,7 @@ pub(super) fn find<'c>(
         let mut attempts = Vec::new();
         for connection in connections.iter().filter(|connection| !ignored.contains(&connection.n)) {
             // A broker that answers a SYN is running.
-            let is_unreached = connection.has_failed() && !connection.is_half_open();
+            let is_unreached = connection.never_connected() && !connection.is_half_open();
             if is_unreached || is_broker && is_unserved(connection) {
                 attempts.push(connection);
             } else if connection.last_heard().is_some() {
@@ -104,9 +104,9 @@ pub(super) fn find<'c>(
 /// the kernel of a frozen one.
 fn is_unserved(connection: &TcpConnection<'_>) -> bool {
     let has_waited = connection.tcp.end - connection.tcp.start >= MAX_FIRST_RESPONSE_DELAY;
-    let expects_response = connection.exchanges().any(|exchange| exchange.answered);
-    connection.is_server_silent()
-        && (connection.server_close().is_some() || has_waited && expects_response)
+    // A connection that still waits when the capture ends has not failed yet.
+    let is_waiting = connection.is_server_silent() && connection.ending.pending.is_some();
+    connection.is_dropped() || has_waited && is_waiting
 }
 
 /// The requests at the end of a connection that have no response.
@@ -150,7 +150,7 @@ impl<'c> Port<'c> {
         let last_accepted = self.open.last().map(|connection| connection.tcp.start);
         // An accepted but unserved connection shows no outage if the broker went on serving others.
         attempts.retain(|connection| {
-            connection.has_failed() || Some(connection.tcp.start) >= last_heard
+            connection.never_connected() || Some(connection.tcp.start) >= last_heard
         });
         if attempts.is_empty() && recovered.is_some() {
             return None;

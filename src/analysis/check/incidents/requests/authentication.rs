@@ -13,6 +13,7 @@ use super::{
 use crate::analysis::check::incidents::{
     incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
 };
+use crate::analysis::stats::{Software, software};
 use crate::protocol::event::times;
 use crate::protocol::schema::{
     ApiKey,
@@ -68,10 +69,11 @@ fn take_rejected_tokens<'a>(
     }
     let tokens = traffic.index.exchanges().filter(|exchange| exchange.kind == Kind::SaslToken);
     let rejected = tokens.filter(|token| {
-        let connection = traffic.index.connection(token.connection);
+        let connection = traffic.endings.connection(token.connection);
         token.status == Status::Unanswered
             && connection.is_some_and(|connection| {
-                connection.is_closed_by_server() && connection.counts.b.lost == 0
+                connection.server_close().is_some_and(|(closed, _)| token.time() <= closed)
+                    && connection.info.counts.b.lost == 0
             })
     });
     let rejected: HashMap<u32, Exchange> =
@@ -169,7 +171,27 @@ fn report(
             "correct the credentials{}, and check that the broker has them for this mechanism",
             library.mention(" in ", credentials),
         );
+        let has_logged_in = streaks.iter().any(|streak| streak.recovery.is_some());
+        if mechanism.starts_with("SASL SCRAM")
+            && !has_logged_in
+            && handshake.is_some_and(|handshake| may_repeat_nonce(traffic, handshake.connection))
+        {
+            incident.advice += "; if they are right, upgrade librdkafka to 2.6.1 or later, because \
+                                Kafka 4 refuses the SCRAM nonce of earlier releases";
+        }
     }
     incident.figures = vec![("error_code", code.into()), ("failed_requests", n_failed as i64)];
     incident.with_refused_field(traffic)
+}
+
+/// Whether a login got as far as SCRAM's final message, in which librdkafka before 2.6.1 repeats its
+/// nonce.
+fn may_repeat_nonce(traffic: &Traffic<'_>, connection: u32) -> bool {
+    let exchanges =
+        traffic.endings.connection(connection).into_iter().flat_map(|it| it.exchanges());
+    let tokens = exchanges
+        .filter(|it| it.kind == Kind::SaslToken || it.api_key() == ApiKey::SASL_AUTHENTICATE);
+    let software = software(traffic.session, traffic.index, &|it| it.connection == connection);
+    let release = software.get(&connection).and_then(Software::librdkafka_release);
+    tokens.count() > 1 && release.is_some_and(|release| release < [2, 6, 1])
 }

@@ -96,10 +96,15 @@ fn report(
     let codes: BTreeSet<i16> = failures.clone().map(|failure| failure.code).collect();
     let periods = failures.map(|failure| Period::new(failure.sent, failure.answered));
     let lasted = periods.reduce(Period::union).map_or(0, Period::length);
+    // The fault of an invalid name may be a blank.
+    let whole_topic = match code {
+        INVALID_TOPIC_EXCEPTION => format!("the topic \"{topic}\""),
+        _ => "the topic".to_owned(),
+    };
     incident.summary = format!(
         "{} kept asking for {}, which the broker does not know: {} got {} over {}",
         clients(streaks.iter().map(|streak| streak.client)),
-        partitions.as_ref().map_or("the topic".to_owned(), |partitions| {
+        partitions.as_ref().map_or(whole_topic, |partitions| {
             named("partition", partitions.iter().map(String::as_str))
         }),
         counted(n_failed, "request"),

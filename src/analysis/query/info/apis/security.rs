@@ -75,7 +75,9 @@ pub(super) fn entry(api: &str) -> Option<Entry> {
 /// What the broker offers in place of a mechanism that it refuses.
 fn offered(it: Sides<'_>) -> String {
     match listed(it.response.texts("Mechanisms")) {
-        mechanisms if it.has_failed && !mechanisms.is_empty() => format!("offers {mechanisms}"),
+        mechanisms if it.never_connected && !mechanisms.is_empty() => {
+            format!("offers {mechanisms}")
+        }
         _ => String::new(),
     }
 }

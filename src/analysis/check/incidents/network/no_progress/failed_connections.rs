@@ -1,13 +1,10 @@
 //! Clients whose connections to a server keep failing, with nothing ever answered.
 //!
-//! A client that another server answers has only skipped a dead bootstrap address. A port probe
-//! connects and closes by itself, which is not a failure. A port number alone makes a server a
-//! broker only if the capture has no other.
+//! A client that another server answers has only skipped a dead bootstrap address. If those answers
+//! are encrypted, it may equally be stuck after its bootstrap, which is a note. A port probe
+//! connects and closes by itself, which is not a failure.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    net::IpAddr,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{MIN_DURATION, Progress, Stage, client_of, stage_of};
 use crate::analysis::check::{
@@ -21,14 +18,15 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{
-    endings::{ConnectionFailure, Outcome, Reason, is_kafka_address, is_kafka_name},
+    endings::{Brokers, ConnectionFailure, Outcome, Reason, Standing},
     periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::source::session::{Endpoint, MAX_RELAY_DELAY};
 
-/// How often a server must close a TLS connection early. It may do so once because it stops.
-const MIN_EARLY_CLOSES: usize = 3;
+/// How often a failure must recur if healthy clients see it too: a stopping server closes new
+/// connections, and a client gives up a SYN when it no longer needs the connection.
+const MIN_RECURRENCES: usize = 3;
 
 type Failed<'c> = Vec<&'c TcpConnection<'c>>;
 
@@ -42,13 +40,13 @@ pub(super) fn detect<'a>(
         return Vec::new();
     }
     let mut by_servers: BTreeMap<_, Failed<'_>> = BTreeMap::new();
-    for (standing, failed) in by_host(traffic, connections, progress) {
-        by_servers.entry((standing, servers(&failed))).or_default().extend(failed);
+    for (doubt, failed) in by_host(traffic, connections, progress) {
+        by_servers.entry((doubt, servers(&failed))).or_default().extend(failed);
     }
     let mut attempts = connections.to_vec();
-    attempts.retain(|it| it.has_failed() || it.has_failed_tls());
+    attempts.retain(|it| it.never_connected() || it.has_failed_tls());
     let groups =
-        by_servers.iter().map(|((standing, _), it)| (*standing, it, relay_attempts(it, &attempts)));
+        by_servers.iter().map(|((doubt, _), it)| (*doubt, it, relay_attempts(it, &attempts)));
     let groups = Vec::from_iter(groups);
     let of_relays: BTreeSet<_> = groups.iter().flat_map(|(.., own)| own).map(|it| it.n).collect();
     // A relay's own attempts are reported with the clients that it could not serve.
@@ -57,69 +55,32 @@ pub(super) fn detect<'a>(
     let reported =
         groups.iter().filter(|(_, failed, relayed)| !relayed.is_empty() || !is_of_relay(failed));
     reported
-        .filter_map(|(standing, failed, relayed)| {
+        .filter_map(|(doubt, failed, relayed)| {
             let mut incident = incident(traffic, failed, relayed, progress)?;
-            if *standing == Standing::PortOnly {
+            if let Some(doubt) = doubt {
                 incident.impact = Impact::Waste;
-                incident.summary += ". Only its port suggests that this server is a broker";
+                incident.summary += match doubt {
+                    Doubt::Server => {
+                        ". Only its port or name suggests that this server is a broker"
+                    }
+                    Doubt::Client => {
+                        ". The host has encrypted connections to other addresses, so this may only \
+                         be a dead bootstrap address"
+                    }
+                };
             }
             Some(incident)
         })
         .collect()
 }
 
-/// What shows that the client took a server for a broker.
+/// Why failed connections may have done no harm.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Standing {
-    Broker,
-    /// It has a typical port, but the capture's brokers are on other hosts.
-    PortOnly,
-}
-
-/// The servers of a capture that are known to be brokers.
-struct Brokers<'t, 'a> {
-    traffic: &'t Traffic<'a>,
-    hosts: BTreeSet<IpAddr>,
-    servers: BTreeSet<Endpoint>,
-    /// If no connection was ever established, the attempts are all that the capture is about.
-    has_only_attempts: bool,
-}
-
-impl<'t, 'a> Brokers<'t, 'a> {
-    fn of(traffic: &'t Traffic<'a>, connections: &[&TcpConnection<'_>]) -> Self {
-        let is_broker = |it: &&&TcpConnection<'_>| {
-            let name = it.index.server_name(it.n);
-            it.info.n_exchanges > 0
-                || it.is_kafka && (it.ending.failure.is_none() || name.is_some_and(is_kafka_name))
-        };
-        let servers =
-            BTreeSet::from_iter(connections.iter().filter(is_broker).map(|it| it.server()));
-        Brokers {
-            traffic,
-            hosts: servers.iter().map(|server| server.addr).collect(),
-            servers,
-            has_only_attempts: connections.iter().all(|connection| !connection.is_established()),
-        }
-    }
-
-    fn is_advertised(&self, server: Endpoint) -> bool {
-        self.traffic.history.topology.first_listing(server).is_some()
-    }
-
-    /// `None` for a server of another kind.
-    fn standing(&self, server: Endpoint) -> Option<Standing> {
-        let is_known = self.has_only_attempts
-            || self.is_advertised(server)
-            || self.servers.contains(&server)
-            || self.traffic.session.ports().contains(&server.port);
-        let is_elsewhere = !self.hosts.is_empty() && !self.hosts.contains(&server.addr);
-        match is_kafka_address(None, server.port) {
-            _ if is_known => Some(Standing::Broker),
-            true if is_elsewhere => Some(Standing::PortOnly),
-            true => Some(Standing::Broker),
-            false => None,
-        }
-    }
+enum Doubt {
+    /// The server may not be a broker.
+    Server,
+    /// The client may be working over encrypted connections.
+    Client,
 }
 
 /// The failed connections of the unserved clients on each host, if they last.
@@ -127,36 +88,57 @@ fn by_host<'a, 'c>(
     traffic: &Traffic<'a>,
     connections: &[&'c TcpConnection<'c>],
     progress: &Progress<'a>,
-) -> impl Iterator<Item = (Standing, Failed<'c>)> {
-    let brokers = Brokers::of(traffic, connections);
+) -> impl Iterator<Item = (Option<Doubt>, Failed<'c>)> {
+    let brokers = Brokers::of(&traffic.history, connections);
     let mut by_path: BTreeMap<_, Failed<'c>> = BTreeMap::new();
     for &connection in connections {
         let path = (client_of(traffic, connection), connection.server());
         by_path.entry(path).or_default().push(connection);
     }
     let mut by_host: BTreeMap<_, Failed<'c>> = BTreeMap::new();
-    for ((client, server), mut own) in by_path {
+    for ((client, server), own) in by_path {
+        let Some(standing) = brokers.standing(server) else { continue };
         // Attempts without a client id may come from any program on the host.
         let is_needed = brokers.is_advertised(server) && !client.id.is_empty();
         let needed = if is_needed { Stage::Working } else { Stage::Starting };
-        let is_unserved = progress.stage(client) < needed
-            && own.iter().all(|it| stage_of(it) == Stage::Unanswered && !is_probe(it));
-        // A server that keeps rejecting logins does so whatever else the host gets done.
-        own.retain(|it| is_failure(it) && (is_unserved || is_closed_after_tls(it)));
-        if let Some((standing, first)) = brokers.standing(server).zip(own.first()) {
-            by_host.entry((standing, first.host())).or_default().extend(own);
+        let stage = progress.stage(client);
+        let may_be_stuck = stage < needed && !own.iter().any(|it| is_probe(it));
+        let is_unserved = may_be_stuck && own.iter().all(|it| stage_of(it) == Stage::Unanswered);
+        let keeps_dropping = may_be_stuck && stage == Stage::Encrypted && keeps_dropping(&own);
+        let failed = own.iter().filter(|it| is_failure(it));
+        for &connection in failed.filter(|it| !is_ignored(it) || brokers.in_use.contains(&server)) {
+            // A server that keeps closing connections does so whatever else the host gets done.
+            let is_rejected =
+                is_closed_after_tls(connection) || keeps_dropping && connection.is_dropped();
+            let doubt = match standing {
+                _ if !is_rejected && !is_unserved => continue,
+                Standing::Conventional => Some(Doubt::Server),
+                _ if !is_rejected && stage == Stage::Encrypted => Some(Doubt::Client),
+                Standing::Broker => None,
+            };
+            by_host.entry((doubt, connection.host())).or_default().push(connection);
         }
     }
     let has_only_attempts = brokers.has_only_attempts;
     let lasting =
         by_host.into_iter().filter(move |(_, failed)| has_only_attempts || is_lasting(failed));
-    lasting.map(|((standing, _), failed)| (standing, failed))
+    lasting.map(|((doubt, _), failed)| (doubt, failed))
+}
+
+/// Whether a server keeps dropping the connections of one client. A relay in front of a broker that
+/// is still starting does so only before it serves the first.
+fn keeps_dropping(own: &Failed<'_>) -> bool {
+    let first_served = own.iter().position(|it| stage_of(it) > Stage::Unanswered);
+    let since = own.iter().skip(first_served.unwrap_or(0)).copied();
+    let dropped: Failed<'_> = since.filter(|it| it.is_dropped() && is_failure(it)).collect();
+    dropped.len() >= MIN_RECURRENCES && is_lasting(&dropped)
 }
 
 /// A timeout includes a retransmission, so it needs no second attempt.
 fn is_lasting(failed: &Failed<'_>) -> bool {
-    let are_early_closes = failed.iter().all(|it| is_closed_after_tls(it));
-    let min_failures = if are_early_closes { MIN_EARLY_CLOSES } else { 2 };
+    let are_common =
+        failed.iter().all(|it| is_closed_after_tls(it)) || failed.iter().any(|it| is_ignored(it));
+    let min_failures = if are_common { MIN_RECURRENCES } else { 2 };
     failed.iter().any(|it| it.ending.failure == Some(ConnectionFailure::TimedOut))
         || failed.len() >= min_failures
             && span(failed).is_some_and(|span| span.length() >= MIN_DURATION)
@@ -170,6 +152,10 @@ fn is_failure(connection: &TcpConnection<'_>) -> bool {
 
 fn is_closed_after_tls(connection: &TcpConnection<'_>) -> bool {
     connection.ending.failure == Some(ConnectionFailure::ClosedAfterTls)
+}
+
+fn is_ignored(connection: &TcpConnection<'_>) -> bool {
+    connection.ending.failure == Some(ConnectionFailure::Ignored)
 }
 
 /// Whether the client only wanted to see that the port is open.
@@ -260,8 +246,9 @@ fn incident<'a>(
         let waits = failed.iter().filter_map(|it| Some(it.client_close()? - it.last_sent()?));
         let longest = duration(waits.max().unwrap_or(0).max(0));
         summary += &format!(". The server accepted them, and the client waited up to {longest}");
-        "check that this is a broker's port, and that the broker is neither frozen nor at \
-         max.connections; a proxy on the path may also accept connections that it cannot forward"
+        "check that this is a broker's port, that the broker is neither frozen nor at \
+         max.connections, and that the client waits long enough; a proxy on the path may also \
+         accept connections that it cannot forward"
     } else {
         "check the address and port, that a broker listens there, and any firewall or proxy on \
          the path; the broker's log says why it closed a connection"
@@ -300,6 +287,7 @@ fn endings(failed: &Failed<'_>) -> String {
             Outcome::Server(_) if connection.is_redirected => "closed by the sidecar",
             Outcome::Server(_) => "closed by the server",
             Outcome::Client(_) => "closed by the client",
+            Outcome::Connecting => "given up after one SYN",
             other => other.name(),
         };
         *counts.entry(ending).or_default() += 1;

@@ -37,9 +37,11 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 enum Stage {
     #[default]
     Unanswered,
+    /// It got answers that cannot be read, which may only be those to its bootstrap.
+    Encrypted,
     /// Only start-up requests, such as Metadata, were answered.
     Starting,
-    /// It did work, or may have done so in bytes that cannot be read.
+    /// It did work, or may have done so in bytes that were not captured.
     Working,
 }
 
@@ -86,7 +88,9 @@ fn stage_of(connection: &TcpConnection<'_>) -> Stage {
     } else if connection.has_failed_tls() || connection.last_heard().is_none() && !has_written() {
         let is_unseen = connection.tcp.is_one_sided || connection.info.counts.b.lost > 0;
         if is_unseen { Stage::Working } else { Stage::Unanswered }
-    } else if connection.info.n_exchanges > 0 && connection.exchanges().all(|it| is_start_up(&it)) {
+    } else if connection.info.n_exchanges == 0 {
+        Stage::Encrypted
+    } else if connection.exchanges().all(|it| is_start_up(&it)) {
         Stage::Starting
     } else {
         Stage::Working

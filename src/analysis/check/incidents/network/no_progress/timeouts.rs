@@ -2,9 +2,9 @@
 //! it again.
 //!
 //! A consumer that stops in the middle of a long poll does so once. One that is started again and
-//! again looks up its position each time.
+//! again looks up its position, closes its fetch session or receives records in between.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::client_of;
 use crate::analysis::check::{
@@ -16,7 +16,11 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
-use crate::analysis::history::{defaults::FETCH_MAX_WAIT, periods::Period, waits::allowed_wait};
+use crate::analysis::history::{
+    defaults::FETCH_MAX_WAIT,
+    periods::Period,
+    waits::{allowed_wait, wait_field},
+};
 use crate::protocol::event::{MILLISECOND, duration, times};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
@@ -62,14 +66,23 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]) 
 
 /// How many of the requests one running client sent, each after it had given up the one before.
 fn n_in_succession(traffic: &Traffic<'_>, all: &[GivenUp]) -> usize {
-    let [first, _, ..] = all else {
+    let [first, _, _, ..] = all else {
         return all.len();
     };
     let client = traffic.client(&first.request);
+    let servers = BTreeSet::from_iter(all.iter().map(|it| it.request.server()));
+    let given_up = BTreeSet::from_iter(all.iter().map(|it| it.request.n));
+    let is_new_run = |exchange: &Exchange| {
+        exchange.api_key() != ApiKey::FETCH
+            || servers.contains(&exchange.server())
+                && !given_up.contains(&exchange.n)
+                && (exchange.records > 0 || closes_session(traffic, exchange))
+    };
     let is_fetch = first.request.api_key() == ApiKey::FETCH;
-    let lookups = [ApiKey::LIST_OFFSETS, ApiKey::OFFSET_FETCH].into_iter().filter(|_| is_fetch);
-    let own = lookups.flat_map(|api| traffic.of_api(api)).filter(|it| traffic.client(it) == client);
-    let mut starts = Vec::from_iter(own.map(|lookup| lookup.time()));
+    let apis = [ApiKey::LIST_OFFSETS, ApiKey::OFFSET_FETCH, ApiKey::FETCH];
+    let exchanges = apis.into_iter().filter(|_| is_fetch).flat_map(|api| traffic.of_api(api));
+    let own = exchanges.filter(|it| traffic.client(it) == client && is_new_run(it));
+    let mut starts = Vec::from_iter(own.map(|exchange| exchange.time()));
     starts.sort_unstable();
     let n_starts_until = |time: i64| starts.partition_point(|&start| start <= time);
     let (mut n_successive, mut closed) = (1, first.wait.end);
@@ -80,6 +93,14 @@ fn n_in_succession(traffic: &Traffic<'_>, all: &[GivenUp]) -> usize {
         }
     }
     n_successive
+}
+
+/// Whether a Fetch request names its session with the final epoch (KIP-227).
+fn closes_session(traffic: &Traffic<'_>, fetch: &Exchange) -> bool {
+    traffic.request(fetch).is_some_and(|request| {
+        request.int("SessionId").is_some_and(|id| id != 0)
+            && request.int("SessionEpoch") == Some(-1)
+    })
 }
 
 fn incident(
@@ -106,11 +127,7 @@ fn incident(
         ("timeout_ms", timeout / MILLISECOND),
     ];
     let advice = if allowed > timeout {
-        let field = match api {
-            ApiKey::FETCH | ApiKey::SHARE_FETCH => "MaxWaitMs",
-            ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP => "RebalanceTimeoutMs",
-            _ => "TimeoutMs",
-        };
+        let field = wait_field(api);
         summary += &format!(", although {field} lets the broker take {}", duration(allowed));
         figures.push(("allowed_ms", allowed / MILLISECOND));
         format!(

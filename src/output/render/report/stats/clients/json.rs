@@ -73,6 +73,7 @@ fn end_json(end: ConnectionEnd, ends: &EndCount) -> Json {
     let (outcome, stage) = match end {
         ConnectionEnd::Refused => ("refused", None),
         ConnectionEnd::Unanswered => ("timed out", None),
+        ConnectionEnd::Ignored => ("connecting", None),
         ConnectionEnd::ClosedByBroker(stage) => ("server closed", Some(stage)),
         ConnectionEnd::ClosedByClient(stage) => ("client closed", Some(stage)),
         ConnectionEnd::Open(stage) => ("open", Some(stage)),

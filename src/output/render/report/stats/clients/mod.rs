@@ -1,5 +1,6 @@
 //! What each client did, for the end of `check`, for `stats --by client` and for the TUI.
 
+mod connections;
 mod json;
 mod lists;
 mod recovery;
@@ -28,7 +29,7 @@ use summary::Summary;
 /// A longer name shifts the rest of its own line only.
 const MAX_NAME_WIDTH: usize = 30;
 
-/// Writes a line for each client, the unusual first.
+/// Writes a line for each client: first those of the findings, then the unusual ones.
 pub(crate) fn clients_text(
     out: &mut impl Write,
     clients: &Clients<'_>,
@@ -60,11 +61,18 @@ fn write_clients(
                 (id, [_]) => id,
                 (id, _) => format!("{id} at {}", host(account)),
             };
-            lines.push((name, Summary::of(&account.activity, length)));
+            lines.push((name, Summary::of(&account.activity, length), account));
         }
     }
-    lines.sort_by_key(|(_, summary)| Reverse(summary.rank));
-    lines.truncate(row_limit.of(lines.len()));
+    lines.sort_by_key(|(_, summary, account)| {
+        (account.finding.unwrap_or(usize::MAX), Reverse(summary.rank))
+    });
+    // Failed attempts appear nowhere else, so as many again are listed beyond the limit.
+    let mut rest = lines.split_off(row_limit.of(lines.len()));
+    let failed = rest.extract_if(.., |(.., account)| account.activity.has_failed_attempts());
+    let mut failed = Vec::from_iter(failed);
+    let unlisted = failed.split_off(row_limit.of(failed.len()));
+    lines.append(&mut failed);
 
     let title = palette.title();
     let scope = if clients.is_filtered { " that match, over the whole capture" } else { "" };
@@ -74,14 +82,21 @@ fn write_clients(
         let width = width.map_or(usize::MAX, |width| width.saturating_sub(2));
         wrap(&statement, width).iter().try_for_each(|line| writeln!(out, "  {line}"))?;
     }
-    let widths = lines.iter().map(|(name, _)| name.width());
+    let widths = lines.iter().map(|(name, ..)| name.width());
     let name_width = widths.filter(|&width| width <= MAX_NAME_WIDTH).max().unwrap_or(0);
-    for (name, summary) in &lines {
+    for (name, summary, _) in &lines {
         write_line(out, name, name_width, &summary.text, width)?;
     }
-    match clients.accounts.len() - lines.len() {
+    let failed = match unlisted.len() {
+        0 => String::new(),
+        n => format!(", {n} with failed connection attempts"),
+    };
+    match rest.len() + unlisted.len() {
         0 => Ok(()),
-        n => writeln!(out, "  and {} (stats --by client --all)", counted(n, "more client")),
+        n => {
+            let more = counted(n, "more client");
+            writeln!(out, "  and {more}{failed} (stats --by client --all)")
+        }
     }
 }
 

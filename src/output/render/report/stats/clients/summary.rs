@@ -1,14 +1,13 @@
 //! Sums up a client in one line: what it achieved, then the facts that are least ordinary.
 
-use std::{
-    cmp::Reverse,
-    collections::{BTreeMap, BTreeSet},
-};
+use std::cmp::Reverse;
 
-use super::lists::{commonest, names};
+use super::{
+    connections::{endings, failed_attempts, presence},
+    lists::{commonest, names},
+};
 use crate::analysis::stats::clients::{
-    Activity, ConnectionEnd, EndCount, Pause, Stage, Transfer, is_preliminary, is_transient,
-    retry_api,
+    Activity, Pause, Transfer, is_preliminary, is_transient, retry_api,
 };
 use crate::output::render::report::stats::timeline::wording::clock;
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration, times};
@@ -18,9 +17,7 @@ use crate::protocol::schema::ApiKey;
 /// The characters of a brief summary, unless it needs more for its first fact.
 const BRIEF_LEN: usize = 120;
 /// From this count on, something is a pattern rather than part of starting or stopping.
-const MIN_REPEATS: u64 = 3;
-/// A client closes a connection to each broker when it stops, so only more closes are mentioned.
-const MIN_CLOSES_PER_BROKER: u64 = 3;
+pub(super) const MIN_REPEATS: u64 = 3;
 const MIN_PAUSE: i64 = 5 * SECOND;
 /// Of records that arrive at random, one gap in a thousand is this many times the median.
 const PAUSE_FACTOR: i64 = 10;
@@ -29,7 +26,7 @@ const MIN_AGE_MS: u64 = 5_000;
 /// A consumer that loses a partition drops the few records that it had prefetched.
 const MAX_PREFETCHED: u64 = 10;
 /// A shorter wait for a response, or time without a connection, is not worth a mention.
-const MIN_WAIT: i64 = SECOND;
+pub(super) const MIN_WAIT: i64 = SECOND;
 
 /// How much a summary says.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -58,7 +55,7 @@ pub(super) enum Rank {
     Setback,
 }
 
-type Fact = (Rank, String);
+pub(super) type Fact = (Rank, String);
 
 impl Summary {
     pub(super) fn of(activity: &Activity, length: Length) -> Summary {
@@ -68,8 +65,14 @@ impl Summary {
         let worst = facts.iter().map(|&(rank, _)| rank).max().unwrap_or(Rank::Common);
         // If it has written or read, the attempts may be another program's, so its setbacks lead.
         let has_worked = activity.produced.is_some() || activity.fetched.is_some();
-        let ranked = |rank: Rank| if has_worked { Rank::Unusual } else { rank.max(worst) };
-        facts.splice(..0, failed_attempts(activity).map(|(rank, text)| (ranked(rank), text)));
+        let ranked = |rank: Rank| match rank {
+            Rank::Common => rank,
+            _ if has_worked => Rank::Unusual,
+            _ => rank.max(worst),
+        };
+        let attempts = failed_attempts(activity).map(|(rank, text)| (ranked(rank), text));
+        let attempts = Vec::from_iter(attempts);
+        facts.splice(..0, attempts.clone());
         facts.extend(backward_moves(activity, length));
         facts.extend(repeats(activity, length));
         facts.extend(pauses(activity));
@@ -93,6 +96,8 @@ impl Summary {
                     break;
                 }
             }
+            let missing = attempts.iter().filter(|attempt| !clauses.contains(attempt));
+            clauses.extend(Vec::from_iter(missing.cloned()));
             let omitted = errors.iter().filter(|it| it.0 > Rank::Common && !clauses.contains(it));
             if let n_omitted @ 1.. = omitted.count() {
                 clauses.push((Rank::Steady, counted(n_omitted, "more error")));
@@ -349,151 +354,4 @@ fn is_notable(activity: &Activity, pause: &Pause) -> bool {
     let is_irregular = pause.usual.is_none_or(|usual| length / PAUSE_FACTOR >= usual);
     let is_asking = pause.requests.get(&ApiKey::METADATA) >= Some(&MIN_REPEATS);
     length >= MIN_PAUSE && (is_irregular || is_asking) && !activity.is_follower
-}
-
-fn is_failed_attempt(end: ConnectionEnd, ends: &EndCount) -> bool {
-    matches!(end, ConnectionEnd::Refused | ConnectionEnd::Unanswered)
-        && ends.n_in_shutdown < ends.count
-}
-
-/// The failures to connect that no controlled shutdown explains.
-fn failed_attempts(activity: &Activity) -> impl Iterator<Item = Fact> {
-    let failed = activity.ends.iter().filter(|&(&end, ends)| is_failed_attempt(end, ends));
-    failed.filter_map(|(&end, ends)| ending(activity, end, ends))
-}
-
-/// How connections ended, apart from the [`failed_attempts`].
-fn endings(activity: &Activity, length: Length) -> impl Iterator<Item = Fact> {
-    let all = activity.ends.iter().filter(|&(&end, ends)| !is_failed_attempt(end, ends));
-    let shown = all.filter(move |(_, ends)| is_shown(ends, length));
-    shown.filter_map(|(&end, ends)| ending(activity, end, ends)).chain(protocols(activity, length))
-}
-
-fn is_shown(ends: &EndCount, length: Length) -> bool {
-    length == Length::Full || ends.n_in_shutdown < ends.count
-}
-
-fn rank_of_failures(ends: &EndCount) -> Rank {
-    if ends.count >= MIN_REPEATS { Rank::Setback } else { Rank::Unusual }
-}
-
-/// Another program on the client's host may have made a connection that has no client id.
-fn host_prefix(activity: &Activity) -> &'static str {
-    if activity.requests.is_empty() { "" } else { "its host " }
-}
-
-/// The connections of each other protocol, such as undecrypted TLS, and who closed how many.
-fn protocols(activity: &Activity, length: Length) -> impl Iterator<Item = Fact> {
-    use {ConnectionEnd::*, Stage::*};
-    let mut by_name: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for (&end, ends) in &activity.ends {
-        let (name, close) = match end {
-            ClosedByBroker(Speaking(name)) => (name, Some((rank_of_failures(ends), "broker"))),
-            ClosedByClient(Speaking(name)) => (name, Some((Rank::Common, "client"))),
-            Open(Speaking(name)) => (name, None),
-            _ => continue,
-        };
-        by_name.entry(name).or_default().push((ends, close.filter(|_| is_shown(ends, length))));
-    }
-    by_name.into_iter().map(|(name, parts)| {
-        let total: u64 = parts.iter().map(|(ends, _)| ends.count).sum();
-        let servers: BTreeSet<_> = parts.iter().flat_map(|(ends, _)| &ends.servers).collect();
-        let mut text = format!(
-            "{}had {} with {name} to {}",
-            host_prefix(activity),
-            counted(total, "connection"),
-            names(servers.iter(), "broker"),
-        );
-        let mut worst = Rank::Steady;
-        for (ends, close) in parts {
-            let Some((rank, closer)) = close else { continue };
-            let share = if ends.count < total { format!("{} ", ends.count) } else { String::new() };
-            text += &format!(", {share}closed by the {closer}");
-            worst = worst.max(rank);
-        }
-        (worst, text)
-    })
-}
-
-fn ending(activity: &Activity, end: ConnectionEnd, ends: &EndCount) -> Option<Fact> {
-    use {ConnectionEnd::*, Stage::*};
-    let connections = counted(ends.count, "connection");
-    let servers = names(ends.servers.iter(), "broker");
-    let rank = rank_of_failures(ends);
-    let is_frequent = ends.count >= MIN_CLOSES_PER_BROKER * ends.servers.len() as u64
-        && ends.count > activity.connected.len() as u64;
-    let is_long = ends.waits.last() >= Some(&MIN_WAIT);
-    let host = host_prefix(activity);
-    Some(match end {
-        Refused => (rank, format!("{host}was refused by {servers} {}", times(ends.count))),
-        Unanswered => {
-            (rank, format!("{host}timed out connecting to {servers} {}", times(ends.count)))
-        }
-        ClosedByBroker(Awaiting(api)) => {
-            (rank, format!("{servers} closed {connections} {}", into_request(api, ends)))
-        }
-        ClosedByBroker(After(api)) => {
-            (Rank::Unusual, format!("{servers} closed {connections} after {api}"))
-        }
-        ClosedByClient(Awaiting(api)) if is_frequent || is_long || !is_dispensable(api) => {
-            (rank, format!("closed {connections} {}", into_request(api, ends)))
-        }
-        ClosedByClient(After(api)) if is_frequent => {
-            (Rank::Common, format!("closed {connections} after {api}"))
-        }
-        Open(Awaiting(api)) => {
-            (Rank::Setback, format!("{api} to {servers} still unanswered after {}", waits(ends)))
-        }
-        ClosedByBroker(Speaking(_)) | ClosedByClient(_) | Open(_) => return None,
-    })
-}
-
-/// Whether healthy clients abandon such a request when they stop or leave their bootstrap broker.
-fn is_dispensable(api: ApiKey) -> bool {
-    matches!(api, ApiKey::FETCH | ApiKey::SHARE_FETCH) || is_preliminary(api)
-}
-
-/// `5 s into Fetch, which may wait 8 s`.
-fn into_request(api: ApiKey, ends: &EndCount) -> String {
-    let text = format!("{} into {api}", waits(ends));
-    match ends.allowed_waits.first().filter(|_| ends.allowed_waits.len() == 1) {
-        Some(&allowed) => format!("{text}, which may wait {}", duration(allowed)),
-        None => text,
-    }
-}
-
-fn waits(ends: &EndCount) -> String {
-    let mut range: Vec<_> =
-        ends.waits.first().into_iter().chain(ends.waits.last()).copied().map(duration).collect();
-    range.dedup();
-    range.join(" to ")
-}
-
-/// How often the client came and went, and when it left unless that was a clean exit.
-fn presence(activity: &Activity, length: Length) -> Option<Fact> {
-    let visits = activity.connected.iter().filter(|period| period.start > i64::MIN);
-    let n_visits = visits.clone().count() as u64;
-    let left = activity.connected.last()?.end;
-    let mut parts = Vec::new();
-    if n_visits >= MIN_REPEATS {
-        let text = format!("connected {}", times(n_visits));
-        parts.push(match visits.map(|period| period.length()).max() {
-            Some(longest) if left < i64::MAX => {
-                format!("{text} for up to {}", duration(longest.max(MILLISECOND)))
-            }
-            _ => text,
-        });
-    } else if let [.., before, last] = activity.connected.as_slice()
-        && last.start.saturating_sub(before.end) >= MIN_WAIT
-    {
-        parts.push(format!("reconnected at {}", clock(last.start, SECOND)));
-    }
-    let mut endings = endings(activity, length).chain(failed_attempts(activity));
-    let is_clean = n_visits < MIN_REPEATS && endings.all(|(rank, _)| rank <= Rank::Common);
-    if left < i64::MAX && !is_clean {
-        let api = activity.last_request?;
-        parts.push(format!("disconnected at {} after {api}", clock(left, SECOND)));
-    }
-    let rank = if n_visits >= MIN_REPEATS { Rank::Unusual } else { Rank::Common };
-    (!parts.is_empty()).then(|| (rank, parts.join(", ")))
 }
