@@ -66,8 +66,8 @@ fn subjects(incident: &Incident) -> Scope {
         _ if scope.groups.is_empty() && scope.client_ids.is_empty() => {}
         _ => scope.brokers.clear(),
     }
-    // A group's lane stands for its members.
-    if !scope.groups.is_empty() && !has_one_client {
+    // A group's lane stands for its members, but not for a producer that holds them back.
+    if !scope.groups.is_empty() && !has_one_client && scope.transactional_ids.is_empty() {
         scope.client_ids.clear();
     }
     scope

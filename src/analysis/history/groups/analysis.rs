@@ -5,7 +5,7 @@ use std::{cmp::Reverse, collections::HashMap, ops::Range};
 use super::{
     Group, assignment_periods, loops,
     poll_timeouts::{PollTimeout, poll_timeouts},
-    rebalance::{Rebalance, Trigger},
+    rebalance::Rebalance,
     triggers,
     waits::{MemberWait, waits},
 };
@@ -94,10 +94,10 @@ impl<'g> GroupAnalysis<'g> {
         counts
     }
 
-    /// The number of rebalances, apart from the one in which the first captured member joined.
+    /// The number of rebalances, apart from the group's start-up.
     pub(crate) fn n_rebalances(&self) -> usize {
         let first = self.rebalances.first();
-        let is_start_up = first.is_some_and(|first| first.trigger == Trigger::Joined);
+        let is_start_up = first.is_some_and(|first| first.is_start_up(self.group));
         self.rebalances.len() - usize::from(is_start_up)
     }
 

@@ -29,8 +29,7 @@ pub(super) fn find(group: &Group, rebalances: &[Rebalance]) -> Vec<Range<usize>>
     runs.filter(|run| is_loop(group, run))
         .filter_map(|run| {
             let (first, last) = run.first().zip(run.last())?;
-            let is_start_up = first.epoch == 0 && first.trigger == Trigger::Joined;
-            Some(first.epoch + usize::from(is_start_up)..last.epoch + 1)
+            Some(first.epoch + usize::from(first.is_start_up(group))..last.epoch + 1)
         })
         .collect()
 }

@@ -1,6 +1,6 @@
 //! A rebalance and its trigger.
 
-use super::Assigned;
+use super::{Assigned, Group, GroupKind};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 
@@ -22,6 +22,21 @@ pub(crate) struct Rebalance {
     /// How many short-lived members in succession preceded the joining member. If C joins in place
     /// of B, which had just replaced A, the count is 2.
     pub(super) n_restarts: usize,
+}
+
+impl Rebalance {
+    /// Whether this is the first captured rebalance, and members joined a group that had none.
+    pub(super) fn is_start_up(&self, group: &Group) -> bool {
+        let Some(first) = group.epochs.first().filter(|_| self.epoch == 0) else {
+            return false;
+        };
+        let mut present = group.members.iter().filter(|member| member.first <= first.start);
+        let are_new = present.all(|member| member.joins.first().is_some_and(|join| join.is_new));
+        // A classic group begins with generation 1, and the others with epoch 1 or 2.
+        let shows_all =
+            first.is_complete || first.number == 2 && group.kind != Some(GroupKind::Classic);
+        self.trigger == Trigger::Joined && (first.number <= 1 || are_new && shows_all)
+    }
 }
 
 /// What started a rebalance.

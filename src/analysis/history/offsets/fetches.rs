@@ -125,6 +125,9 @@ impl<'a> Offsets<'a> {
                 continue;
             };
             let at = Position { n, time, offset };
+            // Records that precede the first fetch offset answer one from before the capture.
+            let unasked = reading.deliveries.last().filter(|_| reading.fetch_runs.0.is_empty());
+            let gap = unasked.map_or(gap, |delivery| gap.max(delivery.end.time));
             reading.fetch_runs.request(key.0, at, gap);
             let positions = self.fetched.entry(key).or_default();
             if positions.last().is_none_or(|last| last.offset != offset) {

@@ -52,6 +52,21 @@ impl<'r, 'a> Ends<'r, 'a> {
         ends.or_insert_with(|| Timeline::of(&[log], fetcher.is_read_committed)).sample(at)
     }
 
+    /// For how long the first uncommitted record of a partition had been available at the time `at`.
+    pub(crate) fn delay(
+        &mut self,
+        partition: Partition,
+        commits: &[Position],
+        starts: &[(i64, u32)],
+        at: Position,
+    ) -> Option<i64> {
+        let &(_, connection) = starts.iter().rfind(|&&(time, _)| time <= at.time)?;
+        let initial = self.offsets.fetched.get(&(starts.first()?.1, partition))?.first()?;
+        let offset = latest(commits, at.time).unwrap_or(*initial).offset;
+        let fetcher = self.offsets.fetchers.get(&connection)?;
+        Some(self.sample(fetcher, partition, Position { offset, ..at })?.delay)
+    }
+
     /// The total lag of one member over its `partitions` at the `times` of its commits. Of the
     /// commits within a second, only the last is sampled.
     ///

@@ -43,6 +43,8 @@ pub(crate) struct Delivery {
     /// The offset of the last record that is not a transaction marker.
     pub(crate) last_record: Option<i64>,
     pub(crate) bytes: u64,
+    /// A bit for the codec number of each batch.
+    codecs: u8,
 }
 
 /// Consecutive offsets without transaction markers. Compaction leaves fewer records than offsets.
@@ -94,6 +96,15 @@ impl Reading {
     pub(crate) fn n_delivered(&self) -> i64 {
         let sizes = self.deliveries.iter().map(Delivery::n_offsets);
         sizes.fold(0, i64::saturating_add)
+    }
+
+    /// The codec numbers of the batches before offset `end` after which the connection went on to
+    /// later records.
+    pub(crate) fn codecs_read(&self, end: i64) -> impl Iterator<Item = i16> + use<> {
+        let pairs = self.deliveries.iter().zip(self.deliveries.iter().skip(1));
+        let passed = pairs.filter(|(delivery, next)| delivery.end.offset <= next.start.min(end));
+        let codecs = passed.fold(0, |codecs, (delivery, _)| codecs | delivery.codecs);
+        (0..u8::BITS as i16).filter(move |number| codecs & (1 << number) != 0)
     }
 
     /// Whether a fetch at `time` would include the partition. It stays in a fetch session until it
@@ -153,9 +164,11 @@ impl Reading {
         let mut first = None;
         let mut last = None;
         let mut last_record = None;
+        let mut codecs = 0;
         for (batch, bytes) in batches(records) {
             first = first.or(batch.base_offset);
             last = Some(batch.last_offset);
+            codecs |= 1 << batch.attributes.codec_number();
             if !batch.attributes.is_control() {
                 last_record = last;
             }
@@ -185,6 +198,7 @@ impl Reading {
             start,
             last_record,
             bytes: records.len() as u64,
+            codecs,
         })
     }
 

@@ -56,6 +56,8 @@ pub struct Transactional {
     /// Whether the producer uses transaction version 2, in which every commit or abort bumps the
     /// epoch (KIP-890).
     pub(super) bumps_epoch: bool,
+    /// The time of the capture's last exchange; `None` if a filter hides the end of a transaction.
+    observed_until: Option<i64>,
 }
 
 /// One transaction of a producer, from its first added partition to its commit or abort.
@@ -118,6 +120,12 @@ impl Transactional {
     /// producer's requests to the coordinator, or each transaction has its own epoch.
     pub(crate) fn shows_ends(&self) -> bool {
         self.coordinator.is_some() || self.bumps_epoch
+    }
+
+    /// For how many nanoseconds a transaction had been open when the capture ended.
+    pub(crate) fn age(&self, transaction: &Transaction) -> Option<i64> {
+        let is_open = transaction.outcome == Outcome::Open && self.shows_ends();
+        Some(self.observed_until.filter(|_| is_open)? - transaction.begun?)
     }
 
     /// Closes the open transaction with an unknown outcome, because its end was not captured.
@@ -249,5 +257,9 @@ pub(super) fn transactions_in(
             _ => {}
         }
     }
-    builder.finish()
+    let mut found = builder.finish();
+    let hides_end = index.exchanges().any(|it| it.api_key() == ApiKey::END_TXN && !keep(&it));
+    let observed_until = index.times().map(|(_, end)| end).filter(|_| !hides_end);
+    found.ids.iter_mut().for_each(|id| id.observed_until = observed_until);
+    found
 }

@@ -247,7 +247,7 @@ fn transaction_row(
     let (n_faults, faults_cell, mut about) = summarise_faults(entries);
     let outcome = transaction.map_or_else(
         || "events outside any transaction".to_owned(),
-        |it| format!("{}{}", it.outcome.name(), wording::transaction_details(it)),
+        |it| format!("{}{}", it.outcome.name(), wording::transaction_details(id, it)),
     );
     let mut owner = vec![name.clone()];
     owner.extend(wording::clients(&id.clients));
@@ -263,7 +263,7 @@ fn transaction_row(
             cell(&|it| number(it.epoch)),
             text(transaction.map_or("not begun", |it| it.outcome.name())).toned(tone),
             cell(&|it| it.begun.map_or_else(TableCell::missing, cells::time)),
-            cell(&|it| cells::duration(it.duration())),
+            cell(&|it| cells::duration(it.duration().or(id.age(it)))),
             cell(&|it| count(it.records)),
             faults_cell,
             cell(&|it| text(wording::partitions(&it.partitions))),

@@ -1,6 +1,7 @@
 //! Incidents in how clients write to and read from partitions: thresholds, figures and near misses.
 
 use super::*;
+use crate::support::random::Random;
 
 const MS: u64 = 1_000;
 const TOPIC_ID: &str = "00000000-0000-0000-0000-000000000abc";
@@ -187,6 +188,57 @@ fn lag_is_summed_when_partitions_are_processed_in_turn() {
 }
 
 #[test]
+fn lag_names_only_the_partitions_that_are_behind() {
+    let mut random = Random(5);
+    for _ in 0..4 {
+        let behind = random.below(6) as i64;
+        let position = |at: i64, second: i64| if at == behind { 2 * second } else { 20 * second };
+        let mut traffic = Traffic::new();
+        repeat(&mut traffic, 40, 1_000, |traffic, second| {
+            let rows = |row: &dyn Fn(i64) -> Json| Vec::from_iter((0..6).map(row));
+            let asked = rows(&|at| json!({"Partition": at, "FetchOffset": position(at, second)}));
+            let got = rows(&|at| json!({"PartitionIndex": at, "HighWatermark": 20 * second}));
+            let done =
+                rows(&|at| json!({"PartitionIndex": at, "CommittedOffset": position(at, second)}));
+            let request =
+                json!({"ReplicaId": -1, "Topics": [{"Topic": "orders", "Partitions": asked}]});
+            let response = json!({"Responses": [{"Topic": "orders", "Partitions": got}]});
+            traffic.exchange(1, "app", ("Fetch", 12), &request, &response);
+            let request =
+                json!({"GroupId": "billing", "Topics": [{"Name": "orders", "Partitions": done}]});
+            traffic.exchange(1, "app", ("OffsetCommit", 8), &request, &json!({}));
+        });
+        let message = only(&traffic, "consumer-lag")["message"].to_string();
+        let fact = format!("behind on orders-{behind}: it reads 2 of the 20 records");
+        assert!(message.contains(&fact), "{message}");
+    }
+}
+
+#[test]
+fn a_codec_is_suspected_only_if_the_client_never_got_past_it() {
+    // The codec of the earlier batches, and the first offset of the one with the stuck record.
+    for (earlier, base, is_suspect) in
+        [(0, 20, true), (1, 20, true), (3, 20, false), (0, 18, false)]
+    {
+        let mut traffic = Traffic::new();
+        let receive = |traffic: &mut Traffic, offset: i64, base: i64, codec: i16| {
+            let batch = merged(batch(10, 4), &json!({"base_offset": base, "attributes": codec}));
+            let partition =
+                json!({"HighWatermark": 99, "LastStableOffset": 99, "Records": [batch]});
+            fetch(traffic, &json!({}), offset, partition);
+        };
+        repeat(&mut traffic, 2, 100, |traffic, nth| receive(traffic, 10 * nth, 10 * nth, earlier));
+        commit(&mut traffic, 20);
+        repeat(&mut traffic, 12, 2_000, |traffic, _| receive(traffic, 20, base, 3));
+        let found = only(&traffic, "stuck-consumer");
+        assert_eq!(found["figures"]["record_offset"], 20);
+        for claim in ["supports this codec", "is the first in a"] {
+            assert_eq!(found.to_string().contains(claim), is_suspect, "{found}");
+        }
+    }
+}
+
+#[test]
 fn followers_neither_lag_nor_poll_busily() {
     for (replica, expected) in [(-1, 1), (2, 0)] {
         let mut traffic = Traffic::new();
@@ -239,6 +291,19 @@ fn transaction_hangs_after_the_default_timeout() {
         "duration_ms": 61_000, "producer_id": 7});
     assert_eq!(found["figures"], figures);
     assert_none(&traffic, "consumer-lag");
+}
+
+#[test]
+fn a_hanging_transaction_has_an_age_and_names_the_group_that_it_holds_back() {
+    let path = "tests/data/incidents/librdkafka-3.9.2-hanging-transaction.pcap.zst";
+    let found = lines(&kafscope(&["check", "--json", path], ""));
+    assert_eq!(found[0]["kind"], "hanging-transaction");
+    let group = found[0]["groups"][0].as_str().unwrap();
+    let timeline = kafscope(&["stats", "--timeline", path], "").stdout;
+    assert!(timeline.contains(&format!("! group {group} ")), "{timeline}");
+    let transactions = kafscope(&["stats", "--transactions", path], "").stdout;
+    let open = transactions.lines().find(|line| line.contains(" open")).unwrap();
+    assert!(open.contains(" s when the capture ends"), "{open}");
 }
 
 #[test]

@@ -652,3 +652,70 @@ fn a_console_that_asks_for_a_groups_offsets_does_not_rewind_it() {
         assert_eq!(has_rewind, client == "app", "{findings:#?}");
     }
 }
+
+#[test]
+fn taking_over_at_the_committed_offset_is_no_rewind() {
+    for (connection, successor, n_rewinds) in [(MEMBER, "app", 1), (2, "other", 0)] {
+        let mut scene = Scene::new(1);
+        scene.read(3, &[0]);
+        let committed = scene.positions[0];
+        scene.run(3, |scene, _| scene.fetch(&[0]));
+        scene.positions[0] = committed;
+        let rows = json!([{"PartitionIndex": 0, "CommittedOffset": committed}]);
+        let response = json!({"Topics": [{"Name": "orders", "Partitions": rows}]});
+        let group = json!({"GroupId": "billing", "MemberId": "n"});
+        scene.traffic.exchange(connection, successor, ("Heartbeat", 4), &group, &json!({}));
+        let group = json!({"GroupId": "billing"});
+        scene.traffic.exchange(connection, successor, ("OffsetFetch", 7), &group, &response);
+        let (request, response) = scene.fetch_messages(&[0]);
+        scene.traffic.exchange(connection, successor, ("Fetch", 12), &request, &response);
+        let rows = scene.traffic.json(&["stats", "--by", "client"]);
+        let row = rows.iter().find(|row| row["client_id"] == successor).unwrap();
+        assert_eq!(row["activity"][0]["rewinds"], n_rewinds, "{row}");
+    }
+}
+
+#[test]
+fn a_session_from_before_the_capture_continues_after_its_records() {
+    for (has_received, is_skip) in [(true, false), (false, true)] {
+        let mut scene = Scene::new(1);
+        scene.heartbeat();
+        scene.resume(&[100]);
+        scene.produce();
+        let (mut request, response) = scene.fetch_messages(&[0]);
+        request["Topics"] = json!([]);
+        if has_received {
+            scene.traffic.exchange(MEMBER, "app", ("Fetch", 12), &request, &response);
+        }
+        scene.read(2, &[0]);
+        let found = scene.traffic.json(&["check"]);
+        assert_eq!(found.iter().any(|it| it["kind"] == "skipped-records"), is_skip, "{found:?}");
+    }
+}
+
+#[test]
+fn the_first_rebalance_of_a_running_group_is_no_start_up() {
+    for (generation, members, n_rebalances) in [(1, 2, 0), (8, 1, 0), (8, 2, 1)] {
+        let mut traffic = Traffic::new();
+        let members =
+            Vec::from_iter(["m", "old"].iter().take(members).map(|id| json!({"MemberId": id})));
+        let request = json!({"GroupId": "billing", "MemberId": "", "ProtocolType": "consumer"});
+        let response =
+            json!({"GenerationId": generation, "MemberId": "m", "Leader": "m", "Members": members});
+        traffic.exchange(MEMBER, "app", ("JoinGroup", 3), &request, &response);
+        let table = traffic.run(&["stats", "--groups"]).stdout;
+        let row = table.lines().find(|line| line.starts_with("  billing")).unwrap_or_default();
+        assert!(row.ends_with(&format!(" {n_rebalances}")), "{table}");
+    }
+}
+
+#[test]
+fn the_stuck_client_leads_the_report_of_the_production_sample() {
+    let report = kafscope(&["check", "samples/production.pcap.zst"], "").stdout;
+    let first = report.lines().skip_while(|line| !line.starts_with("clients")).nth(1).unwrap();
+    assert!(
+        first.starts_with("  consumer-prod.payments.ledger-writer.authorizations-2 "),
+        "{report}"
+    );
+    assert!(report.contains("Records[0].records[2]") && !report.contains("codec"), "{report}");
+}

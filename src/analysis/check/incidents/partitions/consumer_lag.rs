@@ -44,6 +44,8 @@ struct LagTrend {
     change: i64,
     /// The samples from the start of the growth to its peak, if the lag keeps growing.
     growth: Option<Vec<Sample>>,
+    /// The partitions that `growth` describes, if the member's others are not behind.
+    behind: Option<Vec<Partition>>,
 }
 
 /// A consumer that falls behind.
@@ -186,8 +188,23 @@ fn member_totals(
                 exchange_of(commit).is_some_and(|exchange| exchange.connection == connection)
             })
             .collect();
-        let trend = LagTrend::of(ends.totals(commits, &owned, times), true);
-        (owned.into_keys().collect(), trend)
+        let mut trend = LagTrend::of(ends.totals(commits, &owned, times), true);
+        let covered = owned.keys().copied().collect();
+        if let Some(growth) = &mut trend.growth {
+            // The total may grow because of one partition, and the finding is then about that alone.
+            let times = Vec::from_iter(growth.iter().map(|sample| sample.at));
+            let mut behind = owned.clone();
+            behind.retain(|&partition, starts| {
+                let commits = commits.get(&partition).copied().unwrap_or_default();
+                let mut delays = times.iter().map(|&at| ends.delay(partition, commits, starts, at));
+                delays.any(|delay| delay >= Some(MIN_DELAY))
+            });
+            if (1..owned.len()).contains(&behind.len()) {
+                *growth = ends.totals(commits, &behind, times);
+                trend.behind = Some(behind.into_keys().collect());
+            }
+        }
+        (covered, trend)
     });
     Some(totals.collect())
 }
@@ -206,6 +223,7 @@ impl LagTrend {
             is_committed,
             change: ends.map_or(0, |(first, last)| last.lag - first.lag),
             growth: growth(&samples).map(<[Sample]>::to_vec),
+            behind: None,
         }
     }
 
@@ -274,6 +292,7 @@ fn lag(
         let Some(samples) = &trend.growth else {
             continue;
         };
+        let partitions = trend.behind.as_ref().unwrap_or(partitions);
         for sample in samples {
             let (shown_lag, piece) = cite(traffic, ends, consumer, partitions, trend, sample)?;
             if worst.as_ref().is_none_or(|&(lag, _)| lag <= shown_lag) {
@@ -310,7 +329,7 @@ fn lag(
     let is_marginal = to.saturating_sub(from) as f64 <= produced * (MIN_DELAY / SECOND) as f64;
     // A total over several partitions is wrong if the capture missed a rebalance that moved one of
     // them to another member.
-    let is_total = affected.len() > lagging.len();
+    let is_total = series.iter().any(|(partitions, _)| partitions.len() > 1);
     // Only a gap between the consumer and the brokers in the evidence can hide such a commit or
     // rebalance.
     let connections =
@@ -331,10 +350,11 @@ fn lag(
     let period = end.saturating_sub(start);
     let incident = Incident {
         summary: format!(
-            "fell at least {} behind on {}: it reads {consumed} of the {produced} records written \
-             there per second, so its lag grew from {from} to {to} in {}",
+            "fell at least {} behind on {}: it reads {consumed} of the {} written there per \
+             second, so its lag grew from {from} to {to} in {}",
             duration(delay),
             list_partitions(affected.iter().map(|&it| (offsets.reader.topic(it), it.index))),
+            counted(produced, "record"),
             duration(period),
         ),
         advice: group
@@ -382,13 +402,13 @@ fn cite(
         Some((partition, ends.sample(fetcher, partition, commit)?))
     };
     let (shown, lag) = match partitions {
-        &[only] => (Some((only, *sample)), format!("lag {}", sample.lag)),
+        &[only] if trend.behind.is_none() => (Some((only, *sample)), format!("lag {}", sample.lag)),
         _ => (
             partitions
                 .iter()
                 .filter_map(part)
                 .max_by_key(|(_, partition_sample)| partition_sample.lag),
-            format!("lag {} on {} partitions", sample.lag, partitions.len()),
+            format!("lag {} on {}", sample.lag, counted(partitions.len(), "partition")),
         ),
     };
     let Some((partition, partition_sample)) = shown else {

@@ -1,6 +1,6 @@
 //! `stuck-consumer`: a consumer receives the same records again and again, and never gets past them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use foldhash::HashMap;
 
@@ -34,8 +34,8 @@ const MAX_EXAMINED: usize = 16;
 enum Suspicion {
     /// The record is at the offset where the consumer keeps restarting.
     First,
-    /// The record starts the first batch with the newest compression codec, which the consumer may
-    /// not support.
+    /// The record starts the first batch with the newest compression codec that the client is not
+    /// seen to read.
     Compressed,
     /// The record's value has a different format from most values in the response.
     Unusual,
@@ -118,11 +118,10 @@ fn incident(
             );
         }
     }
-    let examined = stalls
-        .iter()
-        .take(MAX_EXAMINED)
-        .rev()
-        .map(|&(at, fetch_runs)| (at, fetch_runs, suspect(traffic, offsets, at, fetch_runs)));
+    let read = codecs_read(offsets, stalls);
+    let examined = stalls.iter().take(MAX_EXAMINED).rev().map(|&(at, fetch_runs)| {
+        (at, fetch_runs, suspect(traffic, offsets, at, fetch_runs, &read))
+    });
     let (partition, fetch_runs, suspect) =
         examined.max_by_key(|(_, _, suspect)| suspect.as_ref().map(|suspect| suspect.suspicion))?;
     let first = fetch_runs.first()?.start;
@@ -189,12 +188,25 @@ fn incident(
     Some(incident)
 }
 
+/// The codecs of the batches that the stuck clients got past. A client may prefetch beyond the offset
+/// at which it is stuck, so later batches of such a partition do not count.
+fn codecs_read(offsets: &Offsets<'_>, stalls: &[(Partition, &[FetchRun])]) -> BTreeSet<i16> {
+    let client_of = |connection| Some(offsets.fetchers.get(&connection)?.client);
+    let attempts = || stalls.iter().filter_map(|&(at, fetch_runs)| Some((at, fetch_runs.last()?)));
+    let clients: BTreeSet<_> = attempts().map(|(_, it)| client_of(it.connection)).collect();
+    let ends: HashMap<_, _> = attempts().map(|(at, it)| (at, it.start.offset)).collect();
+    let own = offsets.readings.iter().filter(|(key, _)| clients.contains(&client_of(key.0)));
+    own.flat_map(|((_, at), reading)| reading.codecs_read(*ends.get(at).unwrap_or(&i64::MAX)))
+        .collect()
+}
+
 /// The most suspicious of the records that the first attempt received.
 fn suspect(
     traffic: &Traffic<'_>,
     offsets: &Offsets<'_>,
     partition: Partition,
     fetch_runs: &[FetchRun],
+    codecs_read: &BTreeSet<i16>,
 ) -> Option<Suspect> {
     let mut deliveries = fetch_runs.iter().filter_map(|fetch_run| fetch_run.delivery);
     // The last attempt's response is decoded, because it has the same records as the first
@@ -209,6 +221,9 @@ fn suspect(
     let headers = batches(row.map_or(&[][..], |row| reader.records(row))).map(|(batch, _)| batch);
     let compressed: Option<(i64, i64, Codec)> = headers
         .filter(|batch| batch.last_offset >= range.start && batch.base_offset < Some(range.end))
+        // A consumer that is stuck inside a batch has decompressed it.
+        .filter(|batch| batch.base_offset.is_none_or(|base| base >= range.start))
+        .filter(|batch| !codecs_read.contains(&batch.attributes.codec_number()))
         .min_by_key(|batch| -batch.attributes.codec_number())
         .and_then(|batch| {
             Some((

@@ -273,6 +273,8 @@ fn incident(
     let mut evidence = Vec::new();
     let mut exchanges = Vec::new();
     let mut blocked = BTreeSet::new();
+    let mut groups = BTreeSet::new();
+    let consumers = &traffic.history.fetch_attribution().consumers;
     for stall in &stalls {
         let label = offsets.reader.label(stall.replica.1);
         let stable = stall.first.stable;
@@ -288,9 +290,10 @@ fn incident(
             let fetcher = offsets.fetchers.get(&exchange.connection);
             if let Some(fetcher) =
                 fetcher.filter(|fetcher| fetcher.is_read_committed && !fetcher.is_replica)
-                && blocked.insert(fetcher.client)
             {
-                exchanges.push(exchange);
+                exchanges.extend(blocked.insert(fetcher.client).then_some(exchange));
+                let consumer = consumers.get(&(exchange.connection, stall.replica.1));
+                groups.extend(consumer.and_then(|consumer| consumer.group()));
             }
             if cited_high_watermark.replace(watermarks.high) != Some(watermarks.high)
                 || watermarks.n == stall.last.n
@@ -357,6 +360,7 @@ fn incident(
     scope.topics = topics.map(str::to_owned).collect();
     let brokers = stalls.iter().map(|stall| stall.replica.0);
     scope.brokers = brokers.map(|at| std::net::SocketAddr::from(at).to_string()).collect();
+    scope.groups = groups.into_iter().map(str::to_owned).collect();
     scope.transactional_ids.extend(producer.transactional_id.clone());
     Some(Incident {
         summary,

@@ -74,7 +74,7 @@ fn timeline(
             "  transaction {}  {style}{}{style:#}{}",
             at + 1,
             transaction.outcome.name(),
-            transaction_details(transaction)
+            transaction_details(id, transaction)
         )?;
     }
     let n_width = id.events.iter().map(|event| event.n).max();
@@ -114,7 +114,7 @@ fn write_omitted(out: &mut impl Write, glyphs: Glyphs, more: usize) -> fmt::Resu
     }
 }
 
-pub(crate) fn transaction_details(transaction: &Transaction) -> String {
+pub(crate) fn transaction_details(id: &Transactional, transaction: &Transaction) -> String {
     let mut text = String::new();
     if transaction.outcome == Outcome::Unknown {
         text.push_str(" (its end may not have been captured)");
@@ -124,6 +124,9 @@ pub(crate) fn transaction_details(transaction: &Transaction) -> String {
             let _ = write!(text, " after {}", duration(nanos));
         }
         (None, Some(begun)) => {
+            if let Some(age) = id.age(transaction) {
+                let _ = write!(text, " for {} when the capture ends", duration(age));
+            }
             let _ = write!(text, ", begun at {}", time_of_day(begun));
         }
         (None, None) => text.push_str(", empty or with an unknown start"),
