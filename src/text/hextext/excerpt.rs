@@ -105,6 +105,15 @@ impl Lines {
         }
     }
 
+    /// Keeps a comment that has its line to itself out of the excerpts, until lines are removed.
+    pub(crate) fn mark_as_comment(&mut self, start: LineColumn) {
+        if let Some(line) = self.0.get_mut(index(start))
+            && line.pasted.chars().take(start.column as usize - 1).all(char::is_whitespace)
+        {
+            line.likeness = Likeness::Text;
+        }
+    }
+
     /// Removes the lines of `parts`. Other bytes before or after a part on its line remain.
     pub(crate) fn remove_parts<'p>(&mut self, parts: impl IntoIterator<Item = &'p Part>) {
         let mut ends: BTreeMap<usize, Vec<RangeInclusive<u32>>> = BTreeMap::new();

@@ -44,7 +44,7 @@ use lex::{
     endpoint::Endpoints,
     scan::{self, ScanMode},
 };
-use literal::{assembler, erlang, escaped_string, list, quoted_hex};
+use literal::{assembler, erlang, escaped_string, list, quoted_hex, unquoted_escapes};
 use normalise::NormalisedText;
 use plain::{base64, fields, log_frames};
 use preprocess::nested_strings;
@@ -160,6 +160,7 @@ fn parse_text(text: NormalisedText, depth: usize) -> ParseOutcome {
             break;
         }
     }
+    unquoted_escapes::find_verbatim(&raw, &mut found);
     log_frames::find(&code, &mut found);
     let numbers = log_numbers::find(&text, &raw, &endpoints);
     rank::decide(&text, found, numbers)

@@ -17,7 +17,8 @@ use crate::message::annotate::{
 };
 use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree};
 use crate::protocol::decode::{
-    DecodeAs, Framing, Premises, Subject, diagnose_given, of_guessed_type, sasl_token,
+    DecodeAs, Framing, Premises, Subject, diagnose_given, of_doubtful_text, of_guessed_type,
+    sasl_token,
 };
 use crate::protocol::event::{Context, Role};
 use crate::protocol::schema::Catalogue;
@@ -34,6 +35,8 @@ pub(super) type Message = (DecodeAs, Framing<'static>);
 
 pub(super) struct FrameDecoder {
     pub catalogue: &'static Catalogue,
+    /// Whether the paste has characters that may or may not be bytes.
+    pub is_text_doubtful: bool,
 }
 
 impl FrameDecoder {
@@ -126,8 +129,11 @@ impl FrameDecoder {
         tree: &mut Tree,
     ) {
         let subject = Subject::Message(claim, framing);
-        let repairs = diagnose_given(self.catalogue, subject, premises, bytes);
-        let repairs = if tree.is_type_guessed() { of_guessed_type(repairs) } else { repairs };
+        let repairs = match diagnose_given(self.catalogue, subject, premises, bytes) {
+            repairs if tree.is_type_guessed() => of_guessed_type(repairs),
+            repairs if self.is_text_doubtful => of_doubtful_text(repairs),
+            repairs => repairs,
+        };
         apply_diagnosis(self.catalogue, subject, premises, repairs, tree);
     }
 

@@ -9,16 +9,13 @@ use super::{
     gaps::slice,
     identify::{
         label::named_direction,
-        raw_evidence::{int32, is_size_prefixed},
+        raw_evidence::{MIN_MESSAGE_BYTES, int32, is_size_prefixed},
     },
     options::{DecodeMode, PasteOptions},
     trial::{Fit, Trial, try_parts},
 };
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::text::hextext::{Gap, Note, Part};
-
-/// A size prefix and a correlation id. Fewer bytes above a heading are the first fields.
-pub(super) const MIN_MESSAGE_BYTES: usize = 8;
 
 /// Limits the work for one paste.
 const MAX_TRIALS: usize = 64;

@@ -2,8 +2,7 @@
 //! iolist or the rows of a table. A part that matches its size prefix is never extended.
 
 use super::{
-    headings::MIN_MESSAGE_BYTES,
-    identify::{evidence::CONVINCING, label::named_direction, raw_evidence::is_size_prefixed},
+    identify::{evidence::CONVINCING, label::named_direction, raw_evidence::is_frame},
     options::PasteOptions,
     rank::ParsedBytes,
     trial::{Fit, Trial, try_parts},
@@ -35,7 +34,7 @@ pub(super) fn join_pieces(
     }
     // Sizes, API keys, versions and offsets all start with a zero.
     let may_start =
-        |idx, part: &Part| (idx == 0 || part.bytes.starts_with(&[0])) && !is_frame(part);
+        |idx, part: &Part| (idx == 0 || part.bytes.starts_with(&[0])) && !is_frame(&part.bytes);
     if !parts.iter().take(parts.len() - 1).enumerate().any(|(idx, part)| may_start(idx, part)) {
         return;
     }
@@ -55,11 +54,6 @@ pub(super) fn join_pieces(
         start += n_pieces;
     }
     parsed.parts = joined;
-}
-
-/// Whether `part` has at least a correlation id after a size prefix that matches it.
-fn is_frame(part: &Part) -> bool {
-    part.bytes.len() >= MIN_MESSAGE_BYTES && is_size_prefixed(&part.bytes)
 }
 
 struct Joiner {
@@ -125,7 +119,7 @@ fn likely_counts(parts: &[Part], trials: &[Trial]) -> Vec<usize> {
     let last_in_frame =
         size.and_then(|size| totals.position(|total| total == size.saturating_add(4)));
     // A bytes field also matches its size prefix, but is not a message.
-    let is_message = |(part, trial): (&Part, &Trial)| is_frame(part) && trial.are_messages;
+    let is_message = |(part, trial): (&Part, &Trial)| is_frame(&part.bytes) && trial.are_messages;
     let n_before_frame =
         1 + parts.iter().zip(trials).skip(1).take_while(|&it| !is_message(it)).count();
     let mut later = trials.iter().take(n_before_frame).skip(1);

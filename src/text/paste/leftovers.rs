@@ -76,6 +76,7 @@ pub(super) fn add_leftovers(
 ) {
     let parsed = &mut paste.best.parsed;
     lines.remove_parts(&parsed.parts);
+    remove_repeating_comments(&mut lines, &parsed.parts);
     let mut search = Search { catalogue, options, lines, skipped: BTreeMap::new() };
     let leftovers = search.find_all();
     let accepted = search.select(&parsed.parts, leftovers);
@@ -100,6 +101,20 @@ pub(super) fn add_leftovers(
         let line = ranges.first().map_or(1, |range| *range.start());
         let text = format!("skipped the bytes in {}: {}", line_list(ranges), reason.text());
         parsed.warnings.push(ParseWarning { place: LineColumn { line, column: 1 }, text });
+    }
+}
+
+/// Removes the comments above or within a part that repeat some of its fields. Joined together, they
+/// could pass for another message.
+fn remove_repeating_comments(lines: &mut Lines, parts: &[Part]) {
+    let comments = parts.iter().flat_map(|part| part.notes.iter().map(move |note| (part, note)));
+    let headings = comments.filter(|(_, note)| note.at == note.end);
+    for (part, heading) in headings.take(MAX_LEFTOVERS) {
+        let line = heading.place.line as usize - 1..heading.place.line as usize;
+        let repeats = |field: &Part| memmem::find(&part.bytes, &field.bytes).is_some();
+        if lines.read(line.clone()).best().is_some_and(|found| found.parts.iter().all(repeats)) {
+            lines.remove(line);
+        }
     }
 }
 

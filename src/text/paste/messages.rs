@@ -6,8 +6,8 @@ use super::{
     identify::{
         Identifier, Identity, MAX_DIAGNOSED, MAX_GUESSED,
         frame_type::{FrameType, Scored},
-        label::noted_response,
-        raw_evidence::is_size_prefixed,
+        label::{Label, is_exact, noted_response},
+        raw_evidence::{int32, is_frame, is_size_prefixed},
         settle::Surroundings,
         token_among_requests,
         verdict::{Verdict, is_suggested, paired_response, winner},
@@ -20,8 +20,8 @@ use super::{
 };
 use crate::message::tree::{Awaited, NoRepair};
 use crate::protocol::decode::{
-    Confidence, Coverage, DecodeAs, Endpoints, Framing, Identification, IdentifiedMessage,
-    LayoutMatch, PasteCorrelator, Premises, RequestHeader, RequestState, Requests, split_messages,
+    Confidence, DecodeAs, Endpoints, Framing, Identification, IdentifiedMessage, PasteCorrelator,
+    Premises, RequestHeader, RequestState, Requests, split_messages,
 };
 use crate::protocol::event::{self, Code, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
@@ -36,7 +36,7 @@ const UNRECOGNISED: &str = "not recognised as Kafka";
 /// Decodes the messages of a paste in order, matching responses to earlier requests.
 pub(super) struct MessageDecoder<'a> {
     catalogue: &'static Catalogue,
-    frames: FrameDecoder,
+    pub frames: FrameDecoder,
     /// The message type given by the caller; `None` to detect it.
     claim: Option<DecodeAs>,
     identifier: Identifier,
@@ -44,6 +44,8 @@ pub(super) struct MessageDecoder<'a> {
     correlator: PasteCorrelator,
     /// `None` in a trial, which needs no warnings about unanswered requests.
     pub look_ahead: Option<LookAhead<'a>>,
+    /// The bytes that follow the gap at the end of the current chunk.
+    pub after_gap: Option<Vec<u8>>,
     /// The index of the preceding item among the requests, if it certainly is one.
     previous_request: Option<usize>,
     n_malformed: usize,
@@ -69,11 +71,12 @@ impl MessageDecoder<'_> {
         };
         MessageDecoder {
             catalogue,
-            frames: FrameDecoder { catalogue },
+            frames: FrameDecoder { catalogue, is_text_doubtful: false },
             claim,
             identifier: Identifier::new(api),
             correlator: PasteCorrelator::new(catalogue),
             look_ahead: None,
+            after_gap: None,
             previous_request: None,
             n_malformed: 0,
         }
@@ -106,7 +109,7 @@ impl MessageDecoder<'_> {
         self.correlator.set_endpoints(chunk.way);
         let proposals = match self.claim {
             Some(claim) => frames_of_type(self.catalogue, claim, &chunk.bytes),
-            None => self.correlator.propose(&chunk.bytes),
+            None => self.propose(chunk),
         };
         for proposal in proposals {
             let source = source.skip(proposal.range.start);
@@ -115,9 +118,39 @@ impl MessageDecoder<'_> {
         Ok(())
     }
 
+    /// Splits `chunk`, unless it is exactly what its label names and no size prefixes say otherwise.
+    fn propose(&mut self, chunk: &Part) -> Vec<IdentifiedMessage> {
+        let proposals = self.correlator.propose(&chunk.bytes);
+        let has_size =
+            |it: &IdentifiedMessage| chunk.bytes.get(it.range.clone()).is_some_and(is_frame);
+        let is_named = || {
+            chunk
+                .label
+                .as_deref()
+                .is_some_and(|it| Label::new(it).fits(self.catalogue, &chunk.bytes))
+        };
+        if proposals.len() < 2 || proposals.iter().all(has_size) || !is_named() {
+            return proposals;
+        }
+        vec![unsplit(chunk, Framing::Bare)]
+    }
+
     /// The first offset in `bytes` from which complete messages fill the rest exactly.
     pub(super) fn find_boundary(&mut self, bytes: &[u8]) -> Option<usize> {
         self.correlator.find_resume_offset(bytes)
+    }
+
+    /// Whether `chunk` matches its size prefix and is recognised as a message. The last field of a
+    /// message that a gap interrupts matches its length too.
+    pub(super) fn is_message(&mut self, chunk: &Part) -> bool {
+        is_frame(&chunk.bytes) && {
+            let surroundings =
+                self.surroundings(&self.frame(chunk, unsplit(chunk, Framing::Sized)));
+            let (bytes, purpose) = (&chunk.bytes, Purpose::Trial);
+            let found =
+                self.identifier.identify(self.catalogue, bytes, surroundings, purpose, |_| true);
+            winner(&found.ranking).is_some_and(|best| best.reading.message().is_some())
+        }
     }
 
     pub(super) fn into_requests(self) -> Requests {
@@ -153,10 +186,7 @@ impl MessageDecoder<'_> {
         let previous = self.previous_request.filter(|_| self.claim.is_none())?;
         let request = self.correlator.requests.get(previous).filter(|it| it.has_size())?;
         let (api, version, content) = (request.api, request.version, bytes.get(4..)?);
-        let fits = |content| {
-            LayoutMatch::message(self.catalogue, (Direction::Response, api, version), content)
-                .is_some_and(|matched| matched.coverage == Coverage::Exact)
-        };
+        let fits = |content| is_exact(self.catalogue, (Direction::Response, api, version), content);
         // A count, a node id and a host also read as the header of Produce.
         let is_known = |id| self.correlator.requests.have_client(id);
         let has_header = RequestHeader::read(self.catalogue, content).is_some_and(|header| {
@@ -321,6 +351,8 @@ impl MessageDecoder<'_> {
             label: chunk.label.as_deref(),
             noted_response: noted_response(&chunk.notes, proposal.range.start),
             ends_at_gap: frame.ends_at_gap,
+            is_answered: frame.ends_at_gap
+                && self.after_gap.as_ref().is_some_and(|it| is_answer(self.catalogue, bytes, it)),
             is_in_stream: bytes.len() < chunk.bytes.len(),
             has_raw_tokens: self.correlator.has_raw_tokens(),
             may_search: false,
@@ -354,6 +386,23 @@ impl MessageDecoder<'_> {
             item.tree.set_repair(Err(NoRepair::Valid));
         }
     }
+}
+
+/// Proposes all of `chunk` as one frame, whose type is still to be identified.
+fn unsplit(chunk: &Part, framing: Framing<'static>) -> IdentifiedMessage {
+    let (claim, known) = (DecodeAs::Requests, Identification::Header);
+    IdentifiedMessage { range: 0..chunk.bytes.len(), framing, claim, known }
+}
+
+/// Whether `later` starts with a valid response to the request that `frame` starts with.
+fn is_answer(catalogue: &'static Catalogue, frame: &[u8], later: &[u8]) -> bool {
+    let header = frame.get(4..).and_then(|content| RequestHeader::read(catalogue, content));
+    let size = int32(later, 0).and_then(|size| usize::try_from(size).ok());
+    let content = size.and_then(|size| later.get(4..4 + size));
+    header.zip(content).is_some_and(|(header, content)| {
+        let layout = (Direction::Response, header.api, header.version);
+        int32(content, 0) == Some(header.correlation_id) && is_exact(catalogue, layout, content)
+    })
 }
 
 /// Gives `item` the verdict on its type, and returns the notes that explain it.

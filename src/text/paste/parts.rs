@@ -59,6 +59,12 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         self
     }
 
+    /// Makes every diagnosis a guess, if the text may stand for other bytes.
+    pub(super) fn with_doubt(mut self, is_doubtful: bool) -> Self {
+        self.messages.frames.is_text_doubtful = is_doubtful;
+        self
+    }
+
     pub(super) fn into_requests(self) -> Requests {
         self.messages.into_requests()
     }
@@ -66,11 +72,18 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     pub(super) fn decode(&mut self, part: &Part) -> Result<(), V::Error> {
         // Bytes at the start of the next chunk that belong to a message interrupted by the gap.
         let mut remaining = None;
-        for (idx, chunk) in split_at_gaps(part).iter().enumerate() {
+        let chunks = split_at_gaps(part);
+        for (idx, chunk) in chunks.iter().enumerate() {
+            self.messages.after_gap = chunks.get(idx + 1).map(|next| next.bytes.clone());
             let start = match (idx, self.mode) {
                 (0, _) => 0,
                 (_, DecodeMode::Auto | DecodeMode::Api(_) | DecodeMode::Messages(_)) => remaining
                     .or_else(|| self.messages.find_boundary(&chunk.bytes))
+                    .or_else(|| {
+                        // A secret that the gap interrupts must stay masked.
+                        let is_secret = self.visitor.last_had_secrets;
+                        (!is_secret && self.messages.is_message(chunk)).then_some(0)
+                    })
                     .unwrap_or(chunk.bytes.len()),
                 // Only messages have framing to resynchronise on.
                 _ => chunk.bytes.len(),

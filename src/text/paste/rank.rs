@@ -17,7 +17,7 @@ use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{DecodeAs, log, split_messages};
 use crate::protocol::event::Severity;
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{Family, ParseWarning, Part};
+use crate::text::hextext::{Family, LineColumn, ParseWarning, Part};
 
 /// The bytes obtained by parsing the input in one notation.
 #[derive(Debug)]
@@ -46,6 +46,8 @@ pub(crate) struct RankedInterpretation {
     score: i32,
     /// Index in the parser's order.
     parser_rank: usize,
+    /// Whether another interpretation, which keeps or drops more of the text, fits as well.
+    pub is_doubtful: bool,
 }
 
 impl RankedInterpretation {
@@ -101,7 +103,14 @@ pub(super) fn rank(
                 (fit, first_error, 0)
             }
         };
-        ranked.push(RankedInterpretation { parsed, fit, first_error, score, parser_rank });
+        ranked.push(RankedInterpretation {
+            parsed,
+            fit,
+            first_error,
+            score,
+            parser_rank,
+            is_doubtful: false,
+        });
     }
     ranked.sort_by_cached_key(|it| {
         // If nothing decodes, the notation that accounts for the most lines is the best.
@@ -110,7 +119,42 @@ pub(super) fn rank(
             BTreeSet::from_iter(parts.flat_map(|part| &part.places).map(|place| place.line));
         Reverse((it.fit, it.score, lines.len()))
     });
+    weigh_doubtful_pieces(&mut ranked);
     ranked
+}
+
+/// Compares the interpretations that differ only in the pieces of text that they drop. If keeping
+/// them is valid, dropping them is no alternative. Otherwise the bytes are in doubt, unless they match
+/// their size prefixes.
+fn weigh_doubtful_pieces(ranked: &mut Vec<RankedInterpretation>) {
+    let exact = Vec::from_iter(ranked.iter().filter(|it| it.is_exact()));
+    let is_outdone = |it: &RankedInterpretation| {
+        it.is_exact() && exact.iter().any(|other| other.parsed.extends(&it.parsed))
+    };
+    let mut are_outdone = Vec::from_iter(ranked.iter().map(is_outdone)).into_iter();
+    ranked.retain(|_| are_outdone.next() == Some(false));
+    if let Some((best, others)) = ranked.split_first_mut() {
+        let is_rival = |other: &RankedInterpretation| {
+            other.fit == best.fit
+                && (other.parsed.extends(&best.parsed) || best.parsed.extends(&other.parsed))
+        };
+        let are_frames = best.parsed.parts.iter().all(|part| is_size_prefixed(&part.bytes));
+        best.is_doubtful = !are_frames && others.iter().any(is_rival);
+    }
+}
+
+impl ParsedBytes {
+    /// Whether it has every byte of `other`, from the same place in the text, and more.
+    fn extends(&self, other: &ParsedBytes) -> bool {
+        fn placed(part: &Part) -> impl Iterator<Item = (&LineColumn, &u8)> {
+            part.places.iter().zip(&part.bytes)
+        }
+        let mut own = self.parts.iter().flat_map(placed);
+        let len =
+            |parsed: &ParsedBytes| parsed.parts.iter().map(|it| it.bytes.len()).sum::<usize>();
+        len(self) > len(other)
+            && other.parts.iter().flat_map(placed).all(|it| own.any(|own| own == it))
+    }
 }
 
 /// The worst result among the items of one notation.

@@ -67,6 +67,17 @@ fn ignore_surroundings(
     for (part, trial) in parts.iter().zip(&trials) {
         mark_message(lines, part, family, *trial);
     }
+    // Comments count only if there are no other bytes. A message in one is found as a leftover.
+    let written = parts.iter().filter(|part| likeness(lines, part) == Likeness::Bytes);
+    let headings = written.flat_map(|part| {
+        let ends = part.places.first().zip(part.places.last());
+        let is_outside =
+            move |line| ends.is_some_and(|(first, last)| !(first.line..=last.line).contains(&line));
+        part.notes.iter().filter(move |note| is_outside(note.place.line))
+    });
+    for place in Vec::from_iter(headings.map(|heading| heading.place)) {
+        lines.mark_as_comment(place);
+    }
     if lines.excerpts(lines.all()).is_empty() && !parts.is_empty() {
         let numbers = hextext::read_numbers(input);
         let is_id = |part: &Part| {

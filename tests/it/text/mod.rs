@@ -8,5 +8,6 @@ mod lone_responses;
 mod paste_agreement;
 mod paste_evidence;
 mod paste_pairing;
+mod paste_round_trip;
 mod paste_surroundings;
 mod settled_types;

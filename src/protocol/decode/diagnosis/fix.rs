@@ -39,6 +39,8 @@ pub(crate) enum Doubt {
     Unfinished,
     /// The API and version of the message are not known.
     GuessedType,
+    /// The pasted text has characters that may or may not be bytes.
+    DoubtfulText,
     /// The bytes are valid for another API, but may as well be a wrong body.
     OtherApi,
     /// It removes or overwrites bytes that may be a value.
@@ -98,6 +100,7 @@ impl fmt::Display for Doubt {
             Doubt::ShiftsElements => "a repair would leave numbers that look shifted by a byte",
             Doubt::Unfinished => "the search reached its limit, so other readings may fit too",
             Doubt::GuessedType => "a repair needs the request, or the API and version",
+            Doubt::DoubtfulText => "the text may stand for other bytes",
             Doubt::OtherApi => "a repair would turn it into a message of another API",
             Doubt::RemovesData => "a repair would remove or overwrite what may be a value",
             Doubt::InventsValue => "a repair would have to make up the missing value",

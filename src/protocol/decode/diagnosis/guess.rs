@@ -88,6 +88,11 @@ pub(crate) fn of_guessed_type(repairs: Vec<Repair>) -> Vec<Repair> {
     repairs.into_iter().map(|repair| repair.doubted(Doubt::GuessedType)).collect()
 }
 
+/// The `repairs` of bytes that may not be those which the sender wrote.
+pub(crate) fn of_doubtful_text(repairs: Vec<Repair>) -> Vec<Repair> {
+    repairs.into_iter().map(|repair| repair.doubted(Doubt::DoubtfulText)).collect()
+}
+
 /// The gain of reading text as strings. Every protocol has those, so it is not evidence of Kafka.
 fn text_gain(bytes: &[u8]) -> f64 {
     let runs = bytes.split(|byte| !matches!(byte, b' '..=b'~')).map(<[u8]>::len);

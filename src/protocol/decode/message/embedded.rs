@@ -7,8 +7,8 @@
 use super::{Decoded, field::int32_or_compact};
 use crate::protocol::decode::{DecodeAs, Framing, framing::fits_exactly, response_candidates};
 use crate::protocol::event::{
-    Code, Context, FieldRef, Meaning, Node, Prefix, Role, Section, Severity, Shape, Sink, Stop,
-    Value, Walker, n_trailing_bytes,
+    Code, Context, FieldRef, GroupType, Meaning, Node, Prefix, Role, Section, Severity, Shape,
+    Sink, Stop, Value, Walker, n_trailing_bytes,
 };
 use crate::protocol::payload::{self, ContentFormat, Structure, StructurePrefix, content_format};
 use crate::protocol::records::{Codec, compressed, decompressed};
@@ -236,6 +236,8 @@ impl<S: Sink> Walker<'_, S> {
                 self.value(node, Value::Bytes(bytes, prefix), span);
                 if let Some(why) = why {
                     self.problem(Severity::Note, Code::Embedded, node, span, why);
+                } else if bytes.is_empty() && plan.inside == Some(FieldContent::Subscription) {
+                    self.check_empty_subscription(node, span);
                 }
                 return;
             }
@@ -254,6 +256,17 @@ impl<S: Sink> Walker<'_, S> {
             walker.undecoded(content, node.section);
             Ok(())
         });
+    }
+
+    /// A consumer group's leader parses each member's subscription, and fails on an empty one
+    /// (`ConsumerProtocol.deserializeVersion`). Other protocol types may leave it empty.
+    #[cold]
+    fn check_empty_subscription(&mut self, node: &Node, span: Span) {
+        let is_for_leader = matches!(self.message_mut(), Some(("JoinGroupResponse", _)));
+        if is_for_leader && self.context().group == GroupType::Consumer {
+            let message = "the subscription is empty, which the group's leader cannot parse";
+            self.problem(Severity::Warning, Code::Embedded, node, span, message.to_owned());
+        }
     }
 
     /// Emits the length prefix of decoded content.

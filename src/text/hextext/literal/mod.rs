@@ -7,4 +7,4 @@ pub(super) mod escaped_string;
 mod interpolation;
 pub(super) mod list;
 pub(super) mod quoted_hex;
-mod unquoted_escapes;
+pub(super) mod unquoted_escapes;

@@ -1,18 +1,105 @@
 //! Escapes outside quotes, as terminals and logs display bytes, including doubled backslashes.
 //!
 //! A value runs from the first escape on a line to the end of the word that contains the last one.
+//! Printable bytes stand for themselves there, so a space, a quote or a `#` may be data too.
 
 use std::ops::Range;
 
-use crate::text::hextext::lex::{
-    bytes::{byte, line_end, line_start, slice},
-    scan::Scan,
+use crate::text::hextext::{
+    findings::{Findings, RawCandidate, RawPart},
+    lex::{
+        bytes::{byte, line_end, line_start, slice},
+        scan::Scan,
+        unescape::{self, EscapeRules},
+    },
+    outcome::Family,
+    size_prefix::frame_starts,
 };
 
-/// Returns the text ranges that make up each value.
-pub(super) fn find(scan: &Scan) -> Vec<Vec<Range<usize>>> {
+/// The text ranges that make up each value.
+type Values = Vec<Vec<Range<usize>>>;
+
+/// The confidence of a verbatim interpretation that has other bytes than the usual one, if it
+/// consists of frames and otherwise.
+const FRAMED_CONFIDENCE: u8 = 94;
+const UNFRAMED_CONFIDENCE: u8 = 45;
+
+/// Returns the values. If every word of one starts with an escape, its spaces are separators.
+pub(super) fn find(scan: &Scan) -> Values {
     let code = &scan.code;
-    let mut values: Vec<Vec<Range<usize>>> = Vec::new();
+    let mut values = with_spaces(code);
+    for value in &mut values {
+        let spaced = value.iter().all(|range| {
+            let words = slice(code, range.clone()).split(u8::is_ascii_whitespace);
+            words.filter(|word| !word.is_empty()).all(|word| word.starts_with(b"\\"))
+        });
+        if spaced {
+            *value = value.iter().flat_map(|range| words(code, range)).collect();
+        }
+    }
+    values
+}
+
+/// Adds the interpretation in which every character is data, up to where a size prefix says. `raw`
+/// is the text without comments and strings identified.
+pub(crate) fn find_verbatim(raw: &Scan, found: &mut Findings) {
+    let code = &raw.code;
+    let mut parts = Vec::new();
+    let mut has_escaped_text = false;
+    for value in with_spaces(code) {
+        let Some((first, last)) = value.first().zip(value.last()) else { return };
+        if b"'\"`".contains(&byte(code, first.start.saturating_sub(1))) {
+            return;
+        }
+        let mut part = RawPart::default();
+        let mut append = |range| unescape::append(raw, range, EscapeRules::Common, &mut part);
+        if value.iter().any(|range| append(range.clone()).is_err()) {
+            return;
+        }
+        let is_escaped = |at: &usize| byte(code, *at) == b'\\';
+        let mut placed = part.bytes.iter().zip(&part.offsets);
+        has_escaped_text |= placed.any(|(it, at)| it.is_ascii_alphanumeric() && is_escaped(at));
+        let n_certain = part.bytes.len();
+        let rest = last.end..line_end(code, last.end);
+        let mut longer = part.clone();
+        if unescape::append(raw, rest, EscapeRules::Common, &mut longer).is_ok()
+            && let Some(len) = frames_len(&longer.bytes, n_certain)
+        {
+            longer.truncate(len);
+            part = longer;
+        }
+        parts.push(part);
+    }
+    let are_frames = parts.iter().all(|part| frame_starts(&part.bytes).first() == Some(&true));
+    // Whatever escapes a letter would escape a space too.
+    if has_escaped_text && !are_frames {
+        return;
+    }
+    let candidate = RawCandidate {
+        family: Family::Escaped,
+        notation: "escapes without quotes",
+        confidence: if are_frames { FRAMED_CONFIDENCE } else { UNFRAMED_CONFIDENCE },
+        why: "if every character among the escapes is data".into(),
+        parts,
+        warnings: Vec::new(),
+        comments: Vec::new(),
+    };
+    if !found.candidates.iter().any(|other| other.same_bytes(&candidate)) {
+        found.add(candidate);
+    }
+}
+
+/// The end of the first frame in `bytes` that ends at or after `min_len`.
+fn frames_len(bytes: &[u8], min_len: usize) -> Option<usize> {
+    let mut len = 0;
+    while len < min_len {
+        len += 4 + u32::from_be_bytes(*bytes.get(len..)?.first_chunk()?) as usize;
+    }
+    (len <= bytes.len()).then_some(len)
+}
+
+fn with_spaces(code: &[u8]) -> Values {
+    let mut values = Values::new();
     let mut at = 0;
     let mut last_line = None;
     while let Some(len) = memchr::memchr(b'\\', code.get(at..).unwrap_or_default()) {
@@ -53,16 +140,6 @@ pub(super) fn find(scan: &Scan) -> Vec<Vec<Range<usize>>> {
     if is_doubled(code, &values) {
         for value in &mut values {
             *value = value.iter().flat_map(|range| undouble(code, range)).collect();
-        }
-    }
-    // If every word starts with an escape, the spaces are separators rather than data.
-    for value in &mut values {
-        let spaced = value.iter().all(|range| {
-            let words = slice(code, range.clone()).split(u8::is_ascii_whitespace);
-            words.filter(|word| !word.is_empty()).all(|word| word.starts_with(b"\\"))
-        });
-        if spaced {
-            *value = value.iter().flat_map(|range| words(code, range)).collect();
         }
     }
     values

@@ -1,10 +1,11 @@
 //! A message written as one named field per line: `12-13 len: 00 06`, `client_id len (int16):
 //! 0x0006`, `00 12 00 00 : 2) api`.
 //!
-//! The fields are accepted only if their total length matches the size prefix. That proves that
-//! numbers in the names are not data, so the names themselves need no parsing.
+//! The fields are accepted if their total length matches the size prefix. That proves that numbers
+//! in the names are not data, so the names themselves need no parsing. The column of a table needs
+//! no such proof.
 
-use std::ops::Range;
+use std::{cmp::Reverse, ops::Range};
 
 use crate::text::hextext::{
     findings::{Findings, RawCandidate, RawPart},
@@ -49,9 +50,24 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
         None => 0..0,
     };
     let layouts = [FieldLayout::NameFirst, FieldLayout::BytesFirst].into_iter();
-    let mut layouts = layouts.chain(columns.map(FieldLayout::Column));
-    let Some((part, names)) = layouts.find_map(|layout| join_fields(&scan.code, layout)) else {
+    let layouts = layouts.chain(columns.map(FieldLayout::Column));
+    let all = layouts.filter_map(|layout| {
+        let (part, names) = join_fields(&scan.code, layout)?;
+        let is_framed = frame_starts(&part.bytes).first() == Some(&true);
+        // Columns of offsets, sizes and values have about one byte in each row.
+        let is_data =
+            matches!(layout, FieldLayout::Column(_)) && part.bytes.len() >= 2 * names.len();
+        (is_framed || is_data).then_some((is_framed, part, names))
+    });
+    // The first layout that yields frames, or else the widest column.
+    let best =
+        all.min_by_key(|(is_framed, part, _)| (!is_framed).then_some(Reverse(part.bytes.len())));
+    let Some((is_framed, part, names)) = best else {
         return;
+    };
+    let (confidence, why) = match is_framed {
+        true => (96, "the total length of the fields matches the size prefix"),
+        false => (87, "one column of the table has bytes in its rows"),
     };
     let mut comments = scan.comments.clone();
     comments.extend(names);
@@ -59,8 +75,8 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     let candidate = RawCandidate {
         family: Family::Hex,
         notation: "hex fields",
-        confidence: 96,
-        why: "the total length of the fields matches the size prefix".into(),
+        confidence,
+        why: why.into(),
         parts: vec![part],
         warnings: Vec::new(),
         comments,
@@ -90,8 +106,8 @@ pub(crate) fn is_empty_field(line: &[u8]) -> bool {
         && !is_heading
 }
 
-/// Joins the fields of all lines and returns them with their names, provided that they form
-/// complete frames and no single line is a frame.
+/// Joins the fields of all lines and returns them with their names, unless the first line is a
+/// frame.
 fn join_fields(code: &[u8], layout: FieldLayout) -> Option<(RawPart, Vec<Range<usize>>)> {
     let mut all = RawPart::default();
     let mut names = Vec::new();
@@ -104,7 +120,7 @@ fn join_fields(code: &[u8], layout: FieldLayout) -> Option<(RawPart, Vec<Range<u
         let text = text.strip_suffix(b"|").unwrap_or(text).trim_ascii_end();
         let line = at..at + text.len();
         at = end + 1;
-        if line.is_empty() {
+        if line.is_empty() || matches!(layout, FieldLayout::Column(_)) && !text.contains(&b'|') {
             continue;
         }
         let Some(field) = field(code, line, layout) else {
@@ -112,16 +128,15 @@ fn join_fields(code: &[u8], layout: FieldLayout) -> Option<(RawPart, Vec<Range<u
             n_words += 1;
             continue;
         };
-        // Four zero bytes are a field, not an empty frame.
-        if field.part.bytes.len() > 4 && field.part.is_frame() {
+        // Four zero bytes are a field, not an empty frame, and a later row may be a bytes field.
+        if all.bytes.is_empty() && field.part.bytes.len() > 4 && field.part.is_frame() {
             return None;
         }
         all.bytes.extend(field.part.bytes);
         all.offsets.extend(field.part.offsets);
         names.extend(field.name);
     }
-    let is_complete = frame_starts(&all.bytes).first() == Some(&true);
-    (is_complete && names.len() >= MIN_FIELDS.max(n_words)).then_some((all, names))
+    (names.len() >= MIN_FIELDS.max(n_words)).then_some((all, names))
 }
 
 fn field(code: &[u8], line: Range<usize>, layout: FieldLayout) -> Option<Field> {

@@ -92,6 +92,7 @@ fn is_identifier(label: &[u8], code: &[u8], cells: Option<&[Cell]>) -> bool {
 /// Whether a label ends like a field name: `size:`, `size =`, `| size |`, or with wide spacing.
 fn is_name(label: &[u8]) -> bool {
     let label = label.strip_suffix(b"0x").unwrap_or(label);
+    let label = label.strip_suffix(b"`").unwrap_or(label);
     let text = label.trim_ascii_end();
     let gap = label.len() - text.len();
     matches!(text.last(), Some(b':' | b'=' | b'|')) || gap >= 2 || label.ends_with(b"\t")

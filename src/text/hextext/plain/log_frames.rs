@@ -1,8 +1,8 @@
 //! Complete frames embedded in log lines: `conn=17 fd=4 raw=00000030…`.
 //!
 //! A hex word or run of pairs is accepted if it consists exactly of frames, or has the length that
-//! its line states. The surrounding numbers are then known not to be data. Nothing is reported if
-//! another line might also contain bytes.
+//! its line states. The surrounding numbers are then known not to be data. If another line might
+//! also contain bytes, the frames are reported only to keep the numbers before them out.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -28,7 +28,15 @@ const COUNT_LABELS: [&[u8]; 7] = [b"bytes", b"byte", b"len", b"length", b"size",
 
 /// Adds a candidate for the frames, unless the best one so far has the same bytes.
 pub(crate) fn find(code: &[u8], found: &mut Findings) {
-    let parts = frames(code);
+    let mut parts = Vec::new();
+    let mut has_other_bytes = false;
+    for frames in frames_by_line(code) {
+        has_other_bytes |= frames.is_none();
+        parts.extend(frames.into_iter().flatten());
+    }
+    if has_other_bytes && !takes_label(found, &parts) {
+        return;
+    }
     let candidate = RawCandidate {
         family: Family::Hex,
         notation: "hex in a log",
@@ -47,19 +55,33 @@ pub(crate) fn find(code: &[u8], found: &mut Findings) {
 
 /// Returns the frames in the text, or nothing if the text may contain other bytes too.
 pub(crate) fn frames(code: &[u8]) -> Vec<RawPart> {
-    let mut frames = Vec::new();
+    frames_by_line(code).collect::<Option<Vec<_>>>().unwrap_or_default().concat()
+}
+
+/// The frames of each line; `None` for a line without any that may contain other bytes.
+fn frames_by_line(code: &[u8]) -> impl Iterator<Item = Option<Vec<RawPart>>> {
     let mut at = 0;
-    while at < code.len() {
-        let end = line_end(code, at);
-        let n_before = frames.len();
-        let line = at..end;
+    std::iter::from_fn(move || {
+        let line = Some(at..line_end(code, at)).filter(|_| at < code.len())?;
+        at = line.end + 1;
+        let mut frames = Vec::new();
         frames_in_line(code, line.clone(), &mut frames);
-        if frames.len() == n_before && may_be_bytes(code, line) {
-            return Vec::new();
-        }
-        at = end + 1;
-    }
-    frames
+        Some((!frames.is_empty() || !may_be_bytes(code, line)).then_some(frames))
+    })
+}
+
+/// Whether the best candidate or error so far comes from digits in the label of one of `frames`.
+fn takes_label(found: &Findings, frames: &[RawPart]) -> bool {
+    let labels = Vec::from_iter(frames.iter().filter_map(|frame| frame.label.as_ref()));
+    let is_in_label = |at: &usize| {
+        let label = labels.get(labels.partition_point(|label| label.end <= *at));
+        label.is_some_and(|label| label.contains(at))
+    };
+    let best = found.confidence();
+    let candidates = found.candidates.iter().filter(|candidate| candidate.confidence == best);
+    let taken = candidates.flat_map(|candidate| &candidate.parts).flat_map(|part| &part.offsets);
+    let errors = found.errors.iter().filter(|error| error.confidence == best);
+    taken.chain(errors.map(|error| &error.at)).any(is_in_label)
 }
 
 /// Appends the frames on a line, each labelled with the text before it.

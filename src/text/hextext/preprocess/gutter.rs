@@ -29,7 +29,7 @@ struct LineNumber {
 
 /// Blanks out the gutter of every line.
 pub(super) fn blank(mut blanked: Cow<'_, [u8]>) -> Cow<'_, [u8]> {
-    for mark in [b'>', b'+', b'/', b'#', b'*', b'-'] {
+    for mark in [b'>', b'+', b'/', b'#', b'%', b';', b'*', b'-'] {
         unquote(&mut blanked, mark);
     }
     blank_borders(&mut blanked);
@@ -102,6 +102,7 @@ fn unquote(code: &mut Cow<'_, [u8]>, mark: u8) {
         let blanks = line.iter().take_while(|byte| **byte == b' ').count();
         // Remove only one of these, since a minus sign or a dump's `*` may follow.
         let len = match mark {
+            b'-' if line.trim_ascii_start().starts_with(b"-- ") => blanks + 2,
             b'-' | b'*' | b'#' => blanks + 1,
             _ => line.iter().take_while(|byte| **byte == mark || **byte == b' ').count(),
         };
@@ -140,9 +141,12 @@ fn unquote(code: &mut Cow<'_, [u8]>, mark: u8) {
 fn is_mark(line: &[u8], mark: u8) -> bool {
     match (mark, line) {
         (b'>' | b'+', [first, ..]) => *first == mark,
-        (b'/', [b'/', b'/', ..]) => true,
+        (b'/', [b'/', b'/', ..]) | (b'-', [b'-', b'-', b' ', ..]) => true,
+        (b'%' | b';', [first, rest @ ..]) if rest.first() == Some(first) => is_mark(rest, mark),
         // A marker on its own quotes an empty line.
-        (b'#' | b'*' | b'-', [first] | [first, b' ' | b'\t' | b'\r', ..]) => *first == mark,
+        (b'#' | b'%' | b';' | b'*' | b'-', [first] | [first, b' ' | b'\t' | b'\r', ..]) => {
+            *first == mark
+        }
         _ => false,
     }
 }

@@ -3,7 +3,7 @@
 
 use super::{evidence::Score, frame_type::FrameType, raw_evidence::is_size_prefixed};
 use crate::protocol::decode::{Coverage, Framing, LayoutMatch, StructurePrefix};
-use crate::protocol::schema::{ApiKey, Catalogue, Direction, Kind};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, Kind, Plan};
 use crate::text::hextext::{Note, Part};
 
 /// The evidence of a label that agrees with a reading.
@@ -71,6 +71,16 @@ impl Label {
         (self.api, self.direction, self.version) == (api, Some(direction), ty.version())
     }
 
+    /// Whether `bytes` are exactly the labelled message or its body, in the labelled version if any.
+    pub(crate) fn fits(&self, catalogue: &'static Catalogue, bytes: &[u8]) -> bool {
+        let Some((api, direction)) = self.api.zip(self.direction) else {
+            return false;
+        };
+        let versions = catalogue.api(api, direction).into_iter().flat_map(|it| it.ever.iter());
+        let mut named = versions.filter(|&version| self.version.is_none_or(|it| it == version));
+        named.any(|version| fitting_plan(catalogue, (direction, api, version), bytes).is_some())
+    }
+
     /// Adds the evidence for a reading of this direction, type name and version.
     pub(crate) fn add_evidence(
         &self,
@@ -105,20 +115,44 @@ pub(crate) fn label_stated_types(catalogue: &'static Catalogue, input: &[u8], pa
         let first = n_used.max(line.saturating_sub(MAX_TITLE_DISTANCE)).min(line.saturating_sub(1));
         n_used = last;
         let nearest = named.get(first..line).and_then(|lines| lines.iter().flatten().next_back());
-        let fitting =
-            nearest.into_iter().flatten().filter_map(|&layout @ (direction, api, version)| {
-                let plan = catalogue.api_plan(api, direction, version)?;
-                let content =
-                    part.bytes.get(if is_size_prefixed(&part.bytes) { 4 } else { 0 }..)?;
-                let body = LayoutMatch::structure(plan, StructurePrefix::None, &part.bytes);
-                let mut matches =
-                    LayoutMatch::message(catalogue, layout, content).into_iter().chain([body]);
-                matches.any(|it| it.coverage == Coverage::Exact).then_some(plan)
-            });
+        let fitting = nearest.into_iter().flatten().filter_map(|&(direction, api, version)| {
+            let plan = |direction| fitting_plan(catalogue, (direction, api, version), &part.bytes);
+            // A whole response outweighs a line that names its request.
+            let content = part.bytes.get(4..).filter(|_| is_size_prefixed(&part.bytes));
+            let is_message = |direction| {
+                content
+                    .is_some_and(|content| is_exact(catalogue, (direction, api, version), content))
+            };
+            match is_message(Direction::Response) && !is_message(direction) {
+                true => plan(Direction::Response),
+                false => plan(direction),
+            }
+        });
         if let [plan] = Vec::from_iter(fitting)[..] {
             part.label = Some(format!("{} v{}", plan.name, plan.version));
         }
     }
+}
+
+type Layout = (Direction, ApiKey, i16);
+
+/// The plan of `layout`, if `bytes` are exactly that message or its body.
+fn fitting_plan(
+    catalogue: &'static Catalogue,
+    layout: Layout,
+    bytes: &[u8],
+) -> Option<&'static Plan> {
+    let (direction, api, version) = layout;
+    let plan = catalogue.api_plan(api, direction, version)?;
+    let content = bytes.get(if is_size_prefixed(bytes) { 4 } else { 0 }..)?;
+    let body = LayoutMatch::structure(plan, StructurePrefix::None, bytes);
+    (body.coverage == Coverage::Exact || is_exact(catalogue, layout, content)).then_some(plan)
+}
+
+/// Whether `content`, which has no size prefix, is exactly a message of this layout.
+pub(crate) fn is_exact(catalogue: &'static Catalogue, layout: Layout, content: &[u8]) -> bool {
+    LayoutMatch::message(catalogue, layout, content)
+        .is_some_and(|it| it.coverage == Coverage::Exact)
 }
 
 /// The direction that `text` names, unless it names both.

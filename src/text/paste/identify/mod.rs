@@ -16,12 +16,13 @@ pub(super) mod verdict;
 
 use super::options::Purpose;
 use crate::message::annotate::{add_diagnosis, decode_message};
-use crate::protocol::decode::{DecodeAs, Subject};
+use crate::protocol::decode::{DecodeAs, Framing, Repair, Subject, diagnose};
 use crate::protocol::schema::{ApiKey, Catalogue};
-use confidence::{is_guess, is_unsupported_produce};
+use crate::source::log_segment::find_batches;
+use confidence::{is_guess, is_unsupported_produce, rivals};
 use frame_type::{FrameType, Scored};
 use lone_response::{guess_api, guess_version, resembles_response};
-use raw_evidence::{header_offset, int16};
+use raw_evidence::{header_offset, int16, is_size_prefixed};
 use scoring::rank_types;
 use settle::Surroundings;
 use verdict::winner;
@@ -80,10 +81,14 @@ impl Identifier {
             self.n_guessed += 1;
             guess_api(catalogue, bytes, &mut ranking);
         }
+        if may_search && is_produce_by_batch(catalogue, bytes, &ranking) {
+            return Identity { is_guess: false, ranking };
+        }
         let is_unfounded = match winner(&ranking).map(|best| best.reading) {
             Some(FrameType::Response { is_paired: true, .. }) => surroundings.is_request_guessed,
             Some(FrameType::Request(framing))
-                if int16(bytes, header_offset(framing)) == Some(ApiKey::PRODUCE.0) =>
+                if int16(bytes, header_offset(framing)) == Some(ApiKey::PRODUCE.0)
+                    && !surroundings.is_answered =>
             {
                 let (mut tree, _) = decode_message(catalogue, DecodeAs::Requests, framing, bytes);
                 if is_unsupported_produce(&tree) && may_search && !surroundings.ends_at_gap {
@@ -96,6 +101,19 @@ impl Identifier {
         };
         Identity { is_guess: is_unfounded || is_guess(&ranking), ranking }
     }
+}
+
+/// Whether a Produce request that its header alone leaves a guess is confirmed by a right size, a
+/// valid batch and a confident diagnosis, with no other type close to it.
+fn is_produce_by_batch(catalogue: &'static Catalogue, bytes: &[u8], ranking: &[Scored]) -> bool {
+    let subject = Subject::Message(DecodeAs::Requests, Framing::Sized);
+    matches!(winner(ranking).map(|best| best.reading), Some(FrameType::Request(Framing::Sized)))
+        && is_size_prefixed(bytes)
+        && int16(bytes, 4) == Some(ApiKey::PRODUCE.0)
+        && is_guess(ranking)
+        && rivals(ranking).next().is_none()
+        && !find_batches(bytes).is_empty()
+        && diagnose(catalogue, subject, bytes).first().is_some_and(Repair::is_confident)
 }
 
 /// The SASL token that `bytes` are, although the caller named another type. It must be masked.

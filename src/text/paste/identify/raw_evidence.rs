@@ -127,6 +127,14 @@ pub(crate) fn is_size_prefixed(bytes: &[u8]) -> bool {
         .is_some_and(|(size, rest)| usize::try_from(i32::from_be_bytes(*size)) == Ok(rest.len()))
 }
 
+/// A size prefix and a correlation id.
+pub(crate) const MIN_MESSAGE_BYTES: usize = 8;
+
+/// Whether `bytes` have at least a correlation id after a size prefix that matches them.
+pub(crate) fn is_frame(bytes: &[u8]) -> bool {
+    bytes.len() >= MIN_MESSAGE_BYTES && is_size_prefixed(bytes)
+}
+
 /// The offset of the header.
 pub(crate) fn header_offset(framing: Framing<'_>) -> usize {
     if framing == Framing::Bare { 0 } else { 4 }

@@ -42,6 +42,8 @@ pub(crate) struct Surroundings<'a> {
     pub noted_response: Option<Framing<'static>>,
     /// Whether the paste omits the bytes that follow.
     pub ends_at_gap: bool,
+    /// Whether the response to them, read as a request, follows that gap.
+    pub is_answered: bool,
     /// Whether the bytes are one of several consecutive frames.
     pub is_in_stream: bool,
     /// Whether SASL tokens are sent without a header, as after SaslHandshake version 0.
@@ -163,6 +165,9 @@ impl Facts<'_> {
         let Some(header) = self.header(framing) else {
             return false;
         };
+        if self.surroundings.is_answered && framing == Framing::Sized {
+            return true;
+        }
         let is_framed = framing == Framing::Sized && has_size(self.bytes);
         if matches!(leader.reading, FrameType::Request(_)) && leader.score.basis > Basis::Other {
             let is_whole = header.is_version_known && header.client_id.is_some() || is_framed;
