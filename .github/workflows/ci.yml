@@ -1,7 +1,8 @@
 # The steps are in .ci, where they can be run without GitHub. See docs/CONTRIBUTING.md.
 name: CI
 
-on: push
+# A manual run rehearses a release: it builds and starts the binaries, but drafts nothing.
+on: [push, pull_request, workflow_dispatch]
 
 permissions:
   contents: read
@@ -18,17 +19,42 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+      - run: .ci/prepare-runner
       - run: .ci/run
 
-  build:
-    if: startsWith(github.ref, 'refs/tags/v')
+  minimum-rust:
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+      - run: |
+          rust=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
+          rustup toolchain install "$rust" --profile minimal
+          cargo "+$rust" check --locked --all-targets
+
+  build:
+    if: startsWith(github.ref, 'refs/tags/v') || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    outputs:
+      version: ${{ steps.version.outputs.version }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - id: version
+        run: |
+          version=$(.ci/version "$TAG")
+          echo "version=$version" >>"$GITHUB_OUTPUT"
+        env:
+          TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
+      - run: .ci/prepare-runner
       - run: .ci/release
+        env:
+          # The runner of a private repository has 8 GB of memory.
+          JOBS: ${{ github.event.repository.private && 1 || 2 }}
       - uses: actions/upload-artifact@v7
         with:
           name: release
@@ -47,6 +73,8 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 10
     steps:
+      # On Windows, Git would give the script CRLF line endings.
+      - run: git config --global core.autocrlf false
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
@@ -55,10 +83,13 @@ jobs:
         with:
           name: release
           path: artifacts
-      - run: .ci/start-binary artifacts "$GITHUB_REF_NAME" ${{ matrix.target }}
+      - run: .ci/start-binary artifacts "$VERSION" ${{ matrix.target }}
+        env:
+          VERSION: ${{ needs.build.outputs.version }}
 
   draft:
-    needs: [check, start]
+    if: github.event_name == 'push'
+    needs: [check, minimum-rust, start]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:

@@ -45,6 +45,7 @@ pub(crate) fn document(page: &str, fragment: &str) -> Option<String> {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("page.html");
     fs::write(&path, page).unwrap();
+    let log = dir.path().join("stderr.txt");
     let mut child = Command::new(browser)
         .args([
             "--headless",
@@ -63,7 +64,7 @@ pub(crate) fn document(page: &str, fragment: &str) -> Option<String> {
         .arg(format!("file://{}{fragment}", path.display()))
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
-        .stderr(Stdio::null())
+        .stderr(fs::File::create(&log).unwrap())
         .spawn()
         .unwrap();
     let mut stdout = child.stdout.take().unwrap();
@@ -72,14 +73,13 @@ pub(crate) fn document(page: &str, fragment: &str) -> Option<String> {
         stdout.read_to_string(&mut text).map(|_| text)
     });
     let start = Instant::now();
-    while child.try_wait().unwrap().is_none() {
-        if start.elapsed() > TIMEOUT {
-            child.kill().unwrap();
-            child.wait().unwrap();
-            panic!("{browser} timed out");
-        }
+    while child.try_wait().unwrap().is_none() && start.elapsed() < TIMEOUT {
         std::thread::sleep(Duration::from_millis(20));
     }
+    child.kill().unwrap();
+    let status = child.wait().unwrap();
+    let log = fs::read_to_string(log).unwrap_or_default();
+    assert!(status.success(), "{browser} ended with {status} after {:?}:\n{log}", start.elapsed());
     Some(reader.join().unwrap().unwrap())
 }
 
