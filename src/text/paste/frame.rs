@@ -1,4 +1,4 @@
-//! Decodes one frame as a given reading.
+//! Decodes one frame as a given type.
 
 use super::{
     identify::{
@@ -24,7 +24,7 @@ use crate::protocol::event::{Context, Role};
 use crate::protocol::schema::Catalogue;
 use crate::protocol::wire::BufferId;
 
-/// The closest readings of unrecognised bytes that are searched for secrets.
+/// The closest types of unrecognised bytes that are searched for secrets.
 const MAX_SEARCHED_FOR_SECRETS: usize = 8;
 
 /// The label of a size of 0. It appears as `name` in the JSON output.
@@ -40,11 +40,11 @@ pub(super) struct FrameDecoder {
 }
 
 impl FrameDecoder {
-    /// Decodes `bytes` as `reading`, without diagnosing them.
-    pub(super) fn item(&self, reading: FrameType, bytes: &[u8], source: &SourceMap) -> PasteItem {
+    /// Decodes `bytes` as `ty`, without diagnosing them.
+    pub(super) fn item(&self, ty: FrameType, bytes: &[u8], source: &SourceMap) -> PasteItem {
         let content = |name| decode_content(name, bytes.to_vec(), source.clone());
         let message = |message| self.message(message, Context::default(), bytes, source);
-        let mut item = match reading {
+        let mut item = match ty {
             FrameType::Request(framing) => message((DecodeAs::Requests, framing)),
             FrameType::Response { api, version, framing, .. } => {
                 message((DecodeAs::Responses { api, version }, framing))
@@ -74,7 +74,7 @@ impl FrameDecoder {
             FrameType::EmptyFrame => undecoded(EMPTY_FRAME, bytes, None, source),
             FrameType::Foreign(name) => undecoded(name, bytes, None, source),
         };
-        item.is_inferred = match reading {
+        item.is_inferred = match ty {
             FrameType::Response { is_paired, .. } => !is_paired,
             FrameType::Structure(..) | FrameType::Content(_) | FrameType::RegistryValue { .. } => {
                 true
@@ -106,14 +106,14 @@ impl FrameDecoder {
         undecoded(label, bytes, self.first_secret(ranking, bytes), source)
     }
 
-    /// The offset of the first byte that a request or a close reading would mask, or that names a
+    /// The offset of the first byte that a request or a close type would mask, or that names a
     /// credential.
     pub(super) fn first_secret(&self, ranking: &[Scored], bytes: &[u8]) -> Option<usize> {
         let closest = ranking.iter().take(MAX_SEARCHED_FOR_SECRETS);
-        let closest = closest.filter(|it| it.score.bits >= POSSIBLE).map(|it| it.reading);
+        let closest = closest.filter(|it| it.score.bits >= POSSIBLE).map(|it| it.ty);
         let requests = [Framing::Sized, Framing::Bare].map(FrameType::Request);
-        let offsets = closest.chain(requests).filter_map(|reading| {
-            let item = self.item(reading, bytes, &SourceMap::default());
+        let offsets = closest.chain(requests).filter_map(|ty| {
+            let item = self.item(ty, bytes, &SourceMap::default());
             let first = item.tree.hidden().first().copied();
             first.filter(|span| span.buffer == BufferId::FRAME)
         });
@@ -172,11 +172,11 @@ impl FrameDecoder {
             Some(tree::Reading::new(&summary, item.tree.clone(), Some(item.reading_type()?)))
         };
         let others = rivals(ranking).filter_map(|scored| {
-            let mut other = self.item(scored.reading, bytes, &item.source);
+            let mut other = self.item(scored.ty, bytes, &item.source);
             other.tree.set_type_guessed();
             other.tree.mask_as_guess(awaited);
             if diagnoses && other.tree.needs_diagnosis() {
-                self.diagnose_as(scored.reading, Premises::default(), bytes, &mut other.tree);
+                self.diagnose_as(scored.ty, Premises::default(), bytes, &mut other.tree);
             }
             as_reading(&other, scored)
         });

@@ -149,7 +149,7 @@ impl MessageDecoder<'_> {
             let (bytes, purpose) = (&chunk.bytes, Purpose::Trial);
             let found =
                 self.identifier.identify(self.catalogue, bytes, surroundings, purpose, |_| true);
-            winner(&found.ranking).is_some_and(|best| best.reading.message().is_some())
+            winner(&found.ranking).is_some_and(|best| best.ty.message().is_some())
         }
     }
 
@@ -181,7 +181,8 @@ impl MessageDecoder<'_> {
         Frame { chunk, bytes, proposal, request, lacks_id: without_id.is_some(), ends_at_gap }
     }
 
-    /// The response to the preceding request, if `bytes` are that only with their size as the id.
+    /// The response to the preceding request, if `bytes` are a size prefix and its body, with no
+    /// correlation id between them. The size then stands in for the id while the layout is tried.
     fn response_without_id(&self, bytes: &[u8]) -> Option<DecodeAs> {
         let previous = self.previous_request.filter(|_| self.claim.is_none())?;
         let request = self.correlator.requests.get(previous).filter(|it| it.has_size())?;
@@ -226,7 +227,7 @@ impl MessageDecoder<'_> {
             let purpose = visitor.purpose();
             identity =
                 self.identifier.identify(self.catalogue, bytes, surroundings, purpose, has_secret);
-            ty = winner(&identity.ranking).map(|best| best.reading);
+            ty = winner(&identity.ranking).map(|best| best.ty);
             if !matches!(ty, Some(FrameType::Response { is_paired: true, .. })) {
                 item = self.item(&identity.ranking, bytes, source);
             }
@@ -269,7 +270,7 @@ impl MessageDecoder<'_> {
 
     /// Decodes `bytes` as the winner of `ranking`, or only displays them.
     fn item(&self, ranking: &[Scored], bytes: &[u8], source: &SourceMap) -> PasteItem {
-        let label = match winner(ranking).map(|best| best.reading) {
+        let label = match winner(ranking).map(|best| best.ty) {
             Some(FrameType::Foreign(name)) => name,
             Some(ty) => return self.frames.item(ty, bytes, source),
             None if ranking.first().is_some_and(is_suggested) => POSSIBLE_RESPONSE,
@@ -415,7 +416,7 @@ fn add_verdict(
     if let Some(best) = identity.ranking.first_mut() {
         best.score.has_error |= item.tree.has_errors();
     }
-    let ty = winner(&identity.ranking).map(|best| best.reading);
+    let ty = winner(&identity.ranking).map(|best| best.ty);
     let mut verdict = Verdict::new(&identity.ranking);
     if matches!(ty, Some(FrameType::Compressed(_))) {
         verdict.recognised = item.is_decoded;
@@ -431,7 +432,7 @@ fn add_verdict(
 }
 
 /// Whether `item` is valid in a layout that its header or its request names, so that no other
-/// reading could outscore it. The zeros that name Produce are not enough without a size prefix.
+/// type could outscore it. The zeros that name Produce are not enough without a size prefix.
 fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
     let is_named = match frame.known {
         Identification::Paired => true,

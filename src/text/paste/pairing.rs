@@ -70,9 +70,9 @@ pub(super) fn is_malformed_newcomer(requests: &Requests, item: &PasteItem) -> bo
     item.tree.has_errors() && client_id.is_some_and(|id| !requests.have_client(id.as_bytes()))
 }
 
-/// Whether `item`, which is decoded as `reading`, could as well be a response with a wrong header.
-pub(super) fn may_be_unmatched_response(reading: FrameType, item: &PasteItem) -> bool {
-    match reading {
+/// Whether `item`, which is decoded as `ty`, could as well be a response with a wrong header.
+pub(super) fn may_be_unmatched_response(ty: FrameType, item: &PasteItem) -> bool {
+    match ty {
         // A correlation id can read as a known API and version, but a client id confirms them.
         FrameType::Request(_) => item.header().is_none_or(|header| {
             header.plan.is_none() || header.client_id.as_ref().is_none_or(String::is_empty)

@@ -34,7 +34,7 @@ pub(super) fn salvage_batches<V: PasteVisitor>(
         let batches = bytes.get(run.clone()).unwrap_or_default();
         let mut item = decode_records(batches.to_vec(), source.clone());
         item.verdict = Some(Verdict::new(&[Scored {
-            reading: FrameType::Records,
+            ty: FrameType::Records,
             score: Score::of(SIGNATURE, "a valid checksum"),
         }]));
         visitor.item(item)?;
@@ -61,7 +61,7 @@ pub(super) fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: 
     };
     let is_produce =
         item.header().is_some_and(|header| header.api == ApiKey::PRODUCE && header.version > 0);
-    let is_weak = match best.reading {
+    let is_weak = match best.ty {
         _ if best.score.is_settled() => false,
         // Records are expected after this header, and a diagnosis says more about them.
         FrameType::Request(framing) if is_produce && framing != Framing::Bare => false,

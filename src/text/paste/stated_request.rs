@@ -2,6 +2,7 @@
 //! say. The size prefix, or both it and the header, may be absent.
 
 use super::{
+    identify::raw_evidence::header_offset,
     item::{ItemKind, PasteItem, SourceMap},
     options::Purpose,
 };
@@ -151,11 +152,4 @@ impl StatedRequest {
 fn header(framing: Framing<'_>, bytes: &[u8]) -> Option<(ApiKey, i16)> {
     let &[a, b, c, d] = bytes.get(header_offset(framing)..)?.first_chunk::<4>()?;
     Some((ApiKey(i16::from_be_bytes([a, b])), i16::from_be_bytes([c, d])))
-}
-
-fn header_offset(framing: Framing<'_>) -> usize {
-    match framing {
-        Framing::Bare => 0,
-        Framing::Sized | Framing::Cut { .. } => 4,
-    }
 }

@@ -175,8 +175,8 @@ fn combine(
     mut excerpts: Vec<Interpretations>,
     trials: &[Trial],
 ) -> Option<Interpretations> {
-    let readings = excerpts.iter().map(|paste| &paste.best.parsed);
-    let of_each_part = readings.flat_map(|parsed| parsed.parts.iter().map(move |_| parsed));
+    let interpretations = excerpts.iter().map(|paste| &paste.best.parsed);
+    let of_each_part = interpretations.flat_map(|parsed| parsed.parts.iter().map(move |_| parsed));
     let recognised = of_each_part.zip(trials).filter(|(_, trial)| trial.is_recognised());
     let (main, _) = recognised.max_by_key(|(_, trial)| trial.score)?;
     let (notation, evidence) = (main.notation, main.evidence.clone());

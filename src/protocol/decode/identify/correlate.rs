@@ -54,7 +54,8 @@ pub struct PasteCorrelator {
     pub(crate) requests: Requests,
     /// The endpoints of the current input, if known.
     endpoints: Endpoints,
-    /// How many more messages may be tried against every response schema.
+    /// How many more messages may be tried against every response schema. Only callers of the
+    /// released [`Self::identify`] get such guesses; the program ranks types in `text::paste`.
     guesses_left: usize,
 }
 

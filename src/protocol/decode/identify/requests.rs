@@ -123,7 +123,7 @@ impl SeenRequest {
         self.frame.1 > 0
     }
 
-    /// What it says about the content of its response.
+    /// The values of this request that decoding its response needs, such as a group's protocol type.
     pub(crate) fn context(&self) -> Context {
         let (framing, bytes) = self.message();
         match has_response_context(self.api) {

@@ -67,7 +67,8 @@ struct Array {
     current: Vec<Number>,
     /// The offset of the current element.
     at: usize,
-    /// Whether the current element has named its own topic, so that another may repeat its partition.
+    /// Whether the current element has had a string or bytes. That may be its topic, so its partition
+    /// number need not be unique in the array.
     has_name: bool,
 }
 
@@ -104,7 +105,8 @@ impl Array {
                 n_shifted += 1;
                 is_partition_shifted |= now.is_partition;
             } else {
-                // A shifted 0 can be 1, but no larger number would keep its size.
+                // A number that stays near its predecessor shows that the element is aligned. 0 and 1
+                // show nothing, because a zero that is read one byte late can be either.
                 has_steady_number |= now.value > 1 && now.value / MAX_SPREAD <= before.value;
             }
         }

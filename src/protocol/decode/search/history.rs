@@ -169,7 +169,8 @@ impl<'a> History<'a> {
         let class = match deviation {
             _ if self.is_of_other_version(offer) => Class::Consequence,
             _ if inconsistency > 0.0 => Class::Cause,
-            // The move decides whether the size prefix accounts for the end of the message.
+            // The size prefix may explain an early or late end. `moves` compares them, and makes
+            // trailing bytes a cause if it does not.
             Deviation::Truncated => Class::Consequence,
             _ if matches!(self.slot.kind, SlotKind::End) => Class::Consequence,
             _ => class,

@@ -53,8 +53,8 @@ pub(in crate::protocol::decode) struct Slot {
     pub(super) versions: VersionSet,
     /// Whether some versions have it and others do not.
     pub is_versioned: bool,
-    /// How far the nearest version is that differs in having this slot: 2 in version 5 for a field
-    /// that version 4 added.
+    /// The distance to the nearest version that lacks this slot if the message's version has it, or
+    /// the reverse. For a field that version 4 added, it is 2 in version 5 and 1 in version 3.
     pub(super) version_distance: u16,
     pub(super) quantity: Quantity,
     /// The encoding and the value that stand in for a missing field.

@@ -8,7 +8,7 @@ use crate::text::hextext::outcome::NotText;
 /// Minimum number of characters for UTF-16 without a byte order mark.
 const MIN_UTF16_CHARS: usize = 8;
 
-/// The control characters that a text of any length may have.
+/// Input of several lines is still text with this many control characters, however short it is.
 const MAX_STRAYS: usize = 3;
 
 /// Decodes the input as text, or returns the byte that shows it to be binary.

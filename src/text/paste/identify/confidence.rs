@@ -17,7 +17,7 @@ const MIN_LEAD: f32 = 6.0;
 /// The other types that are about as likely as the winner or else closest to it, best first.
 pub(crate) fn rivals(ranking: &[Scored]) -> impl Iterator<Item = &Scored> {
     let is_first_of_type = |&(idx, found): &(usize, &Scored)| {
-        ranking.iter().take(idx).all(|earlier| !earlier.reading.is_same_type(found.reading))
+        ranking.iter().take(idx).all(|earlier| !earlier.ty.is_same_type(found.ty))
     };
     let is_close = |found: &Scored| {
         ranking.first().is_some_and(|best| {
@@ -30,17 +30,18 @@ pub(crate) fn rivals(ranking: &[Scored]) -> impl Iterator<Item = &Scored> {
 
 /// Whether the winner of `ranking` is a guess, as far as the scores show.
 pub(super) fn is_guess(ranking: &[Scored]) -> bool {
-    let Some(best @ Scored { reading, score }) = winner(ranking) else {
+    let Some(best @ Scored { ty, score }) = winner(ranking) else {
         return false;
     };
     let is_exact = score.coverage == Coverage::Exact;
     let is_close = |rival: &Scored| {
-        // A type with a weaker basis must at least come close to convincing.
+        // If the winner has a stronger basis, such as a complete header, a low score of its own is
+        // no reason for doubt: the rival must also come close to `CONVINCING`.
         let own =
             if rival.score.basis < score.basis { score.bits.max(CONVINCING) } else { score.bits };
         rival.score.bits + MIN_LEAD > own && (!is_exact || rival.score.coverage == Coverage::Exact)
     };
-    let is_supported = match reading {
+    let is_supported = match ty {
         _ if is_suggested(best) => return true,
         _ if score.is_settled() || score.reasons.contains(&PRECEDING_REQUEST) => return false,
         FrameType::Request(_) => {

@@ -1,6 +1,6 @@
-//! The score that every reading of pasted bytes gets, and the evidence in decoded values.
+//! The score of each type that pasted bytes may have, and the evidence in decoded values.
 //!
-//! A score estimates, in bits, how much likelier the bytes are under a reading than as unrelated
+//! A score estimates, in bits, how much likelier the bytes are under a type than as unrelated
 //! data. Zeros count for nothing, because binary data of every kind is full of them.
 
 use std::cmp::Ordering;
@@ -13,13 +13,13 @@ use crate::protocol::explain::errors_of;
 use crate::protocol::schema::ApiKey;
 use crate::protocol::wire::{BufferId, Span};
 
-/// The score from which a reading is shown instead of "not recognised as Kafka".
+/// The score from which a type is shown instead of "not recognised as Kafka".
 pub(crate) const CONVINCING: f32 = 24.0;
 
-/// The score from which a reading is worth naming as an alternative.
+/// The score from which a type is worth naming as an alternative.
 pub(crate) const POSSIBLE: f32 = 10.0;
 
-/// By how much a reading that is truncated or malformed must beat one that explains every byte.
+/// By how much a type that is truncated or malformed must beat one that explains every byte.
 pub(crate) const EXACT_MARGIN: f32 = 16.0;
 
 /// The evidence that tells a layout from the many others that fit the same numbers.
@@ -33,7 +33,7 @@ pub(crate) const VALID_CHECKSUM: &str = "a valid checksum";
 /// The evidence that a response has the type of the request before it.
 pub(crate) const PRECEDING_REQUEST: &str = "the preceding request";
 
-/// The evidence that a diagnosis explains the errors of a reading.
+/// The evidence that a diagnosis explains the errors of a type.
 pub(crate) const KNOWN_MISTAKE: &str = "a known encoding mistake";
 
 /// Small numbers occur in all binary data. Beyond these totals they add only logarithmically.
@@ -61,7 +61,7 @@ pub(crate) enum Basis {
     Stated,
 }
 
-/// The evidence for one reading.
+/// The evidence for one type.
 #[derive(Clone, Debug)]
 pub(crate) struct Score {
     pub bits: f32,
@@ -74,7 +74,7 @@ pub(crate) struct Score {
 }
 
 impl Score {
-    /// A score for a reading that has nothing to decode, such as a file signature.
+    /// A score for a type that has nothing to decode, such as a file signature.
     pub(crate) fn of(bits: f32, reason: &'static str) -> Score {
         Score {
             bits,
@@ -95,7 +95,7 @@ impl Score {
         other.basis.cmp(&self.basis).then(other.bits.total_cmp(&self.bits))
     }
 
-    /// How well the reading matches. It is exact only if it covers every byte without an error.
+    /// How well the type matches. It is exact only if it covers every byte without an error.
     pub(crate) fn fit(&self) -> Coverage {
         match self.coverage {
             Coverage::Exact if self.has_error => Coverage::Malformed,

@@ -64,7 +64,7 @@ impl FrameType {
         }
     }
 
-    /// Whether the readings differ at most in version and framing.
+    /// Whether the types differ at most in version and framing.
     pub(crate) fn is_same_type(self, other: FrameType) -> bool {
         match (self, other) {
             (FrameType::Response { api, .. }, FrameType::Response { api: other, .. }) => {
@@ -103,7 +103,7 @@ impl FrameType {
         }
     }
 
-    /// The `decode` flags that select this reading, if there are any.
+    /// The `decode` flags that select this type, if there are any.
     pub(crate) fn flags(self) -> Option<String> {
         Some(match self {
             FrameType::Request(_) => "--request".to_owned(),
@@ -124,10 +124,10 @@ impl FrameType {
     }
 }
 
-/// A reading with its score.
+/// A type with its score.
 #[derive(Clone, Debug)]
 pub(crate) struct Scored {
-    pub reading: FrameType,
+    pub ty: FrameType,
     pub score: Score,
 }
 

@@ -6,7 +6,7 @@ use crate::protocol::decode::{Coverage, Framing, LayoutMatch, StructurePrefix};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Kind, Plan};
 use crate::text::hextext::{Note, Part};
 
-/// The evidence of a label that agrees with a reading.
+/// The evidence of a label that agrees with a type.
 pub(crate) const LABEL: &str = "the label";
 
 /// A longer label is a sentence or a log line, which may mention any message.
@@ -47,9 +47,9 @@ impl Label {
         Label { text, direction, api, version, is_response_title }
     }
 
-    /// Whether `reading` is a response of the labelled API, and of the labelled version if any.
-    pub(crate) fn states(&self, reading: FrameType) -> bool {
-        let FrameType::Response { api, version, .. } = reading else {
+    /// Whether `ty` is a response of the labelled API, and of the labelled version if any.
+    pub(crate) fn states(&self, ty: FrameType) -> bool {
+        let FrameType::Response { api, version, .. } = ty else {
             return false;
         };
         self.direction != Some(Direction::Request)
@@ -81,7 +81,7 @@ impl Label {
         named.any(|version| fitting_plan(catalogue, (direction, api, version), bytes).is_some())
     }
 
-    /// Adds the evidence for a reading of this direction, type name and version.
+    /// Adds the evidence for a type with this direction, name and version.
     pub(crate) fn add_evidence(
         &self,
         score: &mut Score,

@@ -61,16 +61,14 @@ pub(crate) fn guess_version(
 ) {
     // A SASL token is never read as another type, which would unmask it.
     let is_known =
-        |best: &Scored| best.score.is_settled() || matches!(best.reading, FrameType::SaslToken(_));
+        |best: &Scored| best.score.is_settled() || matches!(best.ty, FrameType::SaslToken(_));
     if winner(ranking).is_some_and(is_known) {
         return;
     }
-    ranking.retain(
-        |found| matches!(found.reading, FrameType::Response { api: its, .. } if its == api),
-    );
+    ranking.retain(|found| matches!(found.ty, FrameType::Response { api: its, .. } if its == api));
     let best = ranking.first().filter(|best| best.score.bits >= POSSIBLE);
     if may_search && best.is_none_or(|best| best.score.coverage != Coverage::Exact) {
-        let framing = match best.and_then(|best| best.reading.message()) {
+        let framing = match best.and_then(|best| best.ty.message()) {
             _ if has_size(bytes) => Framing::Sized,
             Some((_, framing)) => framing,
             None => Framing::Bare,
@@ -81,13 +79,13 @@ pub(crate) fn guess_version(
     ranking.iter_mut().for_each(|found| found.score.basis = Basis::Stated);
 }
 
-/// The readings of `guesses`, of which the first scores `best_bits`.
+/// The types of `guesses`, of which the first scores `best_bits`.
 fn scored(guesses: &[ResponseGuess], framing: Framing<'static>, best_bits: f32) -> Vec<Scored> {
     let tied = guesses.first().map_or(0.0, |best| best.gain - TIE);
     let scored = guesses.iter().map(|&ResponseGuess { api, version, gain }| {
         let bits = best_bits - (tied - gain).max(0.0) as f32;
         Scored {
-            reading: FrameType::Response { api, version, framing, is_paired: false },
+            ty: FrameType::Response { api, version, framing, is_paired: false },
             score: Score { coverage: Coverage::Malformed, ..Score::of(bits, KNOWN_MISTAKE) },
         }
     });

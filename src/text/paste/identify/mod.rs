@@ -1,4 +1,5 @@
-//! Decides the type of a pasted frame, and whether that is a guess.
+//! Decides the type of a pasted frame, and whether that is a guess. A frame that is valid in the
+//! layout that its header or its request names does not get here.
 //!
 //! Invariant: decoding, pairing and the diagnosis take this answer as given.
 
@@ -84,7 +85,7 @@ impl Identifier {
         if may_search && is_produce_by_batch(catalogue, bytes, &ranking) {
             return Identity { is_guess: false, ranking };
         }
-        let is_unfounded = match winner(&ranking).map(|best| best.reading) {
+        let is_unfounded = match winner(&ranking).map(|best| best.ty) {
             Some(FrameType::Response { is_paired: true, .. }) => surroundings.is_request_guessed,
             Some(FrameType::Request(framing))
                 if int16(bytes, header_offset(framing)) == Some(ApiKey::PRODUCE.0)
@@ -107,7 +108,7 @@ impl Identifier {
 /// valid batch and a confident diagnosis, with no other type close to it.
 fn is_produce_by_batch(catalogue: &'static Catalogue, bytes: &[u8], ranking: &[Scored]) -> bool {
     let subject = Subject::Message(DecodeAs::Requests, Framing::Sized);
-    matches!(winner(ranking).map(|best| best.reading), Some(FrameType::Request(Framing::Sized)))
+    matches!(winner(ranking).map(|best| best.ty), Some(FrameType::Request(Framing::Sized)))
         && is_size_prefixed(bytes)
         && int16(bytes, 4) == Some(ApiKey::PRODUCE.0)
         && is_guess(ranking)
@@ -122,6 +123,6 @@ pub(super) fn token_among_requests(
     bytes: &[u8],
     surroundings: Surroundings<'_>,
 ) -> Option<FrameType> {
-    let best = winner(&rank_types(catalogue, bytes, surroundings))?.reading;
+    let best = winner(&rank_types(catalogue, bytes, surroundings))?.ty;
     matches!(best, FrameType::SaslToken(_)).then_some(best)
 }

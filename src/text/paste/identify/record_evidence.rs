@@ -122,7 +122,7 @@ fn decoded_score(decoded: &Decoded, bytes: &[u8]) -> Option<Score> {
             _ if root.is_some() => Score::of(POSSIBLE, "Apicurio framing"),
             _ => return decoded.has_schema.then(|| Score::of(POSSIBLE, MATCH)),
         },
-        // As the closest reading, it leads to the reason for the mismatch.
+        // As the closest type, it leads to the reason for the mismatch.
         _ if decoded.has_schema => return Some(Score::of(POSSIBLE, MATCH)),
         _ => return decoded.is_stated.then(|| Score::of(0.0, "")),
     };

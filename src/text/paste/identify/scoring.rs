@@ -1,4 +1,4 @@
-//! Scores every reading of a run of bytes on one scale and ranks them.
+//! Scores every type that a run of bytes may have on one scale, and ranks them.
 //!
 //! A score is the evidence in the decoded values (see [`super::evidence`]), plus the evidence of
 //! the framing and the surrounding paste, minus the cost of choosing among many layouts.
@@ -31,7 +31,7 @@ const PADDING: usize = 512;
 /// Bytes that a guessed layout must decode to be scored at all, unless it matches exactly.
 const MIN_PARTIAL_BYTES: usize = 12;
 
-/// The difference in score below which two readings are equally plausible.
+/// The difference in score below which two types are equally plausible.
 const EQUAL_MARGIN: f32 = 5.0;
 
 const TOPIC_ID: &str = "a topic id";
@@ -48,7 +48,7 @@ const UNKNOWN_LAYOUT: LayoutMatch = LayoutMatch {
     has_trailing_bytes: false,
 };
 
-/// Returns the readings of `bytes`, best first. A request is always among them.
+/// Returns the types that `bytes` may have, best first. A request is always among them.
 pub(super) fn rank_types(
     catalogue: &'static Catalogue,
     bytes: &[u8],
@@ -67,8 +67,8 @@ pub(super) fn rank_types(
     if let Some(score) = records_score(bytes) {
         ranking.push(FrameType::Records, score);
     }
-    if let Some((reading, score)) = value_score(bytes) {
-        ranking.push(reading, score);
+    if let Some((ty, score)) = value_score(bytes) {
+        ranking.push(ty, score);
     }
     // Every Kafka layout has a length, count or tag that is a control character.
     if surroundings.may_search && !bytes.iter().all(is_text) {
@@ -99,8 +99,8 @@ struct Ranking<'a> {
 }
 
 impl Ranking<'_> {
-    fn push(&mut self, reading: FrameType, score: Score) {
-        self.found.push(Scored { reading, score });
+    fn push(&mut self, ty: FrameType, score: Score) {
+        self.found.push(Scored { ty, score });
     }
 
     fn responses(&mut self) {
@@ -128,8 +128,8 @@ impl Ranking<'_> {
         };
         // The name gives the layout and the size gives its extent, so neither is a guess.
         let is_named_frame = is_named && framing == Framing::Sized && is_size_prefixed(self.bytes);
-        let reading = FrameType::Response { api, version, framing, is_paired };
-        let is_stated = self.label.version.is_some() && self.label.states(reading);
+        let ty = FrameType::Response { api, version, framing, is_paired };
+        let is_stated = self.label.version.is_some() && self.label.states(ty);
         let Some(matched) = matched.or(is_paired.then_some(UNKNOWN_LAYOUT)).filter(|&matched| {
             is_paired || is_named_frame || is_stated || is_worth_scoring(matched, Some(api))
         }) else {
@@ -175,7 +175,7 @@ impl Ranking<'_> {
         }
         self.add_framing(&mut score, framing, matched);
         self.label.add_evidence(&mut score, Some(Direction::Response), api.name(), version);
-        self.push(reading, score);
+        self.push(ty, score);
     }
 
     fn structures(&mut self) {
@@ -259,7 +259,7 @@ impl Ranking<'_> {
         let diagnosed = CONVINCING + if is_sized_key { 20.0 } else { 4.0 };
         let others = self.found.iter().map(|other| other.score.bits);
         if others.fold(score.bits, f32::max) < diagnosed
-            // Nothing needs a mistake to explain it if a better reading has none.
+            // Nothing needs a mistake to explain it if a better type has none.
             && self.best_exact().is_none_or(|exact| exact < score.bits)
             && self.surroundings.may_search
             // Runs of zeros are a Produce request with almost any mistake.
@@ -299,21 +299,21 @@ impl Ranking<'_> {
         let exact = convincing(self.best_exact()).filter(|_| !is_delimited);
         let is_layout = |ty: FrameType| ty.version().is_some() || ty.message().is_some();
         let valid =
-            convincing(self.best(|it| is_layout(it.reading) && it.score.fit() == Coverage::Exact));
-        let cut_response = convincing(self.best(|Scored { reading, score }| {
-            matches!(reading, FrameType::Response { .. }) && score.coverage == Coverage::Truncated
+            convincing(self.best(|it| is_layout(it.ty) && it.score.fit() == Coverage::Exact));
+        let cut_response = convincing(self.best(|Scored { ty, score }| {
+            matches!(ty, FrameType::Response { .. }) && score.coverage == Coverage::Truncated
         }));
         let start = header_offset(self.surroundings.request_framing);
         let is_cut_produce = int16(self.bytes, start) == Some(0) && self.is_cut(start);
-        for Scored { reading, score } in &mut self.found {
+        for Scored { ty, score } in &mut self.found {
             let is_near =
                 |rival: Option<f32>, margin| rival.is_some_and(|it| score.bits < it + margin);
             let has = |reason| score.reasons.contains(&reason);
-            let is_request = matches!(reading, FrameType::Request(_));
+            let is_request = matches!(ty, FrameType::Request(_));
             // Any run of zeros is the header of Produce version 0, so that does not excuse an error.
             let is_inexact = score.coverage != Coverage::Exact
                 || is_request && !has(KNOWN_VERSION) && score.has_error;
-            let has_error = is_layout(*reading) && score.fit() != Coverage::Exact;
+            let has_error = is_layout(*ty) && score.fit() != Coverage::Exact;
             let answers_guess = has(REQUEST_ID) && self.surroundings.is_request_guessed;
             // A cut response with a low correlation id starts like Produce, up to its first topic.
             let is_bare_header = is_request && !has(READABLE_STRINGS) && !has(TOPIC_ID);
@@ -327,15 +327,15 @@ impl Ranking<'_> {
 
     /// The best score of a layout that explains every byte. Without text, many do so by chance.
     fn best_exact(&self) -> Option<f32> {
-        self.best(|Scored { reading, score }| {
-            let is_sized = reading.message().is_some_and(|(_, framing)| framing != Framing::Bare);
+        self.best(|Scored { ty, score }| {
+            let is_sized = ty.message().is_some_and(|(_, framing)| framing != Framing::Bare);
             score.coverage == Coverage::Exact
                 && score.reasons.contains(&READABLE_STRINGS)
                 && (!is_sized || is_size_prefixed(self.bytes))
         })
     }
 
-    /// The best score among the readings that `is_included` accepts.
+    /// The best score among the types that `is_included` accepts.
     fn best(&self, is_included: impl Fn(&Scored) -> bool) -> Option<f32> {
         let included = self.found.iter().filter(|found| is_included(found));
         included.map(|found| found.score.bits).reduce(f32::max)

@@ -1,4 +1,4 @@
-//! Scores the readings that need no layout: those that a signature or the syntax of a token shows.
+//! Scores the types that need no layout: those that a signature or the syntax of a token shows.
 
 use super::{
     evidence::{CONVINCING, Score, VALID_CHECKSUM},
@@ -14,10 +14,10 @@ use crate::traffic::capture::Format;
 /// Bytes that are decompressed to see what a block contains.
 pub(crate) const MAX_PROBE_BYTES: usize = 1 << 20;
 
-/// The readings that the first bytes announce, such as a compressed block or another protocol.
+/// The types that the first bytes announce, such as a compressed block or another protocol.
 pub(crate) fn by_signature(bytes: &[u8]) -> Vec<Scored> {
     let mut found = Vec::new();
-    let mut push = |reading, score| found.push(Scored { reading, score });
+    let mut push = |ty, score| found.push(Scored { ty, score });
     let signature = || Score::of(SIGNATURE, "its signature");
     if bytes == [0; 4] {
         push(FrameType::EmptyFrame, Score::of(CONVINCING, "a size of 0"));
@@ -41,11 +41,11 @@ pub(crate) fn by_signature(bytes: &[u8]) -> Vec<Scored> {
     found
 }
 
-/// The readings as a SASL token. `is_expected` says whether one with a size prefix is due.
+/// The framings in which `bytes` are a SASL token. `is_expected` says whether one with a size prefix is due.
 pub(crate) fn as_token(bytes: &[u8], is_expected: bool) -> Vec<Scored> {
     let mut found = Vec::new();
     if let Some(score) = token_score(bytes) {
-        found.push(Scored { reading: FrameType::SaslToken(Framing::Bare), score });
+        found.push(Scored { ty: FrameType::SaslToken(Framing::Bare), score });
     }
     let Some(([0, 0, _, _], token)) = bytes.split_first_chunk() else {
         return found;
@@ -55,7 +55,7 @@ pub(crate) fn as_token(bytes: &[u8], is_expected: bool) -> Vec<Scored> {
         score.add_size_prefix(bytes, false);
         // A token with a wrong size must still be masked.
         score.bits = score.bits.max(CONVINCING + 1.0);
-        found.push(Scored { reading: FrameType::SaslToken(Framing::Sized), score });
+        found.push(Scored { ty: FrameType::SaslToken(Framing::Sized), score });
     }
     found
 }

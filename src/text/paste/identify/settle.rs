@@ -1,4 +1,4 @@
-//! Lets what is known about bytes overrule the scores of their readings.
+//! Lets what is known about bytes overrule the scores of their possible types.
 //!
 //! A malformed message often fits another type better than its own. So an earlier request, a
 //! request header or a label settles the type, and the message is diagnosed as that.
@@ -80,7 +80,7 @@ impl Facts<'_> {
     /// Whether `found` takes the size prefix or the header of a message for data.
     pub(crate) fn rule_out(&self, found: &Scored) -> bool {
         let is_frame = self.bytes.len() >= MIN_FRAME_BYTES && is_size_prefixed(self.bytes);
-        match found.reading {
+        match found.ty {
             _ if self.is_stated(found) => false,
             FrameType::Structure(plan, _) => is_frame && plan.api().is_some(),
             FrameType::RegistryValue { .. } => is_frame && found.score.bits < CONVINCING,
@@ -96,25 +96,25 @@ impl Facts<'_> {
         };
         let is_convincing = leader.score.basis > Basis::Other;
         // A SASL token is never read as another type, which would unmask it.
-        if is_convincing && matches!(leader.reading, FrameType::SaslToken(_)) {
+        if is_convincing && matches!(leader.ty, FrameType::SaslToken(_)) {
             return;
         }
         if !self.surroundings.is_request_guessed
-            && (self.answers_request() || self.is_overruled(leader.reading))
+            && (self.answers_request() || self.is_overruled(leader.ty))
         {
             let is_paired = |ty| matches!(ty, FrameType::Response { is_paired: true, .. });
-            raise(found, Basis::Answered, |it| is_paired(it.reading));
+            raise(found, Basis::Answered, |it| is_paired(it.ty));
         } else if found.iter().any(|it| self.is_stated(it)) {
             raise(found, Basis::Stated, |it| self.is_stated(it));
         } else if self.is_request(leader) {
-            raise(found, Basis::Header, |it| matches!(it.reading, FrameType::Request(_)));
+            raise(found, Basis::Header, |it| matches!(it.ty, FrameType::Request(_)));
         } else if self.is_labelled_response(found, leader) {
-            raise(found, Basis::Stated, |it| self.label.states(it.reading));
+            raise(found, Basis::Stated, |it| self.label.states(it.ty));
         } else if best(found, |ty| self.is_noted(ty)).is_some_and(|noted| {
-            let is_behind = !(is_convincing && self.is_noted(leader.reading));
+            let is_behind = !(is_convincing && self.is_noted(leader.ty));
             is_behind && noted.score.coverage == Coverage::Exact
         }) {
-            for noted in found.iter_mut().filter(|it| self.is_noted(it.reading)) {
+            for noted in found.iter_mut().filter(|it| self.is_noted(it.ty)) {
                 noted.score.basis = Basis::Noted;
                 noted.score.reasons.push(LABEL);
             }
@@ -123,7 +123,7 @@ impl Facts<'_> {
 
     /// Whether the label names the API, direction and version of `found`, and the bytes are just that.
     fn is_stated(&self, found: &Scored) -> bool {
-        found.score.fit() == Coverage::Exact && self.label.names(found.reading)
+        found.score.fit() == Coverage::Exact && self.label.names(found.ty)
     }
 
     /// Whether the notes name the header of this response.
@@ -169,18 +169,18 @@ impl Facts<'_> {
             return true;
         }
         let is_framed = framing == Framing::Sized && has_size(self.bytes);
-        if matches!(leader.reading, FrameType::Request(_)) && leader.score.basis > Basis::Other {
+        if matches!(leader.ty, FrameType::Request(_)) && leader.score.basis > Basis::Other {
             let is_whole = header.is_version_known && header.client_id.is_some() || is_framed;
             return header.is_distinctive() && is_whole || self.names_version_and_client();
         }
         // Small numbers also read as the header of Produce, so it takes a valid batch to confirm one.
-        if matches!(leader.reading, FrameType::Request(_))
+        if matches!(leader.ty, FrameType::Request(_))
             && self.names_version_and_client()
             && !find_batches(self.bytes).is_empty()
         {
             return true;
         }
-        // Any other reading would show the secret.
+        // Any other type would show the secret.
         let is_secret = carries_secrets(header.api, Direction::Request);
         header.is_distinctive()
             && header.is_version_known
@@ -191,12 +191,12 @@ impl Facts<'_> {
     }
 
     fn is_labelled_response(&self, found: &[Scored], leader: &Scored) -> bool {
-        let Some(stated) = best(found, |reading| self.label.states(reading)) else {
+        let Some(stated) = best(found, |ty| self.label.states(ty)) else {
             return false;
         };
-        match leader.reading {
+        match leader.ty {
             FrameType::Response { is_paired: true, .. } => return false,
-            reading if reading.is_same_type(stated.reading) && is_valid(leader) => return true,
+            ty if ty.is_same_type(stated.ty) && is_valid(leader) => return true,
             // A label above several consecutive frames does not say which one it names.
             _ if !self.label.is_response_title || self.surroundings.is_in_stream => return false,
             _ => {}
@@ -205,8 +205,8 @@ impl Facts<'_> {
             let repairs = diagnose(self.catalogue, Subject::Message(claim, framing), self.bytes);
             repairs.first().is_some_and(Repair::is_confident)
         };
-        let is_part = is_valid(leader) && leader.reading.message().is_none();
-        has_size(self.bytes) || !is_part && stated.reading.message().is_some_and(is_diagnosed)
+        let is_part = is_valid(leader) && leader.ty.message().is_none();
+        has_size(self.bytes) || !is_part && stated.ty.message().is_some_and(is_diagnosed)
     }
 
     /// Whether the bytes start with a request header that has a known version and a readable client id.
@@ -235,9 +235,9 @@ fn is_valid(found: &Scored) -> bool {
     found.score.bits >= CONVINCING && found.score.fit() == Coverage::Exact
 }
 
-/// The first of the included readings that have the highest score.
+/// The first of the included types that have the highest score.
 fn best(found: &[Scored], is_included: impl Fn(FrameType) -> bool) -> Option<&Scored> {
-    let included = found.iter().filter(|scored| is_included(scored.reading));
+    let included = found.iter().filter(|scored| is_included(scored.ty));
     included.min_by(|a, b| a.score.rank(&b.score))
 }
 

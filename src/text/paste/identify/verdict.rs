@@ -1,4 +1,4 @@
-//! Explains a ranking to the user: the chosen reading, its reason and the close alternatives.
+//! Explains a ranking to the user: the chosen type, its reason and the close alternatives.
 
 use serde::Serialize;
 
@@ -23,28 +23,28 @@ const MAX_ALTERNATIVES: usize = 4;
 const MAX_STRINGS: usize = 8;
 const STRING_LENGTHS: std::ops::RangeInclusive<usize> = 5..=48;
 
-/// The outcome of ranking the readings of one item. It is `identification` in the JSON output.
+/// The outcome of ranking the types of one item. It is `identification` in the JSON output.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Verdict {
-    /// False if the bytes are of another format, or no reading is convincing.
+    /// False if the bytes are of another format, or no type is convincing.
     pub recognised: bool,
     /// `low` if the chosen type is a guess, or if none is chosen.
     pub confidence: &'static str,
-    /// `None` if no reading is convincing.
+    /// `None` if no type is convincing.
     pub chosen: Option<Alternative>,
-    /// The runners-up, or the closest readings if none was chosen.
+    /// The runners-up, or the closest types if none was chosen.
     pub alternatives: Vec<Alternative>,
     /// The number of further runners-up.
     pub more_alternatives: usize,
     /// Readable text in bytes that are not recognised, without any that is masked.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub strings: Vec<String>,
-    /// Whether the best reading is a malformed response whose type the search has guessed.
+    /// Whether the winner is a malformed response whose type the search has guessed.
     #[serde(skip)]
     is_lone_response: bool,
 }
 
-/// One reading, with all its versions that match equally.
+/// One type, with all its versions that match equally.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Alternative {
     pub what: String,
@@ -61,16 +61,16 @@ impl Verdict {
     pub(crate) fn new(ranking: &[Scored]) -> Verdict {
         let winner = winner(ranking);
         let best = ranking.first().map_or(0.0, |best| best.score.bits);
-        let floor = match winner.map(|winner| winner.reading) {
+        let floor = match winner.map(|winner| winner.ty) {
             // Four zeros are little evidence for anything.
             Some(FrameType::EmptyFrame) => POSSIBLE,
             _ => POSSIBLE.max(best - CLOSE),
         };
-        let is_doubtful = winner.is_some_and(|Scored { reading, score }| {
-            matches!(reading, FrameType::Request(_)) && !score.reasons.contains(&KNOWN_VERSION)
+        let is_doubtful = winner.is_some_and(|Scored { ty, score }| {
+            matches!(ty, FrameType::Request(_)) && !score.reasons.contains(&KNOWN_VERSION)
         });
-        let close = ranking.iter().filter(|Scored { reading, score }| {
-            let is_exact_layout = reading.version().is_some() && score.coverage == Coverage::Exact;
+        let close = ranking.iter().filter(|Scored { ty, score }| {
+            let is_exact_layout = ty.version().is_some() && score.coverage == Coverage::Exact;
             let is_close = match winner.map(|winner| &winner.score) {
                 Some(first) if first.is_settled() => score.is_settled(),
                 first => score.bits >= floor || first.is_some_and(|it| std::ptr::eq(it, score)),
@@ -81,7 +81,7 @@ impl Verdict {
         for scored in close {
             let mut seen = types.iter();
             let is_outclassed = winner.is_some_and(|winner| outclasses(winner, scored));
-            if !is_outclassed && !seen.any(|seen| seen.reading.is_same_type(scored.reading)) {
+            if !is_outclassed && !seen.any(|seen| seen.ty.is_same_type(scored.ty)) {
                 types.push(scored);
             }
         }
@@ -89,7 +89,7 @@ impl Verdict {
         let chosen = winner.and_then(|_| described.next());
         let alternatives = described.by_ref().take(MAX_ALTERNATIVES).collect();
         Verdict {
-            recognised: winner.is_some_and(|found| !matches!(found.reading, FrameType::Foreign(_))),
+            recognised: winner.is_some_and(|found| !matches!(found.ty, FrameType::Foreign(_))),
             confidence: if winner.is_some() { Confidence::High } else { Confidence::Low }.name(),
             chosen,
             alternatives,
@@ -114,21 +114,21 @@ impl Verdict {
         self.strings = runs.take(MAX_STRINGS).map(shorten).collect();
     }
 
-    /// The notes for the item `tree`, which was decoded as `reading`.
+    /// The notes for the item `tree`, which was decoded as `ty`.
     pub(crate) fn hints(
         mut self,
-        reading: Option<FrameType>,
+        ty: Option<FrameType>,
         tree: &Tree,
         controls: Controls,
     ) -> Vec<String> {
         if controls == Controls::Keys {
             self.chosen.iter_mut().chain(&mut self.alternatives).for_each(|it| it.flags = None);
         }
-        let Some((chosen, reading)) = self.chosen.as_ref().zip(reading) else {
+        let Some((chosen, ty)) = self.chosen.as_ref().zip(ty) else {
             return self.unrecognised_hints(tree, controls);
         };
         let what = &chosen.what;
-        let mut hint = match reading {
+        let mut hint = match ty {
             // The tree already shows the header that identifies it.
             FrameType::Request(_) if self.alternatives.is_empty() => return Vec::new(),
             FrameType::Response { api, is_paired: true, .. }
@@ -148,7 +148,7 @@ impl Verdict {
                 "not recognised as Kafka: {what} whose content is not record batches or a message set"
             ),
             _ => {
-                let fit = match (reading, chosen.fit) {
+                let fit = match (ty, chosen.fit) {
                     (FrameType::Compressed(_) | FrameType::RegistryValue { .. }, _)
                     | (FrameType::SaslToken(_), _) => "",
                     (_, "exact") => ", which matches exactly",
@@ -172,7 +172,7 @@ impl Verdict {
         [hint].into_iter().chain(self.strings_hint()).collect()
     }
 
-    /// Names the best readings of bytes of which only a part was decoded.
+    /// Names the best types of bytes of which only a part was decoded.
     pub(crate) fn closest_hint(&self) -> Option<String> {
         let closest = match &self.chosen {
             Some(chosen) => chosen.what.clone() + &flags(chosen),
@@ -240,21 +240,20 @@ impl Verdict {
     }
 }
 
-/// The best reading, if it is convincing.
+/// The best type, if it is convincing.
 pub(crate) fn winner(ranking: &[Scored]) -> Option<&Scored> {
     ranking.first().filter(|best| best.score.basis > Basis::Other)
 }
 
 /// A layout that does not fit is not an alternative to a type that does.
 pub(super) fn outclasses(winner: &Scored, other: &Scored) -> bool {
-    let is_layout = other.reading.version().is_some() || other.reading.message().is_some();
+    let is_layout = other.ty.version().is_some() || other.ty.message().is_some();
     winner.score.fit() == Coverage::Exact && other.score.coverage != Coverage::Exact && is_layout
 }
 
-/// Whether the search has suggested this reading.
+/// Whether the search has suggested this type.
 pub(crate) fn is_suggested(found: &Scored) -> bool {
-    matches!(found.reading, FrameType::Response { .. })
-        && found.score.reasons.contains(&KNOWN_MISTAKE)
+    matches!(found.ty, FrameType::Response { .. }) && found.score.reasons.contains(&KNOWN_MISTAKE)
 }
 
 pub(crate) fn paired_response(api: crate::protocol::schema::ApiKey) -> String {
@@ -262,19 +261,19 @@ pub(crate) fn paired_response(api: crate::protocol::schema::ApiKey) -> String {
 }
 
 pub(crate) fn describe(scored: &Scored, ranking: &[Scored]) -> Alternative {
-    let Scored { reading, score } = scored;
+    let Scored { ty, score } = scored;
     let ties = ranking.iter().filter(|other| {
-        other.reading.is_same_type(*reading)
+        other.ty.is_same_type(*ty)
             && other.score.is_settled() == score.is_settled()
             && score.bits - other.score.bits <= TIE
             && (score.fit() != Coverage::Exact || other.score.fit() == Coverage::Exact)
     });
-    let mut versions: Vec<i16> = ties.filter_map(|tie| tie.reading.version()).collect();
+    let mut versions: Vec<i16> = ties.filter_map(|tie| tie.ty.version()).collect();
     versions.sort_unstable();
     versions.dedup();
     Alternative {
-        what: reading.describe(&versions),
-        flags: reading.flags(),
+        what: ty.describe(&versions),
+        flags: ty.flags(),
         score: score.bits.round() as i32,
         fit: match score.fit() {
             Coverage::Exact => "exact",

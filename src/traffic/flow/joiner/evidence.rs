@@ -36,24 +36,39 @@ impl Evidence {
         }
         let (client, _) = from.order(segment.ends());
         let is_same_client = client == connection.client.endpoint;
-        let distances = connection.distances(segment, from);
-        let is_real = || segment.has_marks_of_real_host(capture);
-        let has_random_numbers = || is_random(segment) && (!is_made_up(connection) || is_real());
         if !connection.has_sent(from) {
-            // This would be the other direction.
-            let mut numbers =
-                [connection.client.seq, connection.server.seq].into_iter().zip(distances);
-            let has_equal_number =
-                numbers.any(|(seq, distance)| seq >= Some(MIN_RANDOM_SEQ) && distance == Some(0));
-            let answers_syn = is_same_client && matches!(distances, [_, None]);
-            let is_continued = (is_same_client || has_equal_number) && has_random_numbers();
-            return (answers_syn || is_continued).then_some(Evidence::Conclusive);
+            return Evidence::of_other_direction(
+                capture,
+                connection,
+                segment,
+                from,
+                is_same_client,
+            );
         }
         let is_timely = connection.aliases != Aliases::None || is_recent(connection.time, segment);
-        if !(is_same_client && is_timely && has_random_numbers()) {
+        if !(is_same_client && is_timely && has_random_numbers(capture, connection, segment)) {
             return None;
         }
-        Some(if is_real() { Evidence::Conclusive } else { Evidence::Suggestive })
+        let is_real = segment.has_marks_of_real_host(capture);
+        Some(if is_real { Evidence::Conclusive } else { Evidence::Suggestive })
+    }
+
+    /// That `segment` starts the direction that `connection` still lacks.
+    fn of_other_direction(
+        capture: &Capture,
+        connection: &Tracked,
+        segment: &Segment,
+        from: Role,
+        is_same_client: bool,
+    ) -> Option<Evidence> {
+        let distances = connection.distances(segment, from);
+        let mut numbers = [connection.client.seq, connection.server.seq].into_iter().zip(distances);
+        let has_equal_number =
+            numbers.any(|(seq, distance)| seq >= Some(MIN_RANDOM_SEQ) && distance == Some(0));
+        let answers_syn = is_same_client && matches!(distances, [_, None]);
+        let is_continued = (is_same_client || has_equal_number)
+            && has_random_numbers(capture, connection, segment);
+        (answers_syn || is_continued).then_some(Evidence::Conclusive)
     }
 
     /// That `segment` is `earlier`, which has the same numbers, after address translation. A tool that
@@ -96,6 +111,10 @@ pub(super) fn has_same_bytes(capture: &Capture, one: &Segment, other: &Segment) 
 /// Whether `segment` follows `time` closely enough to come from another tap, with another clock.
 pub(super) fn is_recent(time: i64, segment: &Segment) -> bool {
     segment.payload.time.saturating_sub(time) < REORDER_TIMEOUT
+}
+
+fn has_random_numbers(capture: &Capture, connection: &Tracked, segment: &Segment) -> bool {
+    is_random(segment) && (!is_made_up(connection) || segment.has_marks_of_real_host(capture))
 }
 
 fn is_random(segment: &Segment) -> bool {

@@ -75,6 +75,10 @@ enum Standing {
     Presumed,
     Confirmed,
     /// The server took the copies on this pair for another connection.
+    ///
+    /// For example, NAT forwards 10.0.0.5:40000 → 10.96.0.1:9092 as 10.0.0.1:50000 → 10.0.0.9:9092,
+    /// and the server answers the two pairs with different sequence numbers. On the second pair, only
+    /// copies of the client's packets belong to this connection; the rest is one of its own.
     Stray,
 }
 

@@ -63,7 +63,8 @@ enum Sent {
 pub(super) enum Aliases {
     None,
     Joined,
-    /// The server answered the first pair with other numbers than them.
+    /// The server answered the first pair with other numbers than them, so they are all
+    /// [stray](super::Standing::Stray).
     Stray,
 }
 
