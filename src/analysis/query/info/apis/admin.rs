@@ -4,6 +4,7 @@ use super::{Entry, answers, asks, names_subjects};
 use crate::analysis::history::fields::Fields;
 use crate::analysis::query::info::phrases::{Sides, joined, listed, or, when};
 use crate::protocol::event::counted;
+use crate::protocol::schema::ApiKey;
 
 // No line has the value of a configuration, which may be a password.
 const RESOURCE_TYPE: &str = "Resources.ResourceType";
@@ -20,52 +21,56 @@ const QUOTAS: &[&str] = &[
     "ValidateOnly",
 ];
 
-pub(super) fn entry(api: &str) -> Option<Entry> {
+pub(super) fn entry(api: ApiKey) -> Option<Entry> {
     Some(match api {
-        "CreateTopics" => asks(&["Topics.Name", "Topics.NumPartitions", "validateOnly"], |it| {
-            topic_sizes(it, "NumPartitions")
-        }),
-        "CreatePartitions" => {
+        ApiKey::CREATE_TOPICS => {
+            asks(&["Topics.Name", "Topics.NumPartitions", "validateOnly"], |it| {
+                topic_sizes(it, "NumPartitions")
+            })
+        }
+        ApiKey::CREATE_PARTITIONS => {
             asks(&["Topics.Name", "Topics.Count", "ValidateOnly"], |it| topic_sizes(it, "Count"))
         }
-        "DeleteTopics" => names_subjects(&["Topics.Name", "TopicNames"]),
-        "ElectLeaders" => asks(&["ElectionType", "TopicPartitions.Partitions"], |it| {
+        ApiKey::DELETE_TOPICS => names_subjects(&["Topics.Name", "TopicNames"]),
+        ApiKey::ELECT_LEADERS => asks(&["ElectionType", "TopicPartitions.Partitions"], |it| {
             let kind = or(it.request.text("ElectionType"), "preferred");
             joined(": ", [kind, subjects_or_all(it, "TopicPartitions")])
         }),
-        "AlterPartitionReassignments" => asks(&["Topics.Partitions.Replicas"], |it| {
+        ApiKey::ALTER_PARTITION_REASSIGNMENTS => asks(&["Topics.Partitions.Replicas"], |it| {
             // A null list of replicas cancels a reassignment.
             let cancels = it.request.len("Topics.Partitions.Replicas").is_none();
             joined(" ", [when(cancels && !it.request.partitions.is_empty(), "cancel"), it.asked()])
         }),
-        "ListPartitionReassignments" => {
+        ApiKey::LIST_PARTITION_REASSIGNMENTS => {
             asks(&["Topics.PartitionIndexes"], |it| subjects_or_all(it, "Topics"))
                 .answers(&["Topics.Partitions"], |it| it.count("Topics.Partitions", "reassignment"))
         }
-        "AlterReplicaLogDirs" => asks(&["Dirs.Path", "Dirs.Topics.Partitions"], |it| {
+        ApiKey::ALTER_REPLICA_LOG_DIRS => asks(&["Dirs.Path", "Dirs.Topics.Partitions"], |it| {
             joined(" to ", [it.asked(), listed(it.request.texts("Dirs.Path"))])
         }),
-        "DescribeLogDirs" => asks(&["Topics.Partitions"], |it| subjects_or_all(it, "Topics"))
-            .answers(&["Results"], |it| it.count("Results", "log dir")),
-        "DescribeConfigs" => asks(&[RESOURCE_TYPE, RESOURCE_NAME], resources)
+        ApiKey::DESCRIBE_LOG_DIRS => {
+            asks(&["Topics.Partitions"], |it| subjects_or_all(it, "Topics"))
+                .answers(&["Results"], |it| it.count("Results", "log dir"))
+        }
+        ApiKey::DESCRIBE_CONFIGS => asks(&[RESOURCE_TYPE, RESOURCE_NAME], resources)
             .answers(&["Results.Configs"], |it| it.count("Results.Configs", "config")),
-        "AlterConfigs" => {
+        ApiKey::ALTER_CONFIGS => {
             asks(&[RESOURCE_TYPE, RESOURCE_NAME, CONFIG_NAME, "ValidateOnly"], alter_configs)
         }
-        "IncrementalAlterConfigs" => asks(
+        ApiKey::INCREMENTAL_ALTER_CONFIGS => asks(
             &[RESOURCE_TYPE, RESOURCE_NAME, CONFIG_NAME, CONFIG_OPERATION, "ValidateOnly"],
             alter_configs,
         ),
-        "ListConfigResources" => {
+        ApiKey::LIST_CONFIG_RESOURCES => {
             answers(&["ConfigResources"], |it| it.count("ConfigResources", "resource"))
         }
-        "AlterClientQuotas" => asks(QUOTAS, alter_quotas),
-        "DescribeClientQuotas" => asks(
+        ApiKey::ALTER_CLIENT_QUOTAS => asks(QUOTAS, alter_quotas),
+        ApiKey::DESCRIBE_CLIENT_QUOTAS => asks(
             &["Components.EntityType", "Components.MatchType", "Components.Match"],
             describe_quotas,
         )
         .answers(&["Entries.Values"], |it| it.count("Entries.Values", "quota")),
-        "UpdateFeatures" => asks(
+        ApiKey::UPDATE_FEATURES => asks(
             &["FeatureUpdates.Feature", "FeatureUpdates.MaxVersionLevel", "ValidateOnly"],
             update_features,
         ),

@@ -4,52 +4,55 @@ use super::{Entry, answers, asks, names_subjects};
 use crate::analysis::history::fields::Fields;
 use crate::analysis::query::info::phrases::{Sides, joined, listed, numbered, or, when};
 use crate::protocol::event::counted;
+use crate::protocol::schema::ApiKey;
 
-pub(super) fn entry(api: &str) -> Option<Entry> {
+pub(super) fn entry(api: ApiKey) -> Option<Entry> {
     let broker = || asks(&["BrokerId"], |it| numbered("broker", it.request.int("BrokerId")));
     Some(match api {
-        "ApiVersions" => {
+        ApiKey::API_VERSIONS => {
             asks(&["ClientSoftwareName", "ClientSoftwareVersion"], |Sides { request, .. }| {
                 let version = request.text("ClientSoftwareVersion");
                 joined(" ", [request.text("ClientSoftwareName"), version])
             })
             .answers(&["ApiKeys"], |it| it.optional(it.count("ApiKeys", "API")))
         }
-        "Metadata" => {
+        ApiKey::METADATA => {
             asks(&["Topics.Name"], metadata).answers(&["Brokers", "Topics.Partitions"], cluster)
         }
-        "DescribeTopicPartitions" => asks(&["Topics.Name"], |it| or(it.asked(), "all topics"))
-            .answers(&["Topics.Partitions"], |it| it.count("Topics.Partitions", "partition")),
-        "DescribeCluster" => answers(&["EndpointType", "Brokers"], |it| {
+        ApiKey::DESCRIBE_TOPIC_PARTITIONS => {
+            asks(&["Topics.Name"], |it| or(it.asked(), "all topics"))
+                .answers(&["Topics.Partitions"], |it| it.count("Topics.Partitions", "partition"))
+        }
+        ApiKey::DESCRIBE_CLUSTER => answers(&["EndpointType", "Brokers"], |it| {
             let endpoints = or(it.response.text("EndpointType"), "brokers");
             it.count("Brokers", endpoints.strip_suffix('s').unwrap_or("node"))
         }),
-        "GetTelemetrySubscriptions" => {
+        ApiKey::GET_TELEMETRY_SUBSCRIPTIONS => {
             answers(&["RequestedMetrics"], |it| it.count("RequestedMetrics", "metric subscription"))
         }
-        "PushTelemetry" => asks(&["Terminating"], |it| {
+        ApiKey::PUSH_TELEMETRY => asks(&["Terminating"], |it| {
             when(it.request.is_set("Terminating"), "the client is terminating")
         }),
-        "BrokerHeartbeat" => {
+        ApiKey::BROKER_HEARTBEAT => {
             asks(&["BrokerId", "CurrentMetadataOffset", "WantShutDown"], heartbeat)
                 .answers(&["IsCaughtUp", "IsFenced", "ShouldShutDown"], broker_state)
         }
-        "BrokerRegistration" => broker()
+        ApiKey::BROKER_REGISTRATION => broker()
             .answers(&["BrokerEpoch"], |it| numbered("epoch", it.response.int("BrokerEpoch"))),
-        "UnregisterBroker" | "AssignReplicasToDirs" => broker(),
-        "ControlledShutdown" => broker().answers(&["RemainingPartitions"], |it| {
+        ApiKey::UNREGISTER_BROKER | ApiKey::ASSIGN_REPLICAS_TO_DIRS => broker(),
+        ApiKey::CONTROLLED_SHUTDOWN => broker().answers(&["RemainingPartitions"], |it| {
             it.count("RemainingPartitions", "remaining partition")
         }),
-        "AllocateProducerIds" => broker().answers(&["ProducerIdStart"], |it| {
+        ApiKey::ALLOCATE_PRODUCER_IDS => broker().answers(&["ProducerIdStart"], |it| {
             numbered("producer ids from", it.response.int("ProducerIdStart"))
         }),
-        "ControllerRegistration" | "UnregisterController" => {
+        ApiKey::CONTROLLER_REGISTRATION | ApiKey::UNREGISTER_CONTROLLER => {
             asks(&["ControllerId"], |it| numbered("controller", it.request.int("ControllerId")))
         }
-        "AddRaftVoter" | "RemoveRaftVoter" | "UpdateRaftVoter" => {
+        ApiKey::ADD_RAFT_VOTER | ApiKey::REMOVE_RAFT_VOTER | ApiKey::UPDATE_RAFT_VOTER => {
             asks(&["VoterId"], |it| numbered("voter", it.request.int("VoterId")))
         }
-        "Vote" => {
+        ApiKey::VOTE => {
             let paths = &[
                 "Topics.Partitions.ReplicaId",
                 "Topics.Partitions.ReplicaEpoch",
@@ -61,22 +64,22 @@ pub(super) fn entry(api: &str) -> Option<Entry> {
                 listed(votes.map(|is_granted| if is_granted { "granted" } else { "refused" }))
             })
         }
-        "BeginQuorumEpoch" | "EndQuorumEpoch" => {
+        ApiKey::BEGIN_QUORUM_EPOCH | ApiKey::END_QUORUM_EPOCH => {
             asks(&["Topics.Partitions.LeaderId", "Topics.Partitions.LeaderEpoch"], |it| {
                 leader(it.request.rows("Topics.Partitions"))
             })
         }
-        "DescribeQuorum" => names_subjects(&["Topics.Partitions.PartitionIndex"])
+        ApiKey::DESCRIBE_QUORUM => names_subjects(&["Topics.Partitions.PartitionIndex"])
             .answers(&["Topics.Partitions.LeaderId", "Topics.Partitions.LeaderEpoch"], |it| {
                 leader(it.response.rows("Topics.Partitions"))
             }),
-        "AlterPartition" => names_subjects(&["Topics.Partitions.PartitionIndex"]),
-        "FetchSnapshot" => names_subjects(&["Topics.Partitions.Partition"]),
-        "LeaderAndIsr" | "UpdateMetadata" => names_subjects(&[
+        ApiKey::ALTER_PARTITION => names_subjects(&["Topics.Partitions.PartitionIndex"]),
+        ApiKey::FETCH_SNAPSHOT => names_subjects(&["Topics.Partitions.Partition"]),
+        ApiKey::LEADER_AND_ISR | ApiKey::UPDATE_METADATA => names_subjects(&[
             "UngroupedPartitionStates.PartitionIndex",
             "TopicStates.PartitionStates.PartitionIndex",
         ]),
-        "StopReplica" => names_subjects(&[
+        ApiKey::STOP_REPLICA => names_subjects(&[
             "UngroupedPartitions.PartitionIndex",
             "Topics.PartitionIndexes",
             "TopicStates.PartitionStates.PartitionIndex",

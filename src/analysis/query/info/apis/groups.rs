@@ -9,6 +9,7 @@ use crate::analysis::query::info::{
     phrases::{Detail, MAX_LISTED, Sides, joined, labelled, listed, numbered, or, ranges},
 };
 use crate::protocol::event::counted;
+use crate::protocol::schema::ApiKey;
 
 /// The assignments of a consumer, of Kafka Streams and of Kafka Connect.
 const ASSIGNMENT: &[&str] = &[
@@ -36,66 +37,76 @@ const STREAMS_TASKS: &[&str] = &[
 
 const STATES: &[&str] = &["Groups.GroupState", "Groups.Members"];
 
-pub(super) fn entry(api: &str) -> Option<Entry> {
+pub(super) fn entry(api: ApiKey) -> Option<Entry> {
     let about_group = |paths| asks(paths, |it| it.about_group(it.asked()));
     Some(match api {
-        "FindCoordinator" => asks(&["KeyType", "Key", "CoordinatorKeys"], find_coordinator)
+        ApiKey::FIND_COORDINATOR => asks(&["KeyType", "Key", "CoordinatorKeys"], find_coordinator)
             .answers(&["NodeId", "Coordinators.NodeId"], |Sides { response, .. }| {
                 labelled(
                     "broker",
                     response.ints("NodeId").chain(response.ints("Coordinators.NodeId")),
                 )
             }),
-        "JoinGroup" => about_group(&["GroupId"])
+        ApiKey::JOIN_GROUP => about_group(&["GroupId"])
             .answers(&["GenerationId", "ProtocolName", "Members"], generation),
-        "SyncGroup" => {
+        ApiKey::SYNC_GROUP => {
             asks(&["GroupId", "GenerationId"], group_and_generation).answers(ASSIGNMENT, assignment)
         }
-        "Heartbeat" => asks(&["GroupId", "GenerationId"], group_and_generation),
-        "LeaveGroup" => asks(&["GroupId", "Members.Reason"], |it| {
+        ApiKey::HEARTBEAT => asks(&["GroupId", "GenerationId"], group_and_generation),
+        ApiKey::LEAVE_GROUP => asks(&["GroupId", "Members.Reason"], |it| {
             it.about_group(listed(it.request.texts("Members.Reason")))
         }),
-        "ConsumerGroupHeartbeat" => {
+        ApiKey::CONSUMER_GROUP_HEARTBEAT => {
             asks(&["GroupId", "MemberEpoch", "TopicPartitions.Partitions"], heartbeat)
                 .answers(&["MemberEpoch", "Assignment.TopicPartitions.Partitions"], member_epoch)
         }
-        "ShareGroupHeartbeat" => asks(&["GroupId", "MemberEpoch"], heartbeat)
+        ApiKey::SHARE_GROUP_HEARTBEAT => asks(&["GroupId", "MemberEpoch"], heartbeat)
             .answers(&["MemberEpoch", "Assignment.TopicPartitions.Partitions"], member_epoch),
-        "StreamsGroupHeartbeat" => {
+        ApiKey::STREAMS_GROUP_HEARTBEAT => {
             asks(&["GroupId", "MemberEpoch"], heartbeat).answers(STREAMS_TASKS, streams_epoch)
         }
-        "OffsetCommit" | "TxnOffsetCommit" => {
+        ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT => {
             asks(&["GroupId", "Topics.Partitions.CommittedOffset"], commit)
         }
-        "OffsetFetch" => asks(&["GroupId", "Groups.GroupId"], |Sides { request, .. }| {
-            listed(request.texts("GroupId").chain(request.texts("Groups.GroupId")))
-        })
-        .answers(
-            &["Topics.Partitions.CommittedOffset", "Groups.Topics.Partitions.CommittedOffset"],
-            committed,
-        ),
-        "DescribeShareGroupOffsets" => {
+        ApiKey::OFFSET_FETCH => {
+            asks(&["GroupId", "Groups.GroupId"], |Sides { request, .. }| {
+                listed(request.texts("GroupId").chain(request.texts("Groups.GroupId")))
+            })
+            .answers(
+                &["Topics.Partitions.CommittedOffset", "Groups.Topics.Partitions.CommittedOffset"],
+                committed,
+            )
+        }
+        ApiKey::DESCRIBE_SHARE_GROUP_OFFSETS => {
             asks(&["Groups.GroupId"], |it| listed(it.request.texts("Groups.GroupId")))
                 .answers(&["Groups.Topics.Partitions.StartOffset"], committed)
         }
-        "AlterShareGroupOffsets" => asks(&["GroupId", "Topics.Partitions.StartOffset"], commit),
-        "OffsetDelete" => about_group(&["GroupId", "Topics.Partitions.PartitionIndex"]),
-        "DeleteShareGroupOffsets" => about_group(&["GroupId", "Topics.TopicName"]),
-        "InitializeShareGroupState"
-        | "ReadShareGroupState"
-        | "ReadShareGroupStateSummary"
-        | "WriteShareGroupState"
-        | "DeleteShareGroupState" => about_group(&["GroupId", "Topics.Partitions.Partition"]),
-        "StreamsGroupTopologyDescriptionUpdate" => about_group(&["GroupId"]),
-        "DescribeGroups" => {
+        ApiKey::ALTER_SHARE_GROUP_OFFSETS => {
+            asks(&["GroupId", "Topics.Partitions.StartOffset"], commit)
+        }
+        ApiKey::OFFSET_DELETE => about_group(&["GroupId", "Topics.Partitions.PartitionIndex"]),
+        ApiKey::DELETE_SHARE_GROUP_OFFSETS => about_group(&["GroupId", "Topics.TopicName"]),
+        ApiKey::INITIALIZE_SHARE_GROUP_STATE
+        | ApiKey::READ_SHARE_GROUP_STATE
+        | ApiKey::READ_SHARE_GROUP_STATE_SUMMARY
+        | ApiKey::WRITE_SHARE_GROUP_STATE
+        | ApiKey::DELETE_SHARE_GROUP_STATE => {
+            about_group(&["GroupId", "Topics.Partitions.Partition"])
+        }
+        ApiKey::STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE => about_group(&["GroupId"]),
+        ApiKey::DESCRIBE_GROUPS => {
             asks(&["Groups"], |it| listed(it.request.texts("Groups"))).answers(STATES, group_states)
         }
-        "ConsumerGroupDescribe" | "ShareGroupDescribe" | "StreamsGroupDescribe" => {
+        ApiKey::CONSUMER_GROUP_DESCRIBE
+        | ApiKey::SHARE_GROUP_DESCRIBE
+        | ApiKey::STREAMS_GROUP_DESCRIBE => {
             asks(&["GroupIds"], |it| listed(it.request.texts("GroupIds")))
                 .answers(STATES, group_states)
         }
-        "ListGroups" => answers(&["Groups"], |it| it.count("Groups", "group")),
-        "DeleteGroups" => asks(&["GroupsNames"], |it| listed(it.request.texts("GroupsNames"))),
+        ApiKey::LIST_GROUPS => answers(&["Groups"], |it| it.count("Groups", "group")),
+        ApiKey::DELETE_GROUPS => {
+            asks(&["GroupsNames"], |it| listed(it.request.texts("GroupsNames")))
+        }
         _ => return None,
     })
 }

@@ -28,10 +28,10 @@ pub(super) struct Entry {
 
 /// The entry of `api`. That of an API from an external definition names the request's topics.
 pub(super) fn entry(api: ApiKey) -> Entry {
-    api.name().and_then(named).unwrap_or(Entry { request: None, ..asks(&[], |it| it.asked()) })
+    embedded(api).unwrap_or(Entry { request: None, ..asks(&[], |it| it.asked()) })
 }
 
-fn named(api: &str) -> Option<Entry> {
+fn embedded(api: ApiKey) -> Option<Entry> {
     let tables = [
         records::entry,
         groups::entry,
@@ -80,9 +80,8 @@ mod tests {
     #[test]
     fn every_api_has_an_entry_whose_paths_exist() {
         let catalogue = Catalogue::current();
-        let apis = (0..200).map(ApiKey).filter_map(|api| Some((api, api.name()?)));
-        for (api, name) in apis.filter(|&(api, _)| api != ApiKey::ENVELOPE) {
-            let entry = named(name).unwrap_or_else(|| panic!("{name} has no entry"));
+        for api in ApiKey::all().filter(|&api| api != ApiKey::ENVELOPE) {
+            let entry = embedded(api).unwrap_or_else(|| panic!("{api} has no entry"));
             let sides = [
                 (Direction::Request, entry.request.unwrap()),
                 (Direction::Response, entry.response),

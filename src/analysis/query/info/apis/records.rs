@@ -7,7 +7,7 @@ use crate::analysis::query::info::{
 };
 use crate::protocol::event::{Value, counted};
 use crate::protocol::explain::{self, ClusterLookup};
-use crate::protocol::schema::Direction;
+use crate::protocol::schema::{ApiKey, Direction};
 
 /// The epochs with which a request opens and closes its session (KIP-227).
 const INITIAL_EPOCH: i64 = 0;
@@ -16,13 +16,13 @@ const FINAL_EPOCH: i64 = -1;
 pub(crate) const FETCHED: &[&str] = &["Responses.Partitions.Records"];
 const ACKNOWLEDGE_TYPES: &str = "Topics.Partitions.AcknowledgementBatches.AcknowledgeTypes";
 
-pub(super) fn entry(api: &str) -> Option<Entry> {
+pub(super) fn entry(api: ApiKey) -> Option<Entry> {
     Some(match api {
-        "Produce" => asks(&["TopicData.PartitionData.Records"], produce)
+        ApiKey::PRODUCE => asks(&["TopicData.PartitionData.Records"], produce)
             .answers(&["Responses.PartitionResponses.BaseOffset"], |it| {
                 it.optional(it.answered_offsets("offset"))
             }),
-        "Fetch" => {
+        ApiKey::FETCH => {
             let paths = &[
                 "ReplicaId",
                 "ReplicaState.ReplicaId",
@@ -33,17 +33,21 @@ pub(super) fn entry(api: &str) -> Option<Entry> {
             ];
             asks(paths, fetch).answers(FETCHED, fetched).despite_errors()
         }
-        "ShareFetch" => asks(&["GroupId", "ShareSessionEpoch", ACKNOWLEDGE_TYPES], share_fetch)
-            .answers(FETCHED, fetched)
-            .despite_errors(),
-        "ShareAcknowledge" => asks(&["GroupId", "ShareSessionEpoch", ACKNOWLEDGE_TYPES], share),
-        "ListOffsets" => asks(&["Topics.Partitions.Timestamp"], list_offsets)
+        ApiKey::SHARE_FETCH => {
+            asks(&["GroupId", "ShareSessionEpoch", ACKNOWLEDGE_TYPES], share_fetch)
+                .answers(FETCHED, fetched)
+                .despite_errors()
+        }
+        ApiKey::SHARE_ACKNOWLEDGE => {
+            asks(&["GroupId", "ShareSessionEpoch", ACKNOWLEDGE_TYPES], share)
+        }
+        ApiKey::LIST_OFFSETS => asks(&["Topics.Partitions.Timestamp"], list_offsets)
             .answers(&["Topics.Partitions.Offset", "Topics.Partitions.OldStyleOffsets"], |it| {
                 it.answered_offsets("")
             }),
-        "OffsetForLeaderEpoch" => names_subjects(&["Topics.Partitions.Partition"])
+        ApiKey::OFFSET_FOR_LEADER_EPOCH => names_subjects(&["Topics.Partitions.Partition"])
             .answers(&["Topics.Partitions.EndOffset"], |it| it.answered_offsets("end offset")),
-        "DeleteRecords" => asks(&["Topics.Partitions.Offset"], |it| {
+        ApiKey::DELETE_RECORDS => asks(&["Topics.Partitions.Offset"], |it| {
             // -1 stands for the high watermark.
             match it.request.partitions.iter().all(|partition| partition.number >= Some(0)) {
                 true => it.offsets(&it.request.partitions, "before"),

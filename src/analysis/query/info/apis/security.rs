@@ -4,6 +4,7 @@ use super::{Entry, admin::text, answers, asks};
 use crate::analysis::history::fields::Fields;
 use crate::analysis::query::info::phrases::{Sides, joined, listed, or};
 use crate::protocol::event::{MILLISECOND, duration};
+use crate::protocol::schema::ApiKey;
 
 const CREATE_ACLS: &[&str] = &[
     "Creations.PermissionType",
@@ -35,39 +36,45 @@ const DELETE_ACLS: &[&str] = &[
     "Filters.ResourceNameFilter",
 ];
 
-pub(super) fn entry(api: &str) -> Option<Entry> {
+pub(super) fn entry(api: ApiKey) -> Option<Entry> {
     Some(match api {
-        "SaslHandshake" => asks(&["Mechanism"], |it| it.request.text("Mechanism"))
+        ApiKey::SASL_HANDSHAKE => asks(&["Mechanism"], |it| it.request.text("Mechanism"))
             .answers(&["Mechanisms"], offered)
             .despite_errors(),
-        "SaslAuthenticate" => asks(&["AuthBytes.authcid", "AuthBytes.user"], login)
+        ApiKey::SASL_AUTHENTICATE => asks(&["AuthBytes.authcid", "AuthBytes.user"], login)
             .answers(&["SessionLifetimeMs"], session),
-        "CreateAcls" => asks(CREATE_ACLS, |it| acls(it.request.rows("Creations"), CREATE_ACLS)),
-        "DescribeAcls" => asks(DESCRIBE_ACLS, |it| acls(it.request.rows(""), DESCRIBE_ACLS))
+        ApiKey::CREATE_ACLS => {
+            asks(CREATE_ACLS, |it| acls(it.request.rows("Creations"), CREATE_ACLS))
+        }
+        ApiKey::DESCRIBE_ACLS => asks(DESCRIBE_ACLS, |it| acls(it.request.rows(""), DESCRIBE_ACLS))
             .answers(&["Resources.Acls"], |it| it.count("Resources.Acls", "ACL")),
-        "DeleteAcls" => asks(DELETE_ACLS, |it| acls(it.request.rows("Filters"), DELETE_ACLS))
-            .answers(&["FilterResults.MatchingAcls"], |it| {
-                it.count("FilterResults.MatchingAcls", "ACL")
-            }),
-        "AlterUserScramCredentials" => asks(
+        ApiKey::DELETE_ACLS => {
+            asks(DELETE_ACLS, |it| acls(it.request.rows("Filters"), DELETE_ACLS))
+                .answers(&["FilterResults.MatchingAcls"], |it| {
+                    it.count("FilterResults.MatchingAcls", "ACL")
+                })
+        }
+        ApiKey::ALTER_USER_SCRAM_CREDENTIALS => asks(
             &["Upsertions.Name", "Upsertions.Mechanism", "Deletions.Name", "Deletions.Mechanism"],
             alter_credentials,
         ),
-        "DescribeUserScramCredentials" => {
+        ApiKey::DESCRIBE_USER_SCRAM_CREDENTIALS => {
             asks(&["Users.Name"], |it| or(listed(it.request.texts("Users.Name")), "all users"))
                 .answers(&["Results.CredentialInfos"], |it| {
                     it.count("Results.CredentialInfos", "credential")
                 })
         }
-        "CreateDelegationToken" => {
+        ApiKey::CREATE_DELEGATION_TOKEN => {
             answers(&["PrincipalType", "PrincipalName"], |Sides { response, .. }| {
                 let owner = [response.text("PrincipalType"), response.text("PrincipalName")];
                 format!("token of {}", owner.join(":"))
             })
         }
-        "DescribeDelegationToken" => answers(&["Tokens"], |it| it.count("Tokens", "token")),
+        ApiKey::DESCRIBE_DELEGATION_TOKEN => answers(&["Tokens"], |it| it.count("Tokens", "token")),
         // The token is a secret.
-        "RenewDelegationToken" | "ExpireDelegationToken" => asks(&[], |_| String::new()),
+        ApiKey::RENEW_DELEGATION_TOKEN | ApiKey::EXPIRE_DELEGATION_TOKEN => {
+            asks(&[], |_| String::new())
+        }
         _ => return None,
     })
 }

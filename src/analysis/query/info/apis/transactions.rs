@@ -2,15 +2,20 @@
 
 use super::{Entry, answers, asks, groups::states, names_subjects};
 use crate::analysis::query::info::phrases::{Sides, joined, labelled, listed, numbered, when};
+use crate::protocol::schema::ApiKey;
 
-pub(super) fn entry(api: &str) -> Option<Entry> {
+pub(super) fn entry(api: ApiKey) -> Option<Entry> {
     Some(match api {
-        "InitProducerId" => asks(&["TransactionalId"], |it| it.request.text("TransactionalId"))
-            .answers(&["ProducerId", "ProducerEpoch"], |Sides { response, .. }| {
-                let id = numbered("producer", response.int("ProducerId"));
-                joined(", ", [id, numbered("epoch", response.int("ProducerEpoch"))])
-            }),
-        "AddPartitionsToTxn" => {
+        ApiKey::INIT_PRODUCER_ID => {
+            asks(&["TransactionalId"], |it| it.request.text("TransactionalId")).answers(
+                &["ProducerId", "ProducerEpoch"],
+                |Sides { response, .. }| {
+                    let id = numbered("producer", response.int("ProducerId"));
+                    joined(", ", [id, numbered("epoch", response.int("ProducerEpoch"))])
+                },
+            )
+        }
+        ApiKey::ADD_PARTITIONS_TO_TXN => {
             let paths = &[
                 "V3AndBelowTransactionalId",
                 "V3AndBelowTopics.Partitions",
@@ -20,26 +25,28 @@ pub(super) fn entry(api: &str) -> Option<Entry> {
             ];
             asks(paths, add_partitions)
         }
-        "AddOffsetsToTxn" => asks(&["TransactionalId", "GroupId"], |Sides { request, .. }| {
-            format!("{}: group {}", request.text("TransactionalId"), request.text("GroupId"))
-        }),
-        "EndTxn" => asks(&["TransactionalId", "Committed"], |Sides { request, .. }| {
+        ApiKey::ADD_OFFSETS_TO_TXN => {
+            asks(&["TransactionalId", "GroupId"], |Sides { request, .. }| {
+                format!("{}: group {}", request.text("TransactionalId"), request.text("GroupId"))
+            })
+        }
+        ApiKey::END_TXN => asks(&["TransactionalId", "Committed"], |Sides { request, .. }| {
             joined(" ", [request.text("Committed"), request.text("TransactionalId")])
         }),
-        "WriteTxnMarkers" => asks(
+        ApiKey::WRITE_TXN_MARKERS => asks(
             &["Markers.TransactionResult", "Markers.ProducerId", "Markers.Topics.PartitionIndexes"],
             write_markers,
         ),
-        "DescribeTransactions" => {
+        ApiKey::DESCRIBE_TRANSACTIONS => {
             asks(&["TransactionalIds"], |it| listed(it.request.texts("TransactionalIds")))
                 .answers(&["TransactionStates.TransactionState"], |it| {
                     states(it.response, "TransactionStates.TransactionState")
                 })
         }
-        "ListTransactions" => {
+        ApiKey::LIST_TRANSACTIONS => {
             answers(&["TransactionStates"], |it| it.count("TransactionStates", "transaction"))
         }
-        "DescribeProducers" => names_subjects(&["Topics.PartitionIndexes"]).answers(
+        ApiKey::DESCRIBE_PRODUCERS => names_subjects(&["Topics.PartitionIndexes"]).answers(
             &["Topics.Partitions.ActiveProducers"],
             |it| {
                 // A producer is listed for each partition that it writes to.
