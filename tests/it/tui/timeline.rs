@@ -70,7 +70,9 @@ fn enter_lists_the_exchanges_of_the_lane_that_overlap_the_cell() {
     let stalled = stalled.unwrap().n;
     let mut tui = findings_tab(&capture);
     let lane: Vec<char> = rows(&tui)[5].chars().collect();
-    for x in (0..lane.len()).filter(|&x| lane[x] == '█').skip(1).step_by(3) {
+    let cells = Vec::from_iter((0..lane.len()).filter(|&x| lane[x] == '█').skip(1).step_by(3));
+    assert!(cells.len() > 1, "{lane:?}");
+    for x in cells {
         tui.click(x as u16, 5);
         assert!(focused(&tui).contains(&format!("(exchange {stalled})")));
         tui.click(x as u16, 5);

@@ -373,6 +373,7 @@ mod tests {
                 .collect();
             numbers.len() > 1
         };
+        let mut n_checked = 0;
         for (message, field) in fields() {
             let small = matches!(field.ty, Type::Int8 | Type::Int16)
                 || matches!(&field.ty, Type::Array(element) if **element == Type::Int8);
@@ -380,24 +381,24 @@ mod tests {
             if small && !known && list(&field.about) {
                 let meaning = meaning(message, field);
                 assert_ne!(meaning, Meaning::Plain, "{message} {}: {}", field.name, field.about);
+                n_checked += 1;
             }
         }
+        assert!(n_checked > 0);
     }
 
     /// A sentinel mentioned in a description must also be explained next to the value.
     #[test]
     fn fields_that_mention_minus_one_have_a_meaning() {
+        let mut n_checked = 0;
         for (message, field) in fields() {
             if field.about.contains("-1") && !matches!(field.ty, Type::String | Type::Bytes) {
-                assert_ne!(
-                    meaning(message, field),
-                    Meaning::Plain,
-                    "{message} {}: {}",
-                    field.name,
-                    field.about
-                );
+                let meaning = meaning(message, field);
+                assert_ne!(meaning, Meaning::Plain, "{message} {}: {}", field.name, field.about);
+                n_checked += 1;
             }
         }
+        assert!(n_checked > 0);
     }
 
     /// Almost every int8 in the protocol is an enumeration.
