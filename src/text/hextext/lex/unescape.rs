@@ -209,17 +209,17 @@ impl Unescaper<'_, '_> {
 
     fn escape(&mut self, at: usize) -> Result<usize, RawError> {
         self.escapes += 1;
+        if self.rules == EscapeRules::Haskell
+            && byte(self.code, at + 1).is_ascii_uppercase()
+            && let Some((value, len)) = control_name(self.code, at + 1)
+        {
+            self.part.push(value, at);
+            return Ok(at + 1 + len);
+        }
         match byte(self.code, at + 1) {
             b'&' if self.rules == EscapeRules::Haskell => Ok(at + 2),
             b'0'..=b'9' if matches!(self.rules, EscapeRules::Decimal | EscapeRules::Haskell) => {
                 self.decimal(at)
-            }
-            b'A'..=b'Z'
-                if self.rules == EscapeRules::Haskell
-                    && let Some((value, len)) = control_name(self.code, at + 1) =>
-            {
-                self.part.push(value, at);
-                Ok(at + 1 + len)
             }
             b'x' => self.hex(at),
             b'u' | b'U' => self.unicode(at),

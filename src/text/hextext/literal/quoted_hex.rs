@@ -213,15 +213,15 @@ fn split(code: &[u8], string: &StringLiteral, cells: &mut Vec<Cell>) -> Result<(
             at += len;
             continue;
         }
+        if matches!(byte(code, at), b'.' | b'[' | b'(' | b'<' | b'{' | 0xe2)
+            && let Some((end, len)) = ellipsis::at(code, at).filter(|it| it.0 <= string.body.end)
+        {
+            cells.push(Cell::Gap(len, at));
+            at = end;
+            continue;
+        }
         match byte(code, at) {
             b' ' | b'\t' | b'\r' | b'\n' | b':' | b'-' | b',' | b'_' | b'|' => at += 1,
-            b'.' | b'[' | b'(' | b'<' | b'{' | 0xe2
-                if let Some((end, len)) =
-                    ellipsis::at(code, at).filter(|found| found.0 <= string.body.end) =>
-            {
-                cells.push(Cell::Gap(len, at));
-                at = end;
-            }
             b'.' => return Err(None),
             _ => {
                 let bad = hex::first_typo(body).filter(|_| at > string.body.start);

@@ -164,11 +164,13 @@ impl ListParser<'_> {
             // `chr(0) + chr(18)`, `Chr(0) & Chr(18)`.
             b'+' | b'&' if self.list.casts > 0 && byte(self.code, at + 1) == b' ' => self.at += 1,
             b'-' if byte(self.code, at + 1).is_ascii_digit() => self.number(),
-            b'.' if let Some(end) = directive(self.code, at) => self.at = end,
-            b'.' => {
-                let dots = slice(self.code, at..self.code.len()).iter();
-                self.stop(at + dots.take_while(|b| **b == b'.').count());
-            }
+            b'.' => match directive(self.code, at) {
+                Some(end) => self.at = end,
+                None => {
+                    let dots = slice(self.code, at..self.code.len()).iter();
+                    self.stop(at + dots.take_while(|b| **b == b'.').count());
+                }
+            },
             b'0'..=b'9' | b'&' | b'$' | b'#' => self.number(),
             b'\'' | b'"' | b'`' => self.string(),
             byte if byte.is_ascii_alphabetic() || byte == b'_' => self.word(),
