@@ -211,7 +211,7 @@ fn a_valid_batch_confirms_a_produce_request_without_a_client_id() {
     let batch = Batch::new(0, 1_700_000_000_000).record(0, None, Some(b"hello"), &[]).bytes();
     let partition = [int32(0), int32(batch.len()), batch.clone()].concat();
     let repaired = |fields: Fields| {
-        kafscope(&["decode", "--repair", "-"], &hex(&sized(fields).concat(), "", "")).stdout
+        kafscope(&["decode", "--repair", "-"], hex(&sized(fields).concat(), "", "")).stdout
     };
     let header = [vec![0, 0, 0, 3], int32(21), string(""), vec![0xff; 4], int32(30_000)].concat();
     let mut fields = vec![header, int32(1), string("manifests"), int32(1), partition];
