@@ -204,7 +204,7 @@ impl Table {
         let visible = self.visible(area);
         let area = area.intersection(buffer.area);
         Clear.render(area, buffer);
-        let title = ui.names.shorten(title, usize::from(area.width.saturating_sub(1)));
+        let title = ui.names.shorten_title(title, usize::from(area.width.saturating_sub(1)));
         let mut body = draw_title(ui.theme, true, &title, area, buffer);
         if self.len == 0 {
             draw_wrapped(buffer, body, &[(placeholder, Style::new())], "");

@@ -59,6 +59,14 @@ impl Names {
         fitted.unwrap_or_else(|| self.joined(&self.pieces(text), LEGIBLE_NAME_WIDTH).into())
     }
 
+    /// Like [`Self::shorten`], for a title that starts with its subject. If it is cut in any case, a
+    /// name may take a fifth of the width.
+    pub(crate) fn shorten_title<'t>(&self, text: &'t str, width: usize) -> Cow<'t, str> {
+        let fitted = self.with_short_names(text, width, LEGIBLE_NAME_WIDTH);
+        let name_width = LEGIBLE_NAME_WIDTH.max(width / 5);
+        fitted.unwrap_or_else(|| self.joined(&self.pieces(text), name_width).into())
+    }
+
     /// `text` with the longest names that let it fit; `None` if they would be too short.
     fn with_short_names<'t>(
         &self,
