@@ -23,8 +23,8 @@ const MIN_FIELDS: usize = 3;
 /// Maximum number of delimiters per line after which bytes are looked for.
 const MAX_DELIMITERS: usize = 16;
 
-/// Maximum number of table columns to try.
-const MAX_COLUMNS: usize = 6;
+/// Maximum number of table columns to try from each side.
+const MAX_COLUMNS: isize = 6;
 
 /// The bytes on one line, and their name.
 struct Field {
@@ -39,8 +39,9 @@ enum FieldLayout {
     NameFirst,
     /// Before a description.
     BytesFirst,
-    /// In this column of a table.
-    Column(usize),
+    /// In this column of a table. A negative one counts from the right, because equal first cells of
+    /// adjacent rows are removed as a shared prefix.
+    Column(isize),
 }
 
 /// Adds a candidate for the fields, unless the best one so far has the same bytes in one part.
@@ -50,7 +51,8 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
         None => 0..0,
     };
     let layouts = [FieldLayout::NameFirst, FieldLayout::BytesFirst].into_iter();
-    let layouts = layouts.chain(columns.map(FieldLayout::Column));
+    let layouts =
+        layouts.chain(columns.clone().chain(columns.map(|idx| -1 - idx)).map(FieldLayout::Column));
     let all = layouts.filter_map(|layout| {
         let (part, names) = join_fields(&scan.code, layout)?;
         let is_framed = frame_starts(&part.bytes).first() == Some(&true);
@@ -166,10 +168,13 @@ fn field(code: &[u8], line: Range<usize>, layout: FieldLayout) -> Option<Field> 
 }
 
 /// Reads a table cell that contains only bytes.
-fn cell(code: &[u8], line: Range<usize>, column: usize) -> Option<Field> {
+fn cell(code: &[u8], line: Range<usize>, column: isize) -> Option<Field> {
     let mut bars = line.clone().filter(|&at| byte(code, at) == b'|');
-    let start = bars.nth(column)? + 1;
-    let end = bars.next().unwrap_or(line.end);
+    let start = 1 + match usize::try_from(column) {
+        Ok(idx) => bars.nth(idx)?,
+        Err(_) => bars.nth_back(column.unsigned_abs() - 1)?,
+    };
+    let end = (start..line.end).find(|&at| byte(code, at) == b'|').unwrap_or(line.end);
     let len = slice(code, start..end).trim_ascii_end().len();
     let (part, found) = bytes(code, start..start + len)?;
     (found == start + len).then_some(Field { part, name: Some(end..line.end) })
