@@ -169,12 +169,15 @@ fn field(code: &[u8], line: Range<usize>, layout: FieldLayout) -> Option<Field> 
 
 /// Reads a table cell that contains only bytes.
 fn cell(code: &[u8], line: Range<usize>, column: isize) -> Option<Field> {
-    let mut bars = line.clone().filter(|&at| byte(code, at) == b'|');
-    let start = 1 + match usize::try_from(column) {
+    let is_bar = |at: &usize| byte(code, *at) == b'|';
+    let mut bars = line.clone().filter(is_bar);
+    let left_bar = match usize::try_from(column) {
         Ok(idx) => bars.nth(idx)?,
         Err(_) => bars.nth_back(column.unsigned_abs() - 1)?,
     };
-    let end = (start..line.end).find(|&at| byte(code, at) == b'|').unwrap_or(line.end);
+    let start = left_bar + 1;
+    let right_bar = (start..line.end).find(is_bar);
+    let end = right_bar.unwrap_or(line.end);
     let len = slice(code, start..end).trim_ascii_end().len();
     let (part, found) = bytes(code, start..start + len)?;
     (found == start + len).then_some(Field { part, name: Some(end..line.end) })
