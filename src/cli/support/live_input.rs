@@ -181,9 +181,9 @@ impl LiveInput<'_> {
             }
         });
         // The report needs the final status. A proxy whose analysis has failed still fills its file.
-        let never_connected = session.capture().limit_report().message().is_some();
+        let has_failed = session.capture().limit_report().message().is_some();
         if let Some(capture) = &mut self.capture
-            && !(never_connected && capture.monitor().status().is_proxy())
+            && !(has_failed && capture.monitor().status().is_proxy())
         {
             capture.finish();
         }

@@ -348,7 +348,7 @@ impl Attempt {
     fn is_repeated_by(&self, later: &BatchStart<'_>) -> Option<bool> {
         let old = self.overview;
         let new = later.overview;
-        let never_connected = matches!(self.outcome, Some(Outcome::Failed(_)));
+        let has_failed = matches!(self.outcome, Some(Outcome::Failed(_)));
         let has_same_times =
             (old.base_timestamp, old.max_timestamp) == (new.base_timestamp, new.max_timestamp);
         match old.batch.zip(new.batch) {
@@ -363,7 +363,7 @@ impl Attempt {
             }
             // Without sequence numbers, equal batches are distinct unless the first one failed.
             _ if self.crc != later.crc || !has_same_times => None,
-            _ if never_connected => Some(self.response_time <= later.provenance.time),
+            _ if has_failed => Some(self.response_time <= later.provenance.time),
             _ => Some(
                 self.outcome == Some(Outcome::Unknown)
                     && self.connection != later.provenance.connection,

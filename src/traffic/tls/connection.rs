@@ -116,8 +116,8 @@ impl Tls {
     /// Ends the connection. If records failed and none was decrypted, that counts as a failure
     /// however few they were.
     pub fn finish(&mut self) {
-        let never_connected = self.state.client.n_failed + self.state.server.n_failed > 0;
-        if never_connected && self.state.negotiated.decrypted_with.is_none() {
+        let has_failed = self.state.client.n_failed + self.state.server.n_failed > 0;
+        if has_failed && self.state.negotiated.decrypted_with.is_none() {
             self.state.failure.get_or_insert(DecryptionFailure::Unauthentic);
         }
     }

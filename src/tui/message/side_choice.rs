@@ -32,8 +32,8 @@ impl SideChoice {
         let is_chosen = self.is_side_chosen
             || self.pinned == idx
             || self.has_field(row.text(ExchangeField::Api));
-        let never_connected = row.has_error_code() || row.has_problems && self.valid_request == idx;
-        match row.has_response && (!row.has_request || never_connected && !is_chosen) {
+        let has_failed = row.has_error_code() || row.has_problems && self.valid_request == idx;
+        match row.has_response && (!row.has_request || has_failed && !is_chosen) {
             true => Side::Response,
             false => self.side,
         }

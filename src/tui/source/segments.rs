@@ -39,7 +39,7 @@ use crate::source::record_scan::{History, Provenance, Scanner, Visitor};
 pub(crate) struct SegmentSource<'l> {
     index: BatchIndex<'l>,
     is_stopped: AtomicBool,
-    never_connected: AtomicBool,
+    has_failed: AtomicBool,
 }
 
 impl<'l> SegmentSource<'l> {
@@ -47,7 +47,7 @@ impl<'l> SegmentSource<'l> {
         SegmentSource {
             index: BatchIndex::new(logs),
             is_stopped: AtomicBool::new(false),
-            never_connected: AtomicBool::new(false),
+            has_failed: AtomicBool::new(false),
         }
     }
 
@@ -62,7 +62,7 @@ impl<'l> SegmentSource<'l> {
 
     /// Records that the indexing thread panicked.
     pub(crate) fn fail(&self) {
-        self.never_connected.store(true, Ordering::Relaxed);
+        self.has_failed.store(true, Ordering::Relaxed);
     }
 
     /// A batch that is read as one of many, which must not all stay resident.
@@ -122,7 +122,7 @@ fn provenance(stored: &StoredBatch<'_>) -> Arc<Provenance> {
 impl Exchanges for SegmentSource<'_> {
     fn status(&self) -> Status {
         let (progress, len) = (self.index.progress(), self.index.len());
-        let never_connected = self.never_connected.load(Ordering::Relaxed);
+        let has_failed = self.has_failed.load(Ordering::Relaxed);
         Status {
             len,
             // Values just below 1 mean that a live input is waiting for more data.
@@ -131,8 +131,7 @@ impl Exchanges for SegmentSource<'_> {
             revision: len as u64,
             n_notes: self.index.logs().notes.len(),
             absence: (progress.is_none() && len == 0).then(|| "there are no batches".to_owned()),
-            failure: never_connected
-                .then(|| "indexing stopped because of an internal error".to_owned()),
+            failure: has_failed.then(|| "indexing stopped because of an internal error".to_owned()),
         }
     }
 

@@ -36,8 +36,8 @@ impl Evidence {
     pub(crate) fn counterpart(&self, index: &Index) -> Option<Pointer> {
         match &self.pointer {
             Pointer::Field(field) if field.side() == Direction::Request => {
-                let never_connected = !index.errors(&index.exchange(self.n? as usize)?).is_empty();
-                never_connected.then(|| Pointer::Field(FieldRef::error(None).beside(field)))
+                let has_failed = !index.errors(&index.exchange(self.n? as usize)?).is_empty();
+                has_failed.then(|| Pointer::Field(FieldRef::error(None).beside(field)))
             }
             _ => Some(self.refused(index)?.pointer),
         }

@@ -92,8 +92,8 @@ impl<'a> Info<'a> {
     fn line(&self, detail: Detail) -> String {
         let Info { messages, entry, request, response, errors, .. } = self;
         let exchange = messages.row.exchange;
-        let never_connected = !errors.is_empty();
-        let sides = Sides { messages: *messages, request, response, never_connected, detail };
+        let has_failed = !errors.is_empty();
+        let sides = Sides { messages: *messages, request, response, has_failed, detail };
         let asked = match request.is_whole {
             _ if exchange.kind != Kind::Api => "SASL token".to_owned(),
             true => (entry.ask)(sides),
@@ -101,7 +101,7 @@ impl<'a> Info<'a> {
         };
         let asked =
             joined(" ", [self.forwarded.map(|it| it.to_string()).unwrap_or_default(), asked]);
-        let has_answer = response.is_whole && (!never_connected || entry.answers_despite_errors);
+        let has_answer = response.is_whole && (!has_failed || entry.answers_despite_errors);
         let answer = if has_answer { (entry.answer)(sides) } else { String::new() };
         let exchanged = match detail {
             _ if answer.is_empty() => asked,
@@ -113,7 +113,7 @@ impl<'a> Info<'a> {
             Some(n) => clauses.push(sides.optional(n_trailing_bytes(n))),
             // What else went wrong follows the codes that have clauses of their own.
             None => {
-                let at = usize::from(never_connected).max(clauses.len().saturating_sub(1));
+                let at = usize::from(has_failed).max(clauses.len().saturating_sub(1));
                 clauses.splice(at..at, trouble_words(exchange).map(str::to_owned));
             }
         }

@@ -28,7 +28,7 @@ pub(super) struct Sides<'a> {
     pub messages: Messages<'a>,
     pub request: &'a Digest,
     pub response: &'a Digest,
-    pub never_connected: bool,
+    pub has_failed: bool,
     pub detail: Detail,
 }
 

@@ -115,7 +115,7 @@ impl<'p> Race<'p, '_> {
                 due = Instant::now() + ATTEMPT_DELAY;
                 match untried.next() {
                     Some(broker) => self.start(broker, tls, &sender),
-                    None if self.attempts.iter().all(Attempt::never_connected) => return None,
+                    None if self.attempts.iter().all(Attempt::has_failed) => return None,
                     // If all are silent, the client decides how long to wait.
                     None if self.attempts.last()?.start.elapsed() >= SETUP_TIMEOUT => {
                         if let Some(idx) = self.attempts.iter().position(Attempt::is_open) {
@@ -247,7 +247,7 @@ impl<'p> Race<'p, '_> {
 }
 
 impl Attempt<'_> {
-    fn never_connected(&self) -> bool {
+    fn has_failed(&self) -> bool {
         matches!(self.progress, Progress::Failed(..))
     }
 

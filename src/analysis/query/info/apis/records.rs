@@ -87,7 +87,7 @@ fn sources(it: Sides<'_>) -> Vec<Partition> {
 fn is_named_by_answer(it: Sides<'_>) -> bool {
     let sources = sources(it);
     match it.detail {
-        _ if !it.response.is_whole || it.never_connected && sources.is_empty() => false,
+        _ if !it.response.is_whole || it.has_failed && sources.is_empty() => false,
         Detail::Full => false,
         Detail::Brief => !sources.is_empty() && !are_same(&it.request.partitions, &sources),
         Detail::Gist => true,
@@ -133,7 +133,7 @@ fn fetched(it: Sides<'_>) -> String {
     let epoch = it.request.int("SessionEpoch").or(it.request.int("ShareSessionEpoch"));
     let closes = epoch == Some(FINAL_EPOCH) && it.request.int("SessionId") != Some(0);
     let only_closes = closes && it.request.partitions.is_empty();
-    if sources.is_empty() && (it.never_connected || only_closes) {
+    if sources.is_empty() && (it.has_failed || only_closes) {
         return String::new();
     }
     let partitions = match it.detail {

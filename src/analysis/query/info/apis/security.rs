@@ -82,7 +82,7 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
 /// What the broker offers in place of a mechanism that it refuses.
 fn offered(it: Sides<'_>) -> String {
     match listed(it.response.texts("Mechanisms")) {
-        mechanisms if it.never_connected && !mechanisms.is_empty() => {
+        mechanisms if it.has_failed && !mechanisms.is_empty() => {
             format!("offers {mechanisms}")
         }
         _ => String::new(),
