@@ -92,7 +92,8 @@ fn released_output_is_unchanged_apart_from_prose() {
         include_str!("fixtures/0dcb9ccc/output.txt"),
         include_str!("fixtures/ed731b91/output.txt"),
         include_str!("fixtures/d92e9c1a/output.txt"),
-        include_str!("fixtures/fcd2ec30/output.txt")
+        include_str!("fixtures/fcd2ec30/output.txt"),
+        include_str!("fixtures/a4ff0680/output.txt")
     );
     for case in transcript.split("\n$ ").skip(1) {
         let [command, status, released @ ..] = &case.lines().collect::<Vec<_>>()[..] else {
