@@ -6,12 +6,12 @@
 use uuid::Uuid;
 
 use crate::protocol::event::{Descend, Node, Problem, Role, Shape, Sink, Value};
-use crate::protocol::schema::{Direction, token_secrets::masked_text};
+use crate::protocol::schema::Direction;
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Exchange, Session};
 
-/// Decodes one message of an exchange; `None` if it was not captured, is misread or has an unknown
-/// API.
+/// Decodes one message of an exchange; `None` if it was not captured, is misread, has an unknown
+/// API, or is damaged and has a secret. Other secrets are masked.
 pub(crate) fn fields(
     session: &Session,
     exchange: &Exchange,
@@ -32,7 +32,7 @@ pub(super) fn fields_except(
         return None;
     }
     let mut collector = FieldCollector { skipped, ..FieldCollector::default() };
-    session.decode_dyn(exchange, direction, &mut collector)?;
+    session.decode_masked(exchange, direction, &mut collector)?;
     Some(collector.root)
 }
 
@@ -274,7 +274,7 @@ impl Sink for FieldCollector {
             Value::Uint16(int) => Field::Int(int.into()),
             Value::Uint32(int) | Value::Uvarint(int) => Field::Int(int.into()),
             Value::Uuid(id) => Field::Id(id),
-            Value::String(text, _) => Field::Text(masked_text(text).into()),
+            Value::String(text, _) => Field::Text(String::from_utf8_lossy(text).into()),
             Value::Null(_) => Field::Null,
             Value::Bytes([], ..) => Field::EmptyBytes,
             Value::Float64(_) | Value::Bytes(..) => return,

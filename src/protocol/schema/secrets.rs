@@ -3,7 +3,7 @@
 
 use std::{collections::HashSet, sync::LazyLock};
 
-use super::{ApiKey, Catalogue, Direction};
+use super::{ApiKey, Catalogue, Direction, Plan};
 
 /// The placeholder for a secret.
 pub(crate) const HIDDEN: &str = "***";
@@ -75,11 +75,26 @@ pub(crate) fn secret_request_start(frame: &[u8]) -> Option<usize> {
             return Some(at + header.len());
         }
         // So many positions match by chance that the body must fit too.
-        let client_id_len = usize::try_from(i16::from_be_bytes(*rest.first_chunk()?)).unwrap_or(0);
-        let body =
-            rest.get(size_of::<i16>() + client_id_len + usize::from(plan.body.flexible)..)?;
-        plan.fits(body).then_some(frame.len() - body.len())
+        Some(frame.len() - valid_body(plan, rest)?.len())
     })
+}
+
+/// Whether another API key would make a frame a valid request with secret fields.
+pub(crate) fn fits_secret_request(frame: &[u8]) -> bool {
+    let Some((&[.., high, low, _, _, _, _], rest)) = frame.split_first_chunk::<12>() else {
+        return false;
+    };
+    let requests = SECRET_FIELDS.iter().map(|row| row.0).filter(|name| name.ends_with("Request"));
+    let version = i16::from_be_bytes([high, low]);
+    let mut plans = requests.filter_map(|name| Catalogue::current().plan(name, version));
+    plans.any(|plan| valid_body(plan, rest).is_some())
+}
+
+/// The body of a request, if it fits `plan`. `rest` starts with the client id.
+fn valid_body<'a>(plan: &Plan, rest: &'a [u8]) -> Option<&'a [u8]> {
+    let client_id_len = usize::try_from(i16::from_be_bytes(*rest.first_chunk()?)).unwrap_or(0);
+    let body = rest.get(size_of::<i16>() + client_id_len + usize::from(plan.body.flexible)..)?;
+    plan.fits(body).then_some(body)
 }
 
 /// Whether Kafka defines a broker, topic, group or client-metrics config of this name whose type

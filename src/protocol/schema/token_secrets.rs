@@ -3,7 +3,7 @@
 
 use std::{borrow::Cow, iter, ops::Range};
 
-use memchr::memmem;
+use memchr::{memchr, memmem};
 
 use super::secrets::HIDDEN;
 
@@ -47,8 +47,18 @@ pub(crate) fn secret_ranges(bytes: &[u8]) -> impl Iterator<Item = Range<usize>> 
     })
 }
 
+/// Whether the content of a field or frame has a secret.
 pub(crate) fn has_secret(bytes: &[u8]) -> bool {
-    secret_ranges(bytes).next().is_some()
+    secret_ranges(bytes).next().is_some() || is_plain_token(bytes)
+}
+
+/// Whether all of a field is a PLAIN token. The field's length is then the token's exact length.
+fn is_plain_token(bytes: &[u8]) -> bool {
+    let (Some(at), Ok(len)) = (memchr(0, bytes), u16::try_from(bytes.len())) else {
+        return false;
+    };
+    let (authzid, rest) = bytes.split_at(at);
+    plain_password(&[&len.to_be_bytes(), authzid].concat(), rest).is_some()
 }
 
 /// A string field as text, masked as in a tree if it holds a secret.

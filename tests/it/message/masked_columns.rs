@@ -1,4 +1,4 @@
-//! No column shows what the tree masks, however a message with a secret is malformed or cut.
+//! No column or report shows what the tree masks, however a message with a secret is malformed or cut.
 
 use kafscope::{
     encode::{request_frame, response_frame},
@@ -118,6 +118,127 @@ fn columns_are_masked_like_trees() {
 #[ignore = "slow"]
 fn columns_of_many_messages_are_masked_like_trees() {
     assert_columns_are_masked_like_trees(sweep::size(12, 120));
+}
+
+/// Sends a malformed change of configuration with the marker, which the broker accepts.
+fn send_accepted(traffic: &mut Traffic, connection: u8, random: &mut Random) {
+    let (name, value) = [(CREDENTIAL, MARKER), (MARKER, CREDENTIAL)][random.below(2)];
+    let configs = json!([{"Name": name, "Value": value}, {"Name": "retention.ms", "Value": "1"}]);
+    let resource_type = [2, 4][random.below(2)];
+    let resource = json!({"ResourceType": resource_type, "ResourceName": "1", "Configs": configs});
+    let stem = ["AlterConfigs", "IncrementalAlterConfigs"][random.below(2)];
+    let version = random.below(2) as i16;
+    let mut body = encoded(&format!("{stem}Request"), version, &json!({"Resources": [resource]}));
+    if random.below(2) == 0 {
+        mutate(&mut body, random);
+    }
+    body.push(0);
+    let results = json!({"Responses": [{"ResourceType": resource_type, "ResourceName": "1"}]});
+    let results = encoded(&format!("{stem}Response"), version, &results);
+    let (catalogue, api) = (Catalogue::current(), ApiKey::parse(stem).unwrap());
+    let request = request_frame(catalogue, api, version, 7, Some("app"), &body);
+    traffic.send(connection, Direction::Request, &request);
+    let response = response_frame(catalogue, api, version, 7, &results);
+    traffic.send(connection, Direction::Response, &response);
+}
+
+/// A capture with one accepted or otherwise damaged message in each of the `connections`.
+fn reported_traffic(seed: u64, connections: &[u8]) -> Traffic {
+    let mut traffic = Traffic::new();
+    for &connection in connections {
+        let mut random = Random(seed << 8 | u64::from(connection));
+        traffic.exchange(connection, "app", ("ApiVersions", 0), &json!({}), &json!({}));
+        if connection % 2 == 0 {
+            send_accepted(&mut traffic, connection, &mut random);
+        } else {
+            send_damaged(&mut traffic, connection, MARKER, &mut random);
+        }
+        traffic.wait(1_000_000);
+    }
+    traffic
+}
+
+fn assert_reports_are_masked_like_trees(n_captures: u64, n_connections: u8) {
+    for seed in 0..n_captures {
+        // A mistake can leave a message valid, which makes its secret an ordinary name.
+        let is_masked = |connection: &u8| {
+            let traffic = reported_traffic(seed, &[*connection]);
+            !leaks(traffic.run(&["show", "--wide", "--filter", "true"]).stdout)
+        };
+        let masked = Vec::from_iter((1..=n_connections).filter(is_masked));
+        assert!(2 * masked.len() > usize::from(n_connections), "{masked:?}");
+        let traffic = reported_traffic(seed, &masked);
+        for args in [
+            &["stats", "--timeline"][..],
+            &["stats", "--timeline", "--json"],
+            &["stats", "--by", "partition", "--json"],
+            &["stats", "--by", "client", "--json"],
+            &["stats", "--json"],
+            &["check", "--all"],
+            &["check", "--all", "--json"],
+            &["list", "--json", "--columns", "partitions"],
+        ] {
+            let run = traffic.run(args);
+            assert!(run.status < 2, "{args:?}: {}", run.stderr);
+            assert!(!leaks(run.stdout + &run.stderr), "seed {seed}: {args:?}");
+        }
+        let page = String::from_utf8(export(&traffic.file(), "html", &["--redact"]).0).unwrap();
+        assert!(!leaks(&page), "seed {seed}: {:?}", page.lines().find(|line| leaks(line)));
+    }
+}
+
+#[test]
+fn reports_are_masked_like_trees() {
+    assert_reports_are_masked_like_trees(1, 8);
+}
+
+#[test]
+#[ignore = "slow"]
+fn reports_of_many_messages_are_masked_like_trees() {
+    assert_reports_are_masked_like_trees(sweep::size(3, 20), 60);
+}
+
+#[test]
+fn the_timeline_names_the_settings_of_a_valid_change() {
+    let resource = json!({"ResourceType": 4, "ResourceName": "1"});
+    let mut changed = resource.clone();
+    changed["Configs"] = json!([{"Name": CREDENTIAL, "Value": MARKER}]);
+    let (request, response) = (json!({"Resources": [changed]}), json!({"Responses": [resource]}));
+    let mut traffic = connected();
+    traffic.exchange(1, "app", ("IncrementalAlterConfigs", 1), &request, &response);
+    let timeline = traffic.run(&["stats", "--timeline", "--json"]).stdout;
+    assert!(timeline.contains(CREDENTIAL) && !leaks(&timeline), "{timeline}");
+}
+
+#[test]
+fn a_token_that_fills_a_string_is_masked_whatever_its_user_name() {
+    // The first character of these names reads as the length of the others.
+    for first in ['1', 'A', 's'] {
+        let user = format!("{first}{}", "u".repeat(first as usize));
+        let mut traffic = connected();
+        let request = json!({"Mechanism": format!("\0{user}\0{MARKER}")});
+        traffic.ask(1, "app", ("SaslHandshake", 1), &request);
+        assert!(leaks(
+            traffic.run(&["show", "--filter", "true", "--wide", "--show-secrets"]).stdout
+        ));
+        for args in [&["show", "--filter", "true", "--wide"][..], &["list", "--columns", COLUMNS]] {
+            assert!(!leaks(traffic.run(args).stdout), "{first} {args:?}");
+        }
+    }
+}
+
+#[test]
+fn a_malformed_request_keeps_its_group_unless_it_fits_an_api_with_secrets() {
+    let group_of = |body: &[u8]| {
+        let (mut traffic, api) = (connected(), ApiKey::parse("Heartbeat").unwrap());
+        let request = request_frame(Catalogue::current(), api, 0, 7, Some("app"), body);
+        traffic.send(1, Direction::Request, &request);
+        traffic.json(&["list", "--columns", "group"])[1]["group"].clone()
+    };
+    assert_eq!(group_of(b"\0\x07billing\0\x09m"), json!(["billing"]));
+    let token =
+        encoded("SaslAuthenticateRequest", 0, &json!({"AuthBytes": hex(MARKER.as_bytes())}));
+    assert_eq!(group_of(&token), json!([]));
 }
 
 /// CreateTopics 5 with an int16 as the length of each name, which turns the password into a topic.

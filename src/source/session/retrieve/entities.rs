@@ -3,6 +3,7 @@
 
 use std::collections::HashSet;
 
+use super::masked::Diagnosis;
 use crate::protocol::event::{Descend, Node, Problem, Role, Shape, Sink, Value};
 use crate::protocol::schema::{ApiKey, Catalogue, FieldPlan, StructPlan, TypePlan};
 use crate::protocol::wire::{BufferId, Span};
@@ -120,7 +121,8 @@ impl Session {
             resource_type: None,
             ids: Vec::new(),
         };
-        self.decode_masked(exchange, direction, &mut sink);
+        // A scan for names reads every exchange, and shows no diagnosis.
+        self.decode_masked_with(Diagnosis::Never, exchange, direction, &mut sink);
         let mut ids = sink.ids;
         if sink.has_coordinator_keys {
             let id = |key: &String| Some(entity.in_coordinator_key(key, sink.key_type?)?.into());

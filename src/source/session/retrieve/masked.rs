@@ -1,17 +1,31 @@
 //! Decodes a message into a sink without the values that its tree masks or that redaction removes.
 //!
-//! Invariant: a column that reads its values from here shows nothing that the tree does not.
+//! Invariant: a column or report that reads its values from here shows nothing that the tree does not.
 
-use crate::message::tree::Tree;
+use crate::message::{annotate::is_suspect, tree::Tree};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Descend, DynSink, Node, Problem, RejectedAt, Sink, Value};
 use crate::protocol::schema::{
     ApiKey, Catalogue,
-    secrets::{HIDDEN, secret_fields},
+    secrets::{HIDDEN, fits_secret_request, secret_fields},
     token_secrets::has_secret,
 };
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Direction, Exchange, Session};
+
+/// Whether masking may diagnose a malformed message, which takes milliseconds.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Diagnosis {
+    WithinBudget,
+    Never,
+}
+
+/// How the secrets of a message are found.
+enum Masking {
+    /// It can have none but strings in the form of a token.
+    TokensOnly,
+    Tree(Box<Tree>),
+}
 
 impl Session {
     /// Like [`Session::decode_dyn`], but a masked string arrives as [`HIDDEN`], and any other masked
@@ -23,16 +37,29 @@ impl Session {
         direction: Direction,
         sink: &mut dyn Sink,
     ) -> Option<Decoded> {
+        self.decode_masked_with(Diagnosis::WithinBudget, exchange, direction, sink)
+    }
+
+    /// Emits nothing if the secrets can be found only by a diagnosis, and none is allowed.
+    pub(super) fn decode_masked_with(
+        &self,
+        diagnosis: Diagnosis,
+        exchange: &Exchange,
+        direction: Direction,
+        sink: &mut dyn Sink,
+    ) -> Option<Decoded> {
         let message = exchange.message(direction)?;
-        let is_damaged = exchange.problems > 0 || !message.is_fully_captured();
-        let tree = self.masking_tree(exchange, direction, is_damaged);
+        let masking = self.masking(diagnosis, exchange, direction)?;
         let original = self.is_redacting.then(|| self.frame(message));
         let is_forwarded = exchange.api_key() == ApiKey::ENVELOPE && sink.wants_content();
         let mut mask = Mask {
             sink,
-            tree: tree.as_ref(),
+            tree: match &masking {
+                Masking::TokensOnly => None,
+                Masking::Tree(tree) => Some(tree),
+            },
             original: original.as_ref().map(|frame| &*frame.bytes),
-            is_damaged,
+            is_damaged: exchange.problems > 0 || !message.is_fully_captured(),
             has_ended: false,
             is_withheld: false,
         };
@@ -48,27 +75,33 @@ impl Session {
         decoded.filter(|_| !mask.has_ended)
     }
 
-    /// The tree of a message, unless it can mask only strings that have the form of a token.
-    fn masking_tree(
+    fn masking(
         &self,
+        diagnosis: Diagnosis,
         exchange: &Exchange,
         direction: Direction,
-        is_damaged: bool,
-    ) -> Option<Tree> {
-        let (catalogue, (key, _)) = (Catalogue::current(), exchange.api?);
-        let definition = catalogue.api(ApiKey(key), direction);
+    ) -> Option<Masking> {
+        let (catalogue, message) = (Catalogue::current(), exchange.message(direction)?);
+        let definition = catalogue.api(exchange.api_key(), direction);
         let has_secret_fields = definition.is_some_and(|it| secret_fields(&it.name).is_some());
         // Only a response confirms the API key. Under a wrong one, any field may be a secret.
-        let may_have_secret = has_secret_fields || is_damaged && exchange.response.is_none();
-        if !may_have_secret && exchange.problems == 0 && !self.is_redacting {
-            return None;
+        let is_unconfirmed = exchange.response.is_none();
+        let is_damaged = exchange.problems > 0 || is_unconfirmed && !message.is_fully_captured();
+        if !has_secret_fields && !is_damaged && !self.is_redacting {
+            return Some(Masking::TokensOnly);
         }
-        // A diagnosis is slow, and finds more only where a secret may be.
-        let message = match may_have_secret {
-            true => self.open_message(catalogue, exchange, direction),
-            false => self.decode_message(catalogue, exchange, direction),
-        };
-        Some(message?.tree)
+        let mut decoded = self.decode_message(catalogue, exchange, direction)?;
+        let bytes = &decoded.gathered.bytes;
+        let may_find_more = !self.is_redacting
+            && is_suspect(decoded.gathered.framing(), &decoded.tree)
+            && (has_secret_fields || is_unconfirmed && fits_secret_request(bytes));
+        if may_find_more {
+            if diagnosis == Diagnosis::Never || !self.search_budget.covers(message) {
+                return None;
+            }
+            self.diagnose(catalogue, exchange, direction, bytes, &mut decoded.tree);
+        }
+        Some(Masking::Tree(Box::new(decoded.tree)))
     }
 }
 

@@ -11,7 +11,7 @@ use crate::protocol::event::{
     Descend, Node, Problem, RejectedAt, Role, Severity, Shape, Sink, Value,
 };
 use crate::protocol::explain::Cluster;
-use crate::protocol::schema::{Catalogue, Direction};
+use crate::protocol::schema::{Catalogue, Direction, token_secrets::masked_text};
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Endpoint, Exchange, Kind, Session, record_counter::RecordCounter};
 
@@ -164,9 +164,14 @@ impl<'s> PartitionReader<'s> {
             let (catalogue, api) = (Catalogue::current(), exchange.api_key());
             let frame = self.session.frame(message);
             let (framing, bytes) = (frame.framing(), &frame.bytes);
+            let session = self.session;
             match direction {
-                Direction::Request => request(catalogue, framing, bytes, self),
-                Direction::Response => response(catalogue, framing, bytes, api, version, self),
+                // A secret of a malformed message can be read as a name.
+                _ if exchange.problems > 0 => session.decode_masked(exchange, direction, self),
+                Direction::Request => Some(request(catalogue, framing, bytes, self)),
+                Direction::Response => {
+                    Some(response(catalogue, framing, bytes, api, version, self))
+                }
             };
             self.bytes = frame.bytes;
             if let Some(gap) = frame.missing.first() {
@@ -365,17 +370,17 @@ impl Sink for PartitionReader<'_> {
             (Role::NotCaptured | Role::Undecoded, _) => self.position.is_damaged = true,
             (Role::Length { .. } | Role::Encoding, _) => {}
             (Role::TopicName, Value::String(name, _)) => {
-                self.position.topic = Some(self.number_of_name(&String::from_utf8_lossy(name)));
+                self.position.topic = Some(self.number_of_name(&masked_text(name)));
                 self.position.follows_name = true;
             }
             (Role::TopicId, Value::Uuid(id)) if !(id.is_nil() && follows_name) => {
                 self.position.topic = Some(self.number_of_id(id));
             }
             (Role::GroupId, Value::String(group, _)) => {
-                self.body.group.push_str(&String::from_utf8_lossy(group));
+                self.body.group.push_str(&masked_text(group));
             }
             (Role::TransactionalId, Value::String(id, _)) if !id.is_empty() => {
-                self.body.transactional_id = Some(String::from_utf8_lossy(id).into());
+                self.body.transactional_id = Some(masked_text(id).into());
             }
             (Role::Partition, Value::Int32(index)) => {
                 let topic = self.position.topic.unwrap_or(NO_TOPIC);
