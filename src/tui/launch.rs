@@ -15,6 +15,7 @@ use std::{
 
 use super::source::{DecodedMessage, Exchanges, SegmentSource, SessionSource};
 use crate::analysis::history::{infer_broker, infer_topic_names};
+use crate::analysis::query::shorthand::Shorthand;
 use crate::platform;
 use crate::protocol::schema::Catalogue;
 use crate::source::log_segment::Logs;
@@ -35,6 +36,8 @@ pub(crate) struct Launch {
     pub(crate) notes: Vec<String>,
     /// A valid filter for the list; empty for none.
     pub(crate) filter: String,
+    /// The bare word in `filter`, which is looked up once the input has been indexed.
+    pub(crate) shorthand: Option<Shorthand>,
     /// The index of the exchange to open once it has been indexed.
     pub(crate) exchange: Option<usize>,
     /// Whether the list starts by following new exchanges.

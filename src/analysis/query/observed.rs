@@ -31,12 +31,19 @@ pub struct ObservedValues {
 }
 
 impl ObservedValues {
-    /// The values in all indexed exchanges.
-    pub(crate) fn of_capture(session: &Session) -> ObservedValues {
+    /// The values in the exchanges that have been indexed so far.
+    pub(crate) fn of_index(session: &Session) -> ObservedValues {
         let (index, mut counter) = (session.index(), ValueCounter::default());
         index.exchanges().for_each(|exchange| counter.add(&index, &exchange));
-        let mut values = counter.finish(session, &index);
-        values.add_fetches(session, &index, &|_| true);
+        counter.finish(session, &index)
+    }
+
+    /// The values in a fully indexed capture, with the fetches of groups if `word` names one.
+    pub(crate) fn for_word(session: &Session, word: &str) -> ObservedValues {
+        let mut values = ObservedValues::of_index(session);
+        if values.of(Entity::Group.name()).is_some_and(|ids| ids.contains(&text_literal(word))) {
+            values.add_fetches(session, &session.index(), &|_| true);
+        }
         values
     }
 

@@ -20,11 +20,19 @@ pub(crate) struct Shorthand {
     pub filter: String,
 }
 
-impl Shorthand {
-    /// The word in place of an expansion with several conditions; otherwise `filter` itself.
-    pub(crate) fn abbreviate<'a>(&'a self, filter: &'a str) -> &'a str {
-        if filter == self.filter && filter.contains(" || ") { &self.word } else { filter }
-    }
+/// What a filter selects.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Rows {
+    Exchanges,
+    Records,
+}
+
+/// The names among which a word is looked up.
+#[derive(Clone, Copy)]
+pub(crate) enum KnownNames<'a> {
+    All(&'a ObservedValues),
+    /// The input has not ended, so the word may still turn out to be any name.
+    SoFar(&'a ObservedValues),
 }
 
 /// A name, and the variable of an exchange that can have it.
@@ -33,78 +41,104 @@ struct Name {
     literal: String,
 }
 
-/// The exchange filter for `word`, if it is a name in the capture or that of an API or an error.
-pub(crate) fn exchange_filter(word: &str, observed: &ObservedValues) -> Option<String> {
-    if Filter::parse(word).is_ok() {
-        return None;
+impl Shorthand {
+    /// Expands `word`, unless it is a valid filter or selects none of the `rows`.
+    pub(crate) fn expand(word: &str, rows: Rows, known: KnownNames<'_>) -> Option<Shorthand> {
+        if word.is_empty() || rows.validate(word).is_ok() {
+            return None;
+        }
+        let (KnownNames::All(observed) | KnownNames::SoFar(observed)) = known;
+        let mut names = names_in_capture(word, observed);
+        if names.is_empty() && has_syntax(word) {
+            return None;
+        }
+        let mut partition = split_partition(word).filter(|_| names.is_empty());
+        match (known, rows) {
+            (KnownNames::SoFar(_), _) => names = possible_names(word).collect(),
+            _ if !names.is_empty() => {}
+            (_, Rows::Exchanges) => {
+                names.extend(protocol_names(word));
+                partition = partition.filter(|_| is_partition(word, observed));
+            }
+            // The topics of log segments are not observed.
+            (_, Rows::Records) => {
+                names.push(Name { variable: "topics", literal: text_literal(word) })
+            }
+        }
+        let key = (rows == Rows::Records).then(|| format!("key == {}", text_literal(word)));
+        let mut conditions = Vec::from_iter(key);
+        conditions.extend(names.iter().map(|name| rows.name_condition(name)));
+        conditions.extend(partition.map(|partition| rows.partition_condition(partition)));
+        conditions.extend(observed.fetches_of(word).map(str::to_owned));
+        let filter = conditions.join(" || ");
+        (!filter.is_empty()).then(|| Shorthand { word: word.to_owned(), filter })
     }
-    let mut names = names_in_capture(word, observed);
-    if names.is_empty() {
-        let partition = partition_name(word).filter(|_| is_partition(word, observed));
-        names = protocol_names(word).chain(partition).collect();
+
+    /// Expands the word again, within the `filter` that has the earlier expansion.
+    ///
+    /// # Errors
+    /// The word has turned out to be no name.
+    pub(crate) fn update(
+        &self,
+        filter: &str,
+        rows: Rows,
+        known: KnownNames<'_>,
+    ) -> Result<String, QueryError> {
+        let (KnownNames::All(observed) | KnownNames::SoFar(observed)) = known;
+        let expansion = match Shorthand::expand(&self.word, rows, known) {
+            Some(expanded) => expanded.filter,
+            None => {
+                let suggest = |error| similar_names(&self.word, observed).unwrap_or(error);
+                rows.validate(&self.word).map_err(suggest)?;
+                self.word.clone()
+            }
+        };
+        Ok(filter.replacen(&self.filter, &expansion, 1))
     }
-    any_of(&names, fetches(word, observed))
+
+    /// Why the word is no filter, if it starts with a variable and so may have been meant as one.
+    pub(crate) fn filter_error(&self) -> Option<QueryError> {
+        let root = self.word.split('.').next().unwrap_or_default();
+        let is_variable =
+            ["body", "request", "response"].contains(&root) || Column::named(root).is_ok();
+        Filter::parse(&self.word).err().filter(|_| is_variable)
+    }
+
+    /// The word in place of an expansion with several conditions; otherwise `filter` itself.
+    pub(crate) fn abbreviate<'a>(&'a self, filter: &'a str) -> &'a str {
+        if filter == self.filter && filter.contains(" || ") { &self.word } else { filter }
+    }
 }
 
-/// Like [`exchange_filter`] for a capture that has not been read, in which `word` may be any name.
-pub(crate) fn provisional_filter(word: &str) -> Option<String> {
-    if !is_plain_word(word) || Filter::parse(word).is_ok() {
-        return None;
+impl Rows {
+    fn validate(self, filter: &str) -> Result<(), QueryError> {
+        match self {
+            Rows::Exchanges => Filter::parse(filter).map(drop),
+            Rows::Records => RecordFilter::parse(filter).map(drop),
+        }
     }
-    any_of(&Vec::from_iter(possible_names(word).chain(partition_name(word))), None)
-}
 
-/// Whether `text` has no CEL syntax and does not start with a variable.
-pub(crate) fn is_plain_word(text: &str) -> bool {
-    let root = text.split('.').next().unwrap_or_default();
-    let is_variable =
-        ["body", "request", "response"].contains(&root) || Column::named(root).is_ok();
-    !text.is_empty() && !has_syntax(text) && !is_variable
+    fn name_condition(self, Name { variable, literal }: &Name) -> String {
+        match (self, *variable) {
+            (Rows::Exchanges, "topics" | "errors") => format!("{literal} in {variable}"),
+            (Rows::Records, "topics") => format!("topic == {literal}"),
+            (Rows::Records, "errors") => format!("error == {literal}"),
+            _ => format!("{variable} == {literal}"),
+        }
+    }
+
+    fn partition_condition(self, (topic, index): (&str, i32)) -> String {
+        match self {
+            Rows::Exchanges => {
+                format!("{} in partitions", text_literal(&format!("{topic}-{index}")))
+            }
+            Rows::Records => format!("topic == {} && partition == {index}", text_literal(topic)),
+        }
+    }
 }
 
 fn has_syntax(text: &str) -> bool {
     text.contains(|c: char| c.is_whitespace() || "=!<>&|()[]\"'".contains(c))
-}
-
-fn any_of(names: &[Name], fetches: Option<String>) -> Option<String> {
-    let conditions = names.iter().map(|Name { variable, literal }| match *variable {
-        "topics" | "partitions" | "errors" => format!("{literal} in {variable}"),
-        _ => format!("{variable} == {literal}"),
-    });
-    let conditions: Vec<String> = conditions.chain(fetches).collect();
-    (!conditions.is_empty()).then(|| conditions.join(" || "))
-}
-
-/// The record filter for `word`, if it is a name in the capture or has no CEL syntax. Any word may
-/// be a key.
-pub(crate) fn record_filter(word: &str, observed: &ObservedValues) -> Option<String> {
-    if word.is_empty() || RecordFilter::parse(word).is_ok() {
-        return None;
-    }
-    let literal = text_literal(word);
-    let mut names = names_in_capture(word, observed);
-    let partition = partition_records(word).filter(|_| names.is_empty());
-    if names.is_empty() {
-        if has_syntax(word) {
-            return None;
-        }
-        // The topics of log segments are not observed.
-        names.push(Name { variable: "topics", literal: literal.clone() });
-    }
-    let mut conditions = vec![format!("key == {literal}")];
-    conditions.extend(names.iter().map(|Name { variable, literal }| match *variable {
-        "topics" => format!("topic == {literal}"),
-        "errors" => format!("error == {literal}"),
-        _ => format!("{variable} == {literal}"),
-    }));
-    conditions.extend(fetches(word, observed).into_iter().chain(partition));
-    Some(conditions.join(" || "))
-}
-
-/// The condition for the records of the partition that `word` may name.
-pub(crate) fn partition_records(word: &str) -> Option<String> {
-    let (topic, index) = split_partition(word)?;
-    Some(format!("topic == {} && partition == {index}", text_literal(topic)))
 }
 
 /// An error for a `word` that is no name, which offers the names that contain it; `None` if there are
@@ -142,10 +176,6 @@ fn split_partition(word: &str) -> Option<(&str, i32)> {
     Some((topic, index))
 }
 
-fn partition_name(word: &str) -> Option<Name> {
-    split_partition(word).map(|_| Name { variable: "partitions", literal: text_literal(word) })
-}
-
 fn is_partition(word: &str, observed: &ObservedValues) -> bool {
     let topics = split_partition(word).zip(observed.of("topics"));
     topics.is_some_and(|((topic, _), topics)| topics.contains(&text_literal(topic)))
@@ -171,8 +201,4 @@ fn protocol_names(word: &str) -> impl Iterator<Item = Name> {
     let error = ErrorCode::parse(word).and_then(ErrorCode::name);
     let names = [("api", api), ("errors", error)].into_iter().filter(move |_| !is_number);
     names.filter_map(|(variable, name)| Some(Name { variable, literal: text_literal(name?) }))
-}
-
-fn fetches(group: &str, observed: &ObservedValues) -> Option<String> {
-    observed.fetches_of(group).map(str::to_owned)
 }

@@ -3,8 +3,8 @@
 use clap::{ArgMatches, Args, Command, FromArgMatches};
 
 use crate::analysis::query::{
-    conjunction,
-    shorthand::{Shorthand, provisional_filter},
+    ObservedValues, conjunction,
+    shorthand::{KnownNames, Rows, Shorthand},
     time_operand,
 };
 
@@ -68,8 +68,9 @@ fn parse_time(text: &str) -> Result<String, &'static str> {
 impl FromArgMatches for FilterArg {
     fn from_arg_matches(matches: &ArgMatches) -> Result<FilterArg, clap::Error> {
         let FilterFlags { filter, period } = FilterFlags::from_arg_matches(matches)?;
-        let expand = |word: String| Some(Shorthand { filter: provisional_filter(&word)?, word });
-        let shorthand = filter.clone().and_then(expand);
+        let known = KnownNames::SoFar(&ObservedValues::default());
+        let shorthand =
+            filter.as_ref().and_then(|word| Shorthand::expand(word, Rows::Exchanges, known));
         let filter = shorthand.as_ref().map(|it| it.filter.clone()).or(filter);
         Ok(FilterArg { filter: period.restrict(filter, "time"), shorthand })
     }

@@ -33,7 +33,7 @@ use clap_complete::Shell;
 
 use crate::analysis::query::{
     ObservedValues,
-    shorthand::{is_plain_word, record_filter},
+    shorthand::{KnownNames, Rows, Shorthand},
     text_literal,
 };
 
@@ -123,9 +123,11 @@ impl Args {
     /// record's timestamp.
     pub(super) fn restrict_records(&mut self) {
         if let Some(Command::Records(args)) = &mut self.command {
-            let word = args.filter.as_deref().filter(|text| is_plain_word(text));
-            let expanded = word.and_then(|word| record_filter(word, &ObservedValues::default()));
-            args.word = word.map(str::to_owned);
+            // Log segments have only topics. A capture is searched for other names once it is read.
+            let known = KnownNames::All(&ObservedValues::default());
+            args.shorthand =
+                args.filter.as_ref().and_then(|word| Shorthand::expand(word, Rows::Records, known));
+            let expanded = args.shorthand.as_ref().map(|it| it.filter.clone());
             args.filter = args.period.restrict(expanded.or(args.filter.take()), "record_time");
             if let Some(key) = &args.key {
                 filter::require(&mut args.filter, &format!("key == {}", text_literal(key)));

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use super::{
     exchange_options::ExchangeOptions, filter::PeriodArgs, input::InputArgs, rows::RowArgs,
 };
+use crate::analysis::query::shorthand::Shorthand;
 
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("format").args(["json", "csv", "raw", "parquet"]))]
@@ -17,9 +18,9 @@ pub(in crate::cli) struct RecordsArgs {
     #[arg(value_name = "INPUT", required_unless_present = "live")]
     pub inputs: Vec<PathBuf>,
 
-    /// The bare word from which the filter was expanded.
+    /// The bare word of `--filter`, and the part of `filter` that stands for it.
     #[arg(skip)]
-    pub word: Option<String>,
+    pub shorthand: Option<Shorthand>,
 
     #[command(flatten)]
     pub input: InputArgs,
@@ -39,7 +40,8 @@ pub(in crate::cli) struct RecordsArgs {
     ///
     /// The language is CEL, and the names are those of --columns: value.contains("error"),
     /// direction == "fetched" && !replica, outcome == "failed", header["trace-id"] == "a1",
-    /// value.amount > 100, timestamp > "10:00:30". A bare word is a key or a topic.
+    /// value.amount > 100, timestamp > "10:00:30". A bare word is a key, a partition or a name, as
+    /// for `list`.
     #[arg(long, value_name = "EXPR")]
     pub filter: Option<String>,
 

@@ -226,6 +226,7 @@ fn browse_input(
     output: &Output,
 ) -> anyhow::Result<Outcome> {
     (input.launch.filter, input.launch.exchange) = first_screen(args, numbers);
+    input.launch.shorthand.clone_from(&args.filter.shorthand);
     if matches!(input.content, ListedContent::Logs(_)) && !input.launch.filter.is_empty() {
         return Err(anyhow!("the TUI opens one batch at a time; show prints several"));
     }

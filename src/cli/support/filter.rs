@@ -7,7 +7,7 @@ use crate::analysis::history::infer_topic_names;
 use crate::analysis::model::timestamp;
 use crate::analysis::query::{
     Filter, ObservedValues, Selection, Sort,
-    shorthand::{exchange_filter, similar_names},
+    shorthand::{KnownNames, Rows},
 };
 use crate::cli::args::{FilterArg, RowArgs};
 use crate::source::session::{Index, Session};
@@ -39,17 +39,29 @@ pub(in crate::cli) fn resolve_names(
     if filter.as_ref().is_some_and(Filter::uses_inferred_names) {
         infer_topic_names(session);
     }
-    let Some((text, provisional)) = arg.filter.as_ref().zip(arg.shorthand.as_ref()) else {
-        return Ok(());
-    };
-    let (word, observed) = (&provisional.word, ObservedValues::of_capture(session));
-    let resolved = match exchange_filter(word, &observed) {
-        Some(exact) => Filter::parse(&text.replacen(&provisional.filter, &exact, 1)),
-        None => {
-            Filter::parse(word).map_err(|error| similar_names(word, &observed).unwrap_or(error))
+    if let Some((text, shorthand)) = arg.filter.as_ref().zip(arg.shorthand.as_ref()) {
+        let known = KnownNames::All(&ObservedValues::for_word(session, &shorthand.word));
+        let text = shorthand.update(text, Rows::Exchanges, known).context("--filter")?;
+        *filter = Some(Filter::parse(&text).context("--filter")?);
+    }
+    Ok(())
+}
+
+/// Like [`resolve_names`] for live input that has not ended, where an unknown word is no error.
+pub(in crate::cli) fn resolve_live_names(
+    arg: &FilterArg,
+    session: &Session,
+    filter: &mut Option<Filter>,
+    output: &mut Output,
+) -> anyhow::Result<()> {
+    if let Some((text, shorthand)) = arg.filter.as_ref().zip(arg.shorthand.as_ref()) {
+        if let Some(error) = shorthand.filter_error() {
+            output.note(&format!("--filter: read as a name, because it is not valid: {error}"));
         }
-    };
-    *filter = Some(resolved.context("--filter")?);
+        let known = KnownNames::SoFar(&ObservedValues::of_index(session));
+        let text = shorthand.update(text, Rows::Exchanges, known).context("--filter")?;
+        *filter = Some(Filter::parse(&text).context("--filter")?);
+    }
     Ok(())
 }
 

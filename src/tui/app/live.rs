@@ -1,7 +1,10 @@
 //! Applies the command line's filter and exchange, and keeps the state of a live capture.
 
+use std::mem;
+
 use super::App;
 use crate::analysis::model::escape_user_input;
+use crate::analysis::query::shorthand::{Rows, Shorthand};
 use crate::platform::signals::CAN_SUSPEND;
 use crate::source::session::Session;
 use crate::traffic::capture::{LiveMonitor, LiveSource, LiveStatus, WindowSize, size_text};
@@ -12,6 +15,9 @@ use crate::tui::{Effect, Launch, Pane, Side};
 pub(super) struct LiveState {
     /// The exchange to open, until it is indexed or the user presses a key.
     pub(super) wanted_exchange: Option<usize>,
+    /// The bare word of `--filter`, until it has been looked up among the names of the whole input.
+    shorthand: Option<Shorthand>,
+    has_requested_names: bool,
     /// Whether the list follows new exchanges without the user having asked for that.
     follows_by_default: bool,
     /// Whether the input is a pipe or a followed file, which may never end.
@@ -32,11 +38,41 @@ impl App {
         self.saver.is_volatile = launch.is_volatile;
         self.live.monitor.clone_from(&launch.live);
         self.live.wanted_exchange = launch.exchange;
+        self.live.shorthand.clone_from(&launch.shorthand);
+        self.list.scope.shorthand = launch.shorthand.clone().unwrap_or_default();
         self.live.follows_by_default = launch.follows;
         self.list.follows = launch.follows;
         match launch.filter.as_str() {
             "" => Effect::None,
             filter => self.set_query(self.list.with_filter(filter.to_owned())),
+        }
+    }
+
+    /// Asks for the names of the input once it has been indexed, if the filter is a bare word.
+    pub(super) fn request_names(&mut self) -> Option<Effect> {
+        let is_due = self.live.shorthand.is_some() && self.status.len > 0 && !self.is_indexing();
+        (is_due && !mem::replace(&mut self.live.has_requested_names, true))
+            .then_some(Effect::Gather)
+    }
+
+    /// Replaces the bare word of the command line with what it names, if it is still the filter.
+    pub(super) fn resolve_names(&mut self) -> Effect {
+        let filter = &self.list.query().filter;
+        let provisional = self.live.shorthand.take_if(|_| self.live.has_requested_names);
+        let Some(provisional) = provisional.filter(|it| filter.contains(&it.filter)) else {
+            return Effect::None;
+        };
+        match provisional.update(filter, Rows::Exchanges, self.completer.names()) {
+            Ok(resolved) => {
+                if *filter == provisional.filter {
+                    self.list.scope.shorthand.filter.clone_from(&resolved);
+                }
+                self.list.set_query(self.list.with_filter(resolved))
+            }
+            Err(error) => {
+                self.notify(format!("--filter: {error}"));
+                Effect::None
+            }
         }
     }
 

@@ -148,6 +148,7 @@ impl App {
             Msg::Occurring(values) => {
                 self.completer.set_values(values);
                 self.show_filter_examples();
+                return self.resolve_names();
             }
             Msg::Listed(directory, names) => self.completer.set_listing(directory, names),
             Msg::Showing(view, number) => self.pagers.set_progress(&view, number),
@@ -202,6 +203,7 @@ impl App {
         }
         self.completer
             .request_values(self.status.revision)
+            .or_else(|| self.request_names())
             .or_else(|| self.completer.request_listing(self.prompt.as_ref()?))
             .or_else(|| {
                 shows_capture.then(|| self.search.request_matches(&self.panes, is_paired))?

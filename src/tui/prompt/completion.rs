@@ -7,7 +7,7 @@ use super::{
     editor::{Prompt, PromptKind},
 };
 use crate::analysis::model::{RecordField, escape_user_input};
-use crate::analysis::query::shorthand;
+use crate::analysis::query::shorthand::{self, KnownNames, Rows, Shorthand};
 use crate::analysis::query::{
     Filter, ObservedValues, QueryError, column_names, complete_path, filter_names,
 };
@@ -89,8 +89,8 @@ impl Completer {
     /// # Errors
     /// The word is no filter, and only part of some names.
     pub(crate) fn expand_name(&self, word: &str) -> Result<String, QueryError> {
-        if let Some(filter) = shorthand::exchange_filter(word, &self.occurring) {
-            return Ok(filter);
+        if let Some(expanded) = Shorthand::expand(word, Rows::Exchanges, self.names()) {
+            return Ok(expanded.filter);
         }
         let similar =
             Filter::parse(word).err().and_then(|_| shorthand::similar_names(word, &self.occurring));
@@ -99,7 +99,11 @@ impl Completer {
 
     /// The record filter that a bare word, such as a key, stands for.
     pub(crate) fn expand_record_name(&self, word: &str) -> Option<String> {
-        shorthand::record_filter(word, &self.occurring)
+        Some(Shorthand::expand(word, Rows::Records, self.names())?.filter)
+    }
+
+    pub(crate) fn names(&self) -> KnownNames<'_> {
+        KnownNames::All(&self.occurring)
     }
 
     pub(crate) fn set_listing(&mut self, directory: String, names: Vec<String>) {

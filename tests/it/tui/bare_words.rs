@@ -1,10 +1,14 @@
 //! A bare word at a filter prompt or in `--filter` stands for every kind of name that it is in the capture.
 
+use std::process::Command;
+
 use serde_json::json;
 
 use crate::support::{
     capture_builder::Traffic,
+    payload::hex,
     program::kafscope,
+    pty::Terminal,
     random::Random,
     tui_shop::{fetch, orders, produce, shop},
     tui_tree::Tui,
@@ -118,4 +122,58 @@ fn a_word_with_several_meanings_is_shown_as_typed() {
     tui.session.enter("f", "billing");
     tui.find(", filter billing");
     tui.press("f").find("filter: billing");
+}
+
+/// Exchanges 1 to 3 write to the partitions of `orders`, and each later one has one of the `words`.
+fn namesakes() -> (Traffic, [&'static str; 4]) {
+    let (mut traffic, batch) = (Traffic::new(), hex(&orders(0, 0..1).bytes()));
+    let mut write = |connection, client, id: Option<&str>, topic, index| {
+        let partition = json!({"Index": index, "Records": batch});
+        let topics = json!([{"Name": topic, "PartitionData": [partition]}]);
+        let request = json!({"TransactionalId": id, "Acks": -1, "TopicData": topics});
+        traffic.exchange(connection, client, ("Produce", 7), &request, &json!({}));
+    };
+    (0..3).for_each(|index| write(1, "app", None, "orders", index));
+    write(2, "orders-1", None, "audit", 0);
+    write(3, "app", Some("orders-2"), "audit", 0);
+    write(3, "app", None, "partitions.moved", 0);
+    write(3, "app", None, "partitions", 0);
+    (traffic, ["orders-1", "orders-2", "partitions.moved", "partitions"])
+}
+
+#[test]
+fn a_word_means_the_same_to_every_command_and_input() {
+    let (traffic, words) = namesakes();
+    for (n, word) in (4..).zip(words).chain([(1, "orders-0")]) {
+        assert_eq!(printed(&traffic, word), [n], "{word}");
+        for (command, member) in [("list", "n"), ("records", "exchange")] {
+            let piped = traffic.json(&[command, "--filter", word]);
+            assert_eq!(Vec::from_iter(piped.iter().map(|it| &it[member])), [n], "{command} {word}");
+        }
+        for tab in ["1", "2"] {
+            assert_eq!(listed(&traffic, tab, word), [n], "{word} in tab {tab}");
+        }
+    }
+    let unknown = traffic.run(&["list", "--filter", "partitions.gone"]);
+    assert!(unknown.status == 2 && unknown.stderr.contains("no field"), "{}", unknown.stderr);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_name_outranks_a_partition_at_the_start_of_the_tui_and_in_an_open_pipe() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, namesakes().0.file()).unwrap();
+    let path = file.path().to_str().unwrap();
+    let tui = Terminal::start(&[path, "--filter", "orders-1"], 120, 40);
+    tui.wait_for("client_id == \"orders-1\"");
+    tui.wait_for("1 of 1 (7 total)");
+
+    for (command, column) in [("list", "n"), ("records", "exchange")] {
+        let program = env!("CARGO_BIN_EXE_kafscope");
+        let line = format!(
+            "(cat {path}; sleep 1) | {program} {command} - --filter orders-1 --json --columns {column}"
+        );
+        let output = Command::new("sh").args(["-c", &line]).output().unwrap();
+        assert_eq!(String::from_utf8(output.stdout).unwrap(), format!("{{\"{column}\":4}}\n"));
+    }
 }

@@ -29,7 +29,7 @@ const MAX_OVERDUE_ROWS: usize = 10_000;
 pub(super) fn print_rows(
     session: &Session,
     done: &IndexingDone,
-    writer: &mut RowWriter<'_>,
+    writer: &mut RowWriter,
     output: &mut Output,
 ) -> anyhow::Result<()> {
     let mut interrupt = Interrupt::register()?;
@@ -68,7 +68,7 @@ pub(super) fn print_rows(
 /// Prints the rows after `printed` up to the first that is not ready.
 fn print_ready(
     session: &Session,
-    writer: &mut RowWriter<'_>,
+    writer: &mut RowWriter,
     output: &mut Output,
     printed: &mut usize,
     overdue: &mut OverdueRows,
@@ -143,7 +143,7 @@ impl OverdueRows {
     fn print(
         &mut self,
         session: &Session,
-        writer: &mut RowWriter<'_>,
+        writer: &mut RowWriter,
         output: &mut Output,
     ) -> anyhow::Result<()> {
         let mut text = Vec::new();

@@ -13,7 +13,10 @@ use crate::cli::{
     args::ListArgs,
     support::{
         capture_notes,
-        filter::{note_no_match, resolve_names, selection, warn_undecided, warn_unresolved},
+        filter::{
+            note_no_match, resolve_live_names, resolve_names, selection, warn_undecided,
+            warn_unresolved,
+        },
         indexing::{self, Reading},
         input_kind::Input,
         live_input::{self, LiveInput},
@@ -34,46 +37,46 @@ fn list(
     input: &mut LiveInput<'_>,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    let mut selection = selection(&args.filter, &args.rows, output)?;
-    let mut rows = RowWriter::new(args, &selection, output)?;
+    let mut rows = RowWriter::new(args, selection(&args.filter, &args.rows, output)?, output)?;
+    let is_sorted = rows.selection.sort.is_some();
     let options = &args.exchange_options;
     match Input::resolve(&args.inputs, &args.input, options, &[], output)? {
         Input::Index(path, file) => return index_file::list(args, path, &file, output),
         Input::Logs(logs) => return segment::list(args, &logs, output),
         Input::Traffic => {}
     }
-    let reading = Reading {
-        follows: args.follow,
-        window: args.window.for_rows().filter(|_| selection.sort.is_none()),
-    };
+    let reading =
+        Reading { follows: args.follow, window: args.window.for_rows().filter(|_| !is_sorted) };
     let session = match input.open(&args.input, reading.window, output)? {
         Some(session) => session,
         None => indexing::open_capture_or_dump(&args.inputs, &args.input, reading, output)?,
     };
     input.announce(output)?;
     let chosen = args.columns.as_deref().and_then(|list| columns(list).ok());
-    let needs_end = selection.sort.is_some()
-        || selection.filter.as_ref().is_some_and(Filter::is_provisional)
+    let needs_end = is_sorted
+        || args.filter.shorthand.is_some()
+        || rows.selection.filter.as_ref().is_some_and(Filter::is_provisional)
         || chosen.iter().flatten().any(Column::is_provisional);
     if session.capture().is_live() {
         indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {
             true => Ok(()),
             // The last row to arrive may sort first.
-            false if selection.sort.is_some() => indexing::wait_for_end(&session, done),
-            false => live::print_rows(&session, done, &mut rows, output),
+            false if is_sorted => indexing::wait_for_end(&session, done),
+            false => {
+                resolve_live_names(&args.filter, &session, &mut rows.selection.filter, output)?;
+                live::print_rows(&session, done, &mut rows, output)
+            }
         })?;
-    } else if args.filter.shorthand.is_some() {
-        indexing::run_to_end(&session);
-        drop(rows);
-        resolve_names(&args.filter, &session, &mut selection.filter)?;
-        rows = RowWriter::new(args, &selection, output)?;
-    } else if let Some(limit) = selection.limit.filter(|_| !needs_end) {
-        indexing::run_up_to_limit(&session, selection.filter.as_ref(), limit);
+    } else if let Some(limit) = rows.selection.limit.filter(|_| !needs_end) {
+        indexing::run_up_to_limit(&session, rows.selection.filter.as_ref(), limit);
     } else {
         indexing::run_to_end(&session);
     }
+    if args.filter.shorthand.is_some() && !rows.has_started() && !session.index().is_empty() {
+        resolve_names(&args.filter, &session, &mut rows.selection.filter)?;
+    }
     let needs_names = !args.json
-        || selection.filter.as_ref().is_some_and(Filter::uses_inferred_names)
+        || rows.selection.filter.as_ref().is_some_and(Filter::uses_inferred_names)
         || chosen.iter().flatten().any(Column::is_info);
     if needs_names && !rows.has_started() {
         infer_topic_names(&session);
@@ -84,18 +87,19 @@ fn list(
     }
     rows.note_hidden_columns(output);
     rows.note_stalls(output);
-    warn_undecided(selection.filter.as_ref(), output);
-    warn_unresolved(selection.filter.as_ref(), &session, output);
+    let filter = rows.selection.filter.as_ref();
+    warn_undecided(filter, output);
+    warn_unresolved(filter, &session, output);
     let index = session.index();
     if index.is_empty() {
         output.note(&session.explain_no_exchanges());
         return Ok(Outcome::Failure);
     }
-    if rows.n_written() == 0 && selection.filter.is_some() {
-        note_no_match(selection.filter.as_ref(), &index, output);
+    if rows.n_written() == 0 && filter.is_some() {
+        note_no_match(filter, &index, output);
         return Ok(Outcome::Failure);
     }
-    let matches = LazyCell::new(|| Matches::new(selection.filter.as_ref(), &session, &index));
+    let matches = LazyCell::new(|| Matches::new(filter, &session, &index));
     capture_notes::print_relays(&session, &index, &|it| matches.contains(it), output);
     Ok(Outcome::Success)
 }

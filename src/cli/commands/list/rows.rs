@@ -129,13 +129,13 @@ fn date_range(index: &Index, numbers: &RowNumbers) -> Option<(String, String)> {
 }
 
 /// Writes exchanges as table rows or JSON lines.
-pub(super) struct RowWriter<'a> {
+pub(super) struct RowWriter {
     format: RowFormat,
     /// Whether `--columns` was given.
     has_custom_columns: bool,
     /// The terminal width, if rows must fit it.
     width: Option<usize>,
-    selection: &'a Selection,
+    pub(super) selection: Selection,
     /// Whether live printing has processed any exchange.
     has_started: bool,
     n_written: usize,
@@ -143,10 +143,10 @@ pub(super) struct RowWriter<'a> {
     stalls: Stalls,
 }
 
-impl<'a> RowWriter<'a> {
+impl RowWriter {
     pub(super) fn new(
         args: &ListArgs,
-        selection: &'a Selection,
+        selection: Selection,
         output: &Output,
     ) -> anyhow::Result<Self> {
         let width = max_width(args, output);

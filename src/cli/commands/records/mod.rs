@@ -11,7 +11,8 @@ use anyhow::{Context, anyhow};
 
 use crate::analysis::history::infer_topic_names;
 use crate::analysis::query::{
-    RecordDefaults, RecordFilter, RecordSort, shorthand::partition_records,
+    ObservedValues, RecordDefaults, RecordFilter, RecordSort,
+    shorthand::{KnownNames, Rows},
 };
 use crate::cli::{
     Outcome,
@@ -213,6 +214,9 @@ fn write_capture(
             true => Ok(None),
             false if needs_end => indexing::wait_for_end(&session, done).map(|()| None),
             false => {
+                let resolved = resolve_word(args, &session, false)?;
+                let selection =
+                    Selection { filter: resolved.as_ref().or(selection.filter), ..selection };
                 let printed = live::print_rows(&session, done, selection, secrecy, writer, output);
                 session.stop();
                 printed.map(Some)
@@ -225,11 +229,12 @@ fn write_capture(
         infer_topic_names(&session);
     }
     capture_notes::print(&session, output);
-    let of_name = filter_of_name(args, &session)?;
-    let selection = Selection { filter: of_name.as_ref().or(selection.filter), ..selection };
     let totals = match printed {
         Some(totals) => totals,
         None => {
+            let resolved = resolve_word(args, &session, true)?;
+            let selection =
+                Selection { filter: resolved.as_ref().or(selection.filter), ..selection };
             let index = session.index();
             let source = CaptureSource::new(&session, &index, secrecy);
             if let Writer::Text(RecordText::Table(table), _) = writer {
@@ -247,13 +252,22 @@ fn write_capture(
     Ok((totals, why_empty))
 }
 
-/// The filter without its partition, if that came from a bare word that is itself a name.
-fn filter_of_name(args: &RecordsArgs, session: &Session) -> anyhow::Result<Option<RecordFilter>> {
-    let word = args.word.as_deref().filter(|&word| session.index().names().any(|it| it == word));
-    let (Some(partition), Some(text)) = (word.and_then(partition_records), &args.filter) else {
+/// The filter for the names in the capture, if `--filter` is a bare word.
+fn resolve_word(
+    args: &RecordsArgs,
+    session: &Session,
+    has_ended: bool,
+) -> anyhow::Result<Option<RecordFilter>> {
+    let Some((text, shorthand)) = args.filter.as_ref().zip(args.shorthand.as_ref()) else {
         return Ok(None);
     };
-    Ok(Some(RecordFilter::parse(&text.replacen(&partition, "false", 1)).context("--filter")?))
+    let known = if has_ended {
+        KnownNames::All(&ObservedValues::for_word(session, &shorthand.word))
+    } else {
+        KnownNames::SoFar(&ObservedValues::of_index(session))
+    };
+    let text = shorthand.update(text, Rows::Records, known).context("--filter")?;
+    Ok(Some(RecordFilter::parse(&text).context("--filter")?))
 }
 
 /// A filter of records selects no exchanges, so only the suggested one is known to omit a leg.
