@@ -45,7 +45,8 @@ pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outc
     Ok(totals.outcome(args, output))
 }
 
-/// Prints each item after its repair. Fails if any pasted bytes are left out, or if there is no item.
+/// Prints each item after its repair. Fails if any pasted bytes are left out or in doubt, or if
+/// there is no item.
 fn repair(
     args: &DecodeArgs,
     options: PasteOptions,
@@ -53,7 +54,7 @@ fn repair(
 ) -> anyhow::Result<Outcome> {
     let name = paste_input::name(&args.input);
     let (mut n_items, mut n_printed) = (0, 0);
-    let mut has_skipped_bytes = false;
+    let mut reservation = None;
     let mut print = |mut item: PasteItem, output: &mut Output| {
         n_items += 1;
         let label = format!("{name}: message {n_items}");
@@ -82,15 +83,20 @@ fn repair(
             topic: segment_input::paste_topic(args),
         };
         input.visit_best(output, &mut print)?;
-        has_skipped_bytes = input.paste.best.parsed.has_skipped_bytes;
+        let parsed = &input.paste.best.parsed;
+        if parsed.has_skipped_bytes {
+            reservation = Some("the skipped bytes are not printed");
+        } else if parsed.is_doubtful && n_printed > 0 && args.reading.is_none() {
+            reservation = Some("the text may stand for other bytes than those printed");
+        }
     }
-    if has_skipped_bytes {
-        output.report(&format!("{name}: the skipped bytes are not printed"));
+    if let Some(reservation) = reservation {
+        output.report(&format!("{name}: {reservation}"));
     }
     if n_items == 0 {
         output.report(&format!("{name}: no Kafka message or structure found"));
     }
-    Ok(match n_printed == n_items && n_items > 0 && !has_skipped_bytes {
+    Ok(match n_printed == n_items && n_items > 0 && reservation.is_none() {
         true => Outcome::Success,
         false => Outcome::Failure,
     })

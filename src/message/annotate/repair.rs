@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::preservation::keeps_values;
 use crate::message::tree::{NoRepair, NodeId, Recovery, RepairStep, Repaired, Tree};
 use crate::protocol::decode::{
-    Confidence, DiagnosisNote, Doubt, Edit, EditMap, Fix, Repair, diagnosis_note,
+    Confidence, DiagnosisNote, Doubt, Edit, EditEffect, EditMap, Fix, Repair, diagnosis_note,
 };
 use crate::protocol::event::{Code, Role, Value};
 use crate::protocol::wire::{BufferId, Span};
@@ -170,9 +170,17 @@ impl Steps {
         if let Some(best) = self.remaining.first() {
             return Err(NoRepair::Unknown(best.message.clone()));
         }
-        let mut states = self.trees(original).iter().map(Tree::unrepaired);
-        if let Some(state) = states.find(|state| *state != NoRepair::Valid || steps.is_empty()) {
-            return Err(state);
+        let mut edits = self.taken.iter().flat_map(|step| &step.fix.edits);
+        let has_default = edits.any(|edit| edit.effect == EditEffect::Placeholder);
+        for tree in self.trees(original) {
+            match (tree.unrepaired(), tree.unrepaired_encoding(), self.taken.first()) {
+                (state, _, None) | (_, state @ NoRepair::Unknown(_), _) => return Err(state),
+                // The receiver would reject the default.
+                (NoRepair::Unknown(_), _, Some(step)) if has_default => {
+                    return Err(NoRepair::Declined(Doubt::InventsValue, step.reason()));
+                }
+                _ => {}
+            }
         }
         let has_secrets = original.has_secrets() || self.taken.iter().any(|step| step.has_secrets);
         let doubt = self.taken.iter().find_map(|step| Some((step.fix.doubt?, step.reason())));

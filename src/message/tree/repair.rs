@@ -2,9 +2,10 @@
 
 use std::fmt;
 
-use super::Tree;
+use super::{NodeProblem, Tree};
 use crate::protocol::decode::{Doubt, Edit, EditEffect};
 use crate::protocol::event::{Code, Problem, Severity, n_bytes};
+use crate::protocol::wire::Span;
 
 /// Bytes shown of each side of a change.
 const MAX_SHOWN_BYTES: usize = 16;
@@ -75,7 +76,20 @@ impl Tree {
 
     /// The state of a message to which no repair applies.
     pub(crate) fn unrepaired(&self) -> NoRepair {
-        let mut problems = self.problems.iter().map(|found| &found.problem);
+        self.unrepaired_among(|_| true)
+    }
+
+    /// Like [`Tree::unrepaired`], but an empty bytes field is a value and no fault of the encoding.
+    pub(crate) fn unrepaired_encoding(&self) -> NoRepair {
+        self.unrepaired_among(|found| {
+            let Span { buffer, at, .. } = found.problem.span;
+            let content = self.at(buffer, at).and_then(|id| self.text_or_bytes(id));
+            !(found.problem.is_malformed_content() && content == Some(&[]))
+        })
+    }
+
+    fn unrepaired_among(&self, counts: impl Fn(&&NodeProblem) -> bool + Copy) -> NoRepair {
+        let mut problems = self.problems.iter().filter(counts).map(|found| &found.problem);
         let diagnosis = problems.clone().find(|problem| problem.code == Code::Diagnosis);
         // A partial batch is only a note where it is legal, at the end of a fetch.
         let is_malformed = |problem: &&Problem| match problem.code {

@@ -8,8 +8,8 @@
 //! report candidates with a confidence, and `rank` selects among them.
 //!
 //! The only protocol knowledge used is the 4-byte size prefix. It decides whether blank lines
-//! separate messages, whether `cat -v` lines or named fields form one message, where the messages
-//! of a stream end, and whether dots at the end of a string are data. `conversation` also looks at
+//! separate messages, whether `cat -v` lines or named fields form one message, and where the
+//! messages of a stream end. `conversation` also looks at
 //! request headers, to distinguish clients from brokers and Kafka from other data.
 
 mod compat;
@@ -37,6 +37,7 @@ pub use outcome::{
     Candidate, Family, Gap, LineColumn, LogNumber, NotText, Note, NumberRole, ParseError,
     ParseOutcome, ParseWarning, Part,
 };
+pub(crate) use plain::table::NOTATION as TABLE_NOTATION;
 
 use dump::{od_chars, od_words};
 use findings::Findings;
@@ -46,7 +47,7 @@ use lex::{
 };
 use literal::{assembler, erlang, escaped_string, list, quoted_hex, unquoted_escapes};
 use normalise::NormalisedText;
-use plain::{base64, fields, log_frames};
+use plain::{base64, fields, log_frames, table};
 use preprocess::nested_strings;
 use tools::{display_escapes, log_numbers, node_buffer, sed_list, tshark};
 
@@ -80,7 +81,8 @@ pub(crate) fn read_traffic(input: &[u8]) -> Option<Traffic> {
     let parse = |text: &NormalisedText| {
         conversation::parse(text, &preprocess::blank_decoration(text.bytes()))
     };
-    let conversation = parse(&text).or_else(|| parse(&nested_strings::unwrap_strings(&text)?));
+    let conversation =
+        parse(&text).or_else(|| parse(&nested_strings::unwrap_strings(&text, b"\"")?));
     if let Some(conversation) = conversation {
         return Some(Traffic::Conversation(conversation));
     }
@@ -117,14 +119,21 @@ fn parse_text(text: NormalisedText, depth: usize) -> ParseOutcome {
     conversation::find(&text, &code, &mut found);
     if found.candidates.is_empty() {
         dump::find(&code, &mut found);
+        // Any string may hold a dump. With its quotes, the rows can pass for a worse one.
+        if depth > 0
+            && let Some(inner) = nested_strings::unwrap_strings(&text, b"\"'`")
+            && dump_confidence(&inner) >= CERTAIN.max(found.confidence() + 1)
+        {
+            return parse_text(inner, depth - 1);
+        }
     }
     if found.confidence() >= CERTAIN {
         return rank::decide(&text, found, Vec::new());
     }
     if depth > 0
         && log_frames::frames(&code).is_empty()
-        && let Some(inner) = nested_strings::unwrap_strings(&text)
-        && (!nested_strings::has_byte_escapes(&text) || is_dump(&inner))
+        && !nested_strings::has_byte_escapes(&text)
+        && let Some(inner) = nested_strings::unwrap_strings(&text, b"\"")
     {
         return parse_text(inner, depth - 1);
     }
@@ -148,6 +157,7 @@ fn parse_text(text: NormalisedText, depth: usize) -> ParseOutcome {
         quoted_hex::find(&scan, &mut found);
         plain::find(&scan, &endpoints, &mut found);
         fields::find(&scan, &mut found);
+        table::find(&scan, &mut found);
         if mode == ScanMode::Strict {
             base64::find(&code, &mut found);
         }
@@ -166,9 +176,8 @@ fn parse_text(text: NormalisedText, depth: usize) -> ParseOutcome {
     rank::decide(&text, found, numbers)
 }
 
-/// Whether a text is certainly a dump.
-fn is_dump(text: &NormalisedText) -> bool {
+fn dump_confidence(text: &NormalisedText) -> u8 {
     let mut found = Findings::default();
-    dump::find(text.bytes(), &mut found);
-    found.confidence() >= CERTAIN
+    dump::find(&preprocess::blank_decoration(text.bytes()), &mut found);
+    found.confidence()
 }

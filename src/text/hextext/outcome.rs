@@ -78,6 +78,13 @@ pub struct Candidate {
 }
 
 impl Candidate {
+    /// The confidence that marks bytes among which other text may be bytes too.
+    pub(super) const DOUBTFUL: u8 = 81;
+
+    pub(crate) fn is_doubtful(&self) -> bool {
+        self.confidence == Candidate::DOUBTFUL
+    }
+
     /// The bytes of all parts, concatenated.
     pub fn bytes(&self) -> Vec<u8> {
         let mut bytes = Vec::new();

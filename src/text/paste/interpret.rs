@@ -10,6 +10,7 @@ use super::{
     prepare::{capture_format, prepare},
     rank::{ParsedBytes, RankedInterpretation, rank},
     signatures,
+    trailing_text::settle_trailing_text,
 };
 use crate::protocol::payload::Token;
 use crate::protocol::records::decompressed;
@@ -33,6 +34,7 @@ pub(super) fn interpret(
         let (found, expected) = ("only the ruler of a hex grid".into(), "its bytes".into());
         return Err(PasteError::Syntax(ParseError { place, found, expected }));
     }
+    settle_trailing_text(catalogue, options, &mut candidates);
     for candidate in &mut candidates {
         candidate.warnings.extend(prepare(&mut candidate.parts));
         split_at_headings(catalogue, options, &mut candidate.parts);
@@ -97,6 +99,7 @@ pub(super) fn parse_outcome(
                 return Err(PasteError::CaptureDump { format });
             }
             let parsed = candidates.into_iter().map(|candidate| ParsedBytes {
+                is_doubtful: candidate.is_doubtful(),
                 notation: candidate.notation,
                 family: Some(candidate.family),
                 evidence: candidate.why,
@@ -133,5 +136,6 @@ pub(super) fn raw_bytes(bytes: &[u8]) -> ParsedBytes {
         parts: vec![part],
         warnings: Vec::new(),
         has_skipped_bytes: false,
+        is_doubtful: false,
     }
 }

@@ -15,6 +15,7 @@ use super::{
     join::join_pieces,
     options::PasteOptions,
     rank::ParsedBytes,
+    trailing_text::settle_trailing_text,
     trial::{Fit, try_parts},
 };
 use crate::protocol::schema::Catalogue;
@@ -63,6 +64,7 @@ impl SkipReason {
 struct Leftover {
     part: Part,
     warnings: Vec<ParseWarning>,
+    is_doubtful: bool,
     /// False if only decoding can tell it from the numbers in a log line.
     is_written_like_bytes: bool,
 }
@@ -84,6 +86,7 @@ pub(super) fn add_leftovers(
         for leftover in accepted {
             parsed.parts.push(leftover.part);
             parsed.warnings.extend(leftover.warnings);
+            parsed.is_doubtful |= leftover.is_doubtful;
         }
         parsed.parts.sort_by_key(first_place);
         join_pieces(catalogue, options, parsed);
@@ -146,8 +149,9 @@ impl Search {
 
     /// The most certain parts in `run`: frames, else its excerpts, else what starts like a message.
     fn find_in(&mut self, run: Range<usize>) -> Vec<Leftover> {
-        let candidates =
+        let mut candidates =
             parse_outcome(self.catalogue, self.lines.read(run.clone())).unwrap_or_default();
+        settle_trailing_text(self.catalogue, self.options, &mut candidates);
         let first_with = |is_wanted: fn(&[u8]) -> bool, is_written_like_bytes| {
             let is_wanted = |bytes: &[u8]| bytes.len() >= MIN_MESSAGE_BYTES && is_wanted(bytes);
             let mut found = candidates
@@ -250,6 +254,7 @@ fn leftovers_of(
         Leftover {
             part: part.clone(),
             warnings: warnings.cloned().collect(),
+            is_doubtful: parsed.is_doubtful,
             is_written_like_bytes,
         }
     });

@@ -29,7 +29,7 @@ use crate::protocol::wire::Span;
 use crate::text::hextext::Part;
 
 /// Labels of undecoded items. They appear as `name` in the JSON output.
-const AROUND_BATCHES: &str = "bytes outside a batch";
+pub(super) const AROUND_BATCHES: &str = "bytes outside a batch";
 const POSSIBLE_RESPONSE: &str = "possibly a response";
 const UNRECOGNISED: &str = "not recognised as Kafka";
 

@@ -39,6 +39,7 @@ pub(crate) mod structure_spec;
 mod surroundings;
 #[cfg(test)]
 mod tests;
+mod trailing_text;
 mod trial;
 
 pub use compat::*;

@@ -99,7 +99,7 @@ impl Paste {
         let look_ahead = |idx| at_end.get(idx).is_some_and(|it| it.state == RequestState::Answered);
         let mut decoder = PartDecoder::new(self.catalogue, self.options, visitor)
             .after(&self.earlier)
-            .with_doubt(interpretation.is_doubtful)
+            .with_doubt(interpretation.parsed.is_doubtful)
             .with_look_ahead(&look_ahead);
         parts.iter().try_for_each(|part| decoder.decode(part))
     }

@@ -65,6 +65,10 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         self
     }
 
+    pub(super) fn visitor(&mut self) -> &mut V {
+        self.visitor.inner
+    }
+
     pub(super) fn into_requests(self) -> Requests {
         self.messages.into_requests()
     }

@@ -1,12 +1,13 @@
 //! Ranks the notations of an ambiguous paste by the scores of the items that their bytes yield. Ties
 //! keep the parser's order, which reflects how closely the text resembles each notation.
 
-use std::{cmp::Reverse, collections::BTreeSet};
+use std::cmp::Reverse;
 
 use super::{
     error::PasteError,
     identify::raw_evidence::is_size_prefixed,
-    item::{NoteKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    item::{ItemKind, NoteKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    messages::AROUND_BATCHES,
     options::{DecodeMode, PasteOptions, Purpose},
     parts::PartDecoder,
     stated_request::decode_stated_requests,
@@ -32,6 +33,8 @@ pub(crate) struct ParsedBytes {
     pub warnings: Vec<ParseWarning>,
     /// Whether a warning names lines whose bytes are in no part.
     pub has_skipped_bytes: bool,
+    /// Whether the text may stand for other bytes, which keep or drop more of it.
+    pub is_doubtful: bool,
 }
 
 /// One interpretation of a paste, with the result of decoding it on trial.
@@ -46,8 +49,6 @@ pub(crate) struct RankedInterpretation {
     score: i32,
     /// Index in the parser's order.
     parser_rank: usize,
-    /// Whether another interpretation, which keeps or drops more of the text, fits as well.
-    pub is_doubtful: bool,
 }
 
 impl RankedInterpretation {
@@ -103,22 +104,9 @@ pub(super) fn rank(
                 (fit, first_error, 0)
             }
         };
-        ranked.push(RankedInterpretation {
-            parsed,
-            fit,
-            first_error,
-            score,
-            parser_rank,
-            is_doubtful: false,
-        });
+        ranked.push(RankedInterpretation { parsed, fit, first_error, score, parser_rank });
     }
-    ranked.sort_by_cached_key(|it| {
-        // If nothing decodes, the notation that accounts for the most lines is the best.
-        let parts = it.parsed.parts.iter().filter(|_| is_ambiguous && it.fit == Fit::Nothing);
-        let lines =
-            BTreeSet::from_iter(parts.flat_map(|part| &part.places).map(|place| place.line));
-        Reverse((it.fit, it.score, lines.len()))
-    });
+    ranked.sort_by_key(|it| Reverse((it.fit, it.score)));
     weigh_doubtful_pieces(&mut ranked);
     ranked
 }
@@ -139,7 +127,7 @@ fn weigh_doubtful_pieces(ranked: &mut Vec<RankedInterpretation>) {
                 && (other.parsed.extends(&best.parsed) || best.parsed.extends(&other.parsed))
         };
         let are_frames = best.parsed.parts.iter().all(|part| is_size_prefixed(&part.bytes));
-        best.is_doubtful = !are_frames && others.iter().any(is_rival);
+        best.parsed.is_doubtful |= !are_frames && others.iter().any(is_rival);
     }
 }
 
@@ -180,7 +168,12 @@ impl PasteVisitor for WorstItem {
     type Error = PasteError;
 
     fn item(&mut self, item: PasteItem) -> Result<(), PasteError> {
-        // An item without a verdict needed no ranking, or follows a gap.
+        if matches!(item.kind, ItemKind::Content(AROUND_BATCHES)) {
+            self.fit = self.fit.min(Fit::Partly);
+            self.score = Some(0);
+            self.first_error.get_or_insert_with(|| "outside the record batches".to_owned());
+        }
+        // Any other item without a verdict needed no ranking, or follows a gap.
         if item.verdict.is_none() {
             return Ok(());
         }

@@ -9,11 +9,11 @@ use super::{
     leftovers::{MAX_ID_BYTES, add_leftovers, is_conversation, line_list, line_range},
     log_numbers,
     options::PasteOptions,
-    rank::RankedInterpretation,
+    rank::{ParsedBytes, RankedInterpretation},
     trial::{Fit, Trial, try_parts},
 };
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{self, Family, Likeness, Lines, ParseWarning, Part};
+use crate::text::hextext::{self, Family, Likeness, Lines, ParseWarning, Part, TABLE_NOTATION};
 
 /// Larger input is parsed only as a whole, because every excerpt is decoded on trial.
 const MAX_INPUT_BYTES: usize = 1 << 20;
@@ -59,13 +59,11 @@ fn ignore_surroundings(
     lines: &mut Lines,
     whole: Result<Interpretations, PasteError>,
 ) -> Result<(Interpretations, bool), PasteError> {
-    let (parts, family) = match &whole {
-        Ok(paste) => (paste.best.parsed.parts.as_slice(), paste.best.parsed.family),
-        Err(_) => (&[][..], None),
-    };
+    let parsed = whole.as_ref().ok().map(|paste| &paste.best.parsed);
+    let parts = parsed.map_or(&[][..], |parsed| &parsed.parts);
     let trials = try_parts(catalogue, options, parts);
     for (part, trial) in parts.iter().zip(&trials) {
-        mark_message(lines, part, family, *trial);
+        mark_message(lines, part, parsed, *trial);
     }
     // Comments count only if there are no other bytes. A message in one is found as a leftover.
     let written = parts.iter().filter(|part| likeness(lines, part) == Likeness::Bytes);
@@ -114,7 +112,7 @@ fn ignore_surroundings(
 
 /// Marks the lines of a part as bytes if it is recognised or partly written like bytes. Unless it is
 /// valid, text at either end may be what spoils it and is left out.
-fn mark_message(lines: &mut Lines, part: &Part, family: Option<Family>, trial: Trial) {
+fn mark_message(lines: &mut Lines, part: &Part, parsed: Option<&ParsedBytes>, trial: Trial) {
     let is_valid = trial.fit == Fit::Sound;
     let mut places = part.places.clone();
     places.sort();
@@ -123,9 +121,10 @@ fn mark_message(lines: &mut Lines, part: &Part, family: Option<Family>, trial: T
     if !is_convincing && likeness(lines, part) < Likeness::Bytes {
         return;
     }
-    let least = match family {
+    let least = match parsed.and_then(|parsed| parsed.family) {
         _ if is_valid => Likeness::Text,
-        // Quotes and brackets show where the bytes end.
+        // Quotes, brackets and the rows of a table show where the bytes end.
+        _ if parsed.is_some_and(|parsed| parsed.notation == TABLE_NOTATION) => Likeness::Text,
         Some(Family::List | Family::Escaped | Family::BitSyntax) => Likeness::Text,
         // Any number can be the offset of a distant row.
         Some(Family::Dump) if !part.holes.is_empty() => Likeness::Bytes,
@@ -195,6 +194,7 @@ fn combine(
         let parsed = &mut all.best.parsed;
         parsed.parts.extend(next.best.parsed.parts);
         parsed.warnings.extend(next.best.parsed.warnings);
+        parsed.is_doubtful |= next.best.parsed.is_doubtful;
         parsed.notation = notation;
         parsed.evidence.clone_from(&evidence);
         // An alternative for one excerpt is not one for the paste.

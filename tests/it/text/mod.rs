@@ -11,3 +11,4 @@ mod paste_pairing;
 mod paste_round_trip;
 mod paste_surroundings;
 mod settled_types;
+mod text_beside_bytes;

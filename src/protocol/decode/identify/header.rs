@@ -22,9 +22,16 @@ pub(crate) struct RequestHeader<'a> {
 impl<'a> RequestHeader<'a> {
     /// Reads `content`, which has no size prefix.
     pub(crate) fn read(catalogue: &Catalogue, content: &'a [u8]) -> Option<Self> {
+        let header = RequestHeader::of_any_api(catalogue, content)?;
+        catalogue.api(header.api, Direction::Request).and(Some(header))
+    }
+
+    /// Like [`Self::read`], but the API may be unknown.
+    fn of_any_api(catalogue: &Catalogue, content: &'a [u8]) -> Option<Self> {
         let mut cursor = Cursor::new(content, BufferId::FRAME);
         let (api, version) = (ApiKey(cursor.i16().ok()?), cursor.i16().ok()?);
-        let is_version_known = catalogue.api(api, Direction::Request)?.ever.contains(version);
+        let definition = catalogue.api(api, Direction::Request);
+        let is_version_known = definition.is_some_and(|it| it.ever.contains(version));
         let correlation_id = cursor.i32().ok()?;
         let client_id = match cursor.i16() {
             Ok(-1) => Some(&[][..]),
@@ -44,7 +51,13 @@ impl<'a> RequestHeader<'a> {
             })
         };
         let first = read(content).map(|header| (header, 0));
-        first.or_else(|| Some((read(sized_content(content)?)?, 4)))
+        // Vendors have private APIs, such as Confluent's from key 10000.
+        let private = || {
+            let header = RequestHeader::of_any_api(catalogue, content)?;
+            let is_unknown = catalogue.api(header.api, Direction::Request).is_none();
+            (is_unknown && header.client_id.is_some()).then_some((header, 0))
+        };
+        first.or_else(|| Some((read(sized_content(content)?)?, 4))).or_else(private)
     }
 
     /// Whether the version is known and the client id is readable.

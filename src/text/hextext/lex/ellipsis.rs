@@ -8,7 +8,7 @@ use std::ops::Range;
 use super::bytes::{byte, slice};
 
 /// Maximum length of a marker.
-const MAX_MARKER_LEN: usize = 80;
+pub(crate) const MAX_MARKER_LEN: usize = 80;
 
 /// Words that indicate an omission, in lower case.
 const OMISSION_WORDS: [&[u8]; 14] = [

@@ -35,7 +35,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
         (EscapeRules::Decimal, _) => "string with decimal escapes",
         (EscapeRules::Haskell, _) => "Haskell string",
         (_, Some(string)) => name(scan, string, &values),
-        (_, None) => "escapes without quotes",
+        (_, None) => unquoted_escapes::NOTATION,
     };
     let confidence = if quoted { 93 } else { 85 };
     let mut candidate = match read(scan, &values, rules, TrailingDots::Elided, confidence) {
@@ -71,7 +71,9 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     for other in others.filter(|&other| other != rules && !is_named) {
         add_alternative(other, TrailingDots::Elided, other.why());
     }
-    add_alternative(rules, TrailingDots::Verbatim, "if the trailing dots are data");
+    if quoted {
+        add_alternative(rules, TrailingDots::Verbatim, "if the trailing dots are data");
+    }
     found.add(candidate);
 }
 
@@ -115,9 +117,9 @@ const ALTERNATIVE_CONFIDENCE: u8 = 40;
 /// How to interpret an ellipsis at the end of a string.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum TrailingDots {
-    /// As omitted bytes, unless the dots complete a frame.
+    /// As omitted bytes.
     Elided,
-    /// As data.
+    /// As data, which only decoding can confirm.
     Verbatim,
 }
 
@@ -250,9 +252,11 @@ fn repeat(scan: &Scan, body: &Range<usize>, repeated: &mut usize, part: &mut Raw
 /// Turns an ellipsis at the end of a string, or directly after it (`"..."...`), into a gap.
 fn mark_truncation(scan: &Scan, body: &Range<usize>, dots: TrailingDots, part: &mut RawPart) {
     let quote = slice(&scan.code, body.end..body.end + 1);
+    if !matches!(quote, b"\"" | b"'" | b"`") {
+        return unquoted_escapes::mark_ellipsis(&scan.code, body, part);
+    }
     let after = gdb_repeats::at(&scan.code, body.end + 1).map_or(body.end + 1, |(_, end)| end);
-    if matches!(quote, b"\"" | b"'" | b"`")
-        && byte(&scan.code, after) == b'.'
+    if byte(&scan.code, after) == b'.'
         && let Some((_, missing)) = ellipsis::at(&scan.code, after)
     {
         return part.push_gap(missing, after);
@@ -260,8 +264,7 @@ fn mark_truncation(scan: &Scan, body: &Range<usize>, dots: TrailingDots, part: &
     let Some((start, missing)) = ellipsis::tail(&scan.code, body.clone()) else {
         return;
     };
-    // If the length matches the size prefix with the dots included, they are data.
-    if dots == TrailingDots::Elided && !part.is_frame() {
+    if dots == TrailingDots::Elided {
         let len = part.offsets.partition_point(|&at| at < start);
         part.truncate(len);
         part.push_gap(missing, start);

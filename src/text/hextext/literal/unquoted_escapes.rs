@@ -9,12 +9,15 @@ use crate::text::hextext::{
     findings::{Findings, RawCandidate, RawPart},
     lex::{
         bytes::{byte, line_end, line_start, slice},
+        ellipsis::{self, MAX_MARKER_LEN},
         scan::Scan,
         unescape::{self, EscapeRules},
     },
     outcome::Family,
     size_prefix::frame_starts,
 };
+
+pub(super) const NOTATION: &str = "escapes without quotes";
 
 /// The text ranges that make up each value.
 type Values = Vec<Vec<Range<usize>>>;
@@ -40,12 +43,12 @@ pub(super) fn find(scan: &Scan) -> Values {
     values
 }
 
-/// Adds the interpretation in which every character is data, up to where a size prefix says. `raw`
-/// is the text without comments and strings identified.
+/// Adds the interpretation in which every character of a value is data. If text follows a value
+/// that is no whole frame, it also adds one with that text, which only decoding can confirm.
+/// `raw` is the text without comments and strings identified.
 pub(crate) fn find_verbatim(raw: &Scan, found: &mut Findings) {
     let code = &raw.code;
-    let mut parts = Vec::new();
-    let mut has_escaped_text = false;
+    let (mut parts, mut completed, mut comments) = (Vec::new(), Vec::new(), Vec::new());
     for value in with_spaces(code) {
         let Some((first, last)) = value.first().zip(value.last()) else { return };
         if b"'\"`".contains(&byte(code, first.start.saturating_sub(1))) {
@@ -56,37 +59,85 @@ pub(crate) fn find_verbatim(raw: &Scan, found: &mut Findings) {
         if value.iter().any(|range| append(range.clone()).is_err()) {
             return;
         }
-        let is_escaped = |at: &usize| byte(code, *at) == b'\\';
-        let mut placed = part.bytes.iter().zip(&part.offsets);
-        has_escaped_text |= placed.any(|(it, at)| it.is_ascii_alphanumeric() && is_escaped(at));
-        let n_certain = part.bytes.len();
-        let rest = last.end..line_end(code, last.end);
-        let mut longer = part.clone();
-        if unescape::append(raw, rest, EscapeRules::Common, &mut longer).is_ok()
-            && let Some(len) = frames_len(&longer.bytes, n_certain)
-        {
-            longer.truncate(len);
-            part = longer;
-        }
+        mark_ellipsis(code, last, &mut part);
+        let (longer, comment) = with_following_words(raw, last.end, &part).unzip();
+        completed.push(longer.unwrap_or_else(|| part.clone()));
+        comments.extend(comment.filter(|it| !slice(code, it.clone()).trim_ascii().is_empty()));
         parts.push(part);
     }
     let are_frames = parts.iter().all(|part| frame_starts(&part.bytes).first() == Some(&true));
-    // Whatever escapes a letter would escape a space too.
-    if has_escaped_text && !are_frames {
-        return;
-    }
-    let candidate = RawCandidate {
+    let has_escaped_text = parts.iter().any(|part| has_escaped_text(code, part));
+    let verbatim = RawCandidate {
         family: Family::Escaped,
-        notation: "escapes without quotes",
+        notation: NOTATION,
         confidence: if are_frames { FRAMED_CONFIDENCE } else { UNFRAMED_CONFIDENCE },
         why: "if every character among the escapes is data".into(),
         parts,
         warnings: Vec::new(),
         comments: Vec::new(),
     };
-    if !found.candidates.iter().any(|other| other.same_bytes(&candidate)) {
-        found.add(candidate);
+    let completed = RawCandidate {
+        confidence: UNFRAMED_CONFIDENCE - 1,
+        why: "if the text after the escapes is data".into(),
+        parts: completed,
+        comments,
+        ..verbatim.clone()
+    };
+    if has_escaped_text && !are_frames && completed.len() == verbatim.len() {
+        return;
     }
+    for candidate in [verbatim, completed] {
+        if !found.candidates.iter().any(|other| other.same_bytes(&candidate)) {
+            found.add(candidate);
+        }
+    }
+}
+
+/// Ends `part` with a gap, if its `last` word ends in an ellipsis or one follows.
+pub(super) fn mark_ellipsis(code: &[u8], last: &Range<usize>, part: &mut RawPart) {
+    let rest = slice(code, last.end..line_end(code, last.end));
+    let next_word = last.end + rest.len() - rest.trim_ascii_start().len();
+    let reaches_end = |at: &usize| ellipsis::at(code, *at).is_some_and(|(end, _)| end >= last.end);
+    let attached =
+        (last.start.max(last.end.saturating_sub(MAX_MARKER_LEN))..last.end).find(reaches_end);
+    // Dots after a whole frame end a sentence.
+    let start = attached.or(Some(next_word).filter(|_| !part.is_frame()));
+    if let Some((start, (_, missing))) = start.and_then(|at| Some((at, ellipsis::at(code, at)?))) {
+        part.truncate(part.offsets.partition_point(|&at| at < start));
+        part.push_gap(missing, start);
+    }
+}
+
+/// `part` with the text from `from` on, and the rest of the line. The text is as many whole words
+/// as complete the last frame, or else all of them.
+fn with_following_words(
+    raw: &Scan,
+    from: usize,
+    part: &RawPart,
+) -> Option<(RawPart, Range<usize>)> {
+    let (code, mut longer) = (&raw.code, part.clone());
+    let line_end = line_end(code, from);
+    let line_end = line_end - usize::from(byte(code, line_end.saturating_sub(1)) == b'\r');
+    unescape::append(raw, from..line_end, EscapeRules::Common, &mut longer).ok()?;
+    let end_of = |len: usize| longer.offsets.get(len).copied().unwrap_or(line_end);
+    let ends_word =
+        |len: &usize| end_of(*len) == line_end || byte(code, end_of(*len)).is_ascii_whitespace();
+    let len = match frames_len(&longer.bytes, part.bytes.len()) {
+        Some(len) if len == part.bytes.len() || ends_word(&len) => len,
+        _ if has_escaped_text(code, part) => return None,
+        _ => longer.bytes.len(),
+    };
+    let end = end_of(len);
+    let has_ellipsis = memchr::memmem::find(slice(code, from..end), b"...").is_some();
+    longer.truncate(len);
+    (len > part.bytes.len() && !has_ellipsis && part.gaps.is_empty())
+        .then_some((longer, end..line_end))
+}
+
+/// Whether a letter or digit is written as an escape. Whatever does that would escape a space too.
+fn has_escaped_text(code: &[u8], part: &RawPart) -> bool {
+    let mut placed = part.bytes.iter().zip(&part.offsets);
+    placed.any(|(it, &at)| it.is_ascii_alphanumeric() && byte(code, at) == b'\\')
 }
 
 /// The end of the first frame in `bytes` that ends at or after `min_len`.

@@ -2,10 +2,9 @@
 //! 0x0006`, `00 12 00 00 : 2) api`.
 //!
 //! The fields are accepted if their total length matches the size prefix. That proves that numbers
-//! in the names are not data, so the names themselves need no parsing. The column of a table needs
-//! no such proof.
+//! in the names are not data, so the names themselves need no parsing.
 
-use std::{cmp::Reverse, ops::Range};
+use std::ops::Range;
 
 use crate::text::hextext::{
     findings::{Findings, RawCandidate, RawPart},
@@ -18,13 +17,13 @@ use crate::text::hextext::{
 };
 
 /// Minimum number of fields, to avoid false positives.
-const MIN_FIELDS: usize = 3;
+pub(super) const MIN_FIELDS: usize = 3;
 
 /// Maximum number of delimiters per line after which bytes are looked for.
 const MAX_DELIMITERS: usize = 16;
 
-/// Maximum number of table columns to try from each side.
-const MAX_COLUMNS: isize = 6;
+pub(super) const FRAMED_CONFIDENCE: u8 = 96;
+pub(super) const FRAMED_REASON: &str = "the total length of the fields matches the size prefix";
 
 /// The bytes on one line, and their name.
 struct Field {
@@ -39,46 +38,22 @@ enum FieldLayout {
     NameFirst,
     /// Before a description.
     BytesFirst,
-    /// In this column of a table. A negative one counts from the right, because equal first cells of
-    /// adjacent rows are removed as a shared prefix.
-    Column(isize),
 }
 
 /// Adds a candidate for the fields, unless the best one so far has the same bytes in one part.
 pub(crate) fn find(scan: &Scan, found: &mut Findings) {
-    let columns = match memchr::memchr(b'|', &scan.code) {
-        Some(_) => 0..MAX_COLUMNS,
-        None => 0..0,
-    };
-    let layouts = [FieldLayout::NameFirst, FieldLayout::BytesFirst].into_iter();
-    let layouts =
-        layouts.chain(columns.clone().chain(columns.map(|idx| -1 - idx)).map(FieldLayout::Column));
-    let all = layouts.filter_map(|layout| {
-        let (part, names) = join_fields(&scan.code, layout)?;
-        let is_framed = frame_starts(&part.bytes).first() == Some(&true);
-        // Columns of offsets, sizes and values have about one byte in each row.
-        let is_data =
-            matches!(layout, FieldLayout::Column(_)) && part.bytes.len() >= 2 * names.len();
-        (is_framed || is_data).then_some((is_framed, part, names))
-    });
-    // The first layout that yields frames, or else the widest column.
-    let best =
-        all.min_by_key(|(is_framed, part, _)| (!is_framed).then_some(Reverse(part.bytes.len())));
-    let Some((is_framed, part, names)) = best else {
+    let mut layouts = [FieldLayout::NameFirst, FieldLayout::BytesFirst].into_iter();
+    let Some((part, names)) = layouts.find_map(|layout| join_fields(&scan.code, layout)) else {
         return;
-    };
-    let (confidence, why) = match is_framed {
-        true => (96, "the total length of the fields matches the size prefix"),
-        false => (87, "one column of the table has bytes in its rows"),
     };
     let mut comments = scan.comments.clone();
     comments.extend(names);
     comments.sort_by_key(|comment| comment.start);
     let candidate = RawCandidate {
         family: Family::Hex,
-        notation: "hex fields",
-        confidence,
-        why: why.into(),
+        notation: super::table::NOTATION,
+        confidence: FRAMED_CONFIDENCE,
+        why: FRAMED_REASON.into(),
         parts: vec![part],
         warnings: Vec::new(),
         comments,
@@ -108,8 +83,8 @@ pub(crate) fn is_empty_field(line: &[u8]) -> bool {
         && !is_heading
 }
 
-/// Joins the fields of all lines and returns them with their names, unless the first line is a
-/// frame.
+/// Joins the fields of all lines and returns them with their names, if they form frames and the
+/// first line is not one.
 fn join_fields(code: &[u8], layout: FieldLayout) -> Option<(RawPart, Vec<Range<usize>>)> {
     let mut all = RawPart::default();
     let mut names = Vec::new();
@@ -122,7 +97,7 @@ fn join_fields(code: &[u8], layout: FieldLayout) -> Option<(RawPart, Vec<Range<u
         let text = text.strip_suffix(b"|").unwrap_or(text).trim_ascii_end();
         let line = at..at + text.len();
         at = end + 1;
-        if line.is_empty() || matches!(layout, FieldLayout::Column(_)) && !text.contains(&b'|') {
+        if line.is_empty() {
             continue;
         }
         let Some(field) = field(code, line, layout) else {
@@ -138,13 +113,11 @@ fn join_fields(code: &[u8], layout: FieldLayout) -> Option<(RawPart, Vec<Range<u
         all.offsets.extend(field.part.offsets);
         names.extend(field.name);
     }
-    (names.len() >= MIN_FIELDS.max(n_words)).then_some((all, names))
+    let is_framed = frame_starts(&all.bytes).first() == Some(&true);
+    (is_framed && names.len() >= MIN_FIELDS.max(n_words)).then_some((all, names))
 }
 
 fn field(code: &[u8], line: Range<usize>, layout: FieldLayout) -> Option<Field> {
-    if let FieldLayout::Column(column) = layout {
-        return cell(code, line, column);
-    }
     if let Some((part, end)) = bytes(code, line.clone()) {
         if end == line.end {
             return Some(Field { part, name: None });
@@ -167,24 +140,8 @@ fn field(code: &[u8], line: Range<usize>, layout: FieldLayout) -> Option<Field> 
     Some(Field { part, name: Some(line.start..at) })
 }
 
-/// Reads a table cell that contains only bytes.
-fn cell(code: &[u8], line: Range<usize>, column: isize) -> Option<Field> {
-    let is_bar = |at: &usize| byte(code, *at) == b'|';
-    let mut bars = line.clone().filter(is_bar);
-    let left_bar = match usize::try_from(column) {
-        Ok(idx) => bars.nth(idx)?,
-        Err(_) => bars.nth_back(column.unsigned_abs() - 1)?,
-    };
-    let start = left_bar + 1;
-    let right_bar = (start..line.end).find(is_bar);
-    let end = right_bar.unwrap_or(line.end);
-    let len = slice(code, start..end).trim_ascii_end().len();
-    let (part, found) = bytes(code, start..start + len)?;
-    (found == start + len).then_some(Field { part, name: Some(end..line.end) })
-}
-
 /// Reads the bytes at the start of `line`, and returns them with the offset of the remaining text.
-fn bytes(code: &[u8], line: Range<usize>) -> Option<(RawPart, usize)> {
+pub(super) fn bytes(code: &[u8], line: Range<usize>) -> Option<(RawPart, usize)> {
     let mut part = RawPart::default();
     let mut at = line.start;
     let mut end = line.start;

@@ -10,6 +10,7 @@ mod lines;
 pub(super) mod log_frames;
 mod non_data;
 mod runs;
+pub(super) mod table;
 
 use std::ops::Range;
 

@@ -1,9 +1,8 @@
 //! Unwraps text embedded in a JSON or log string, such as a dump with `\n` between rows or
 //! `b'\\x00'`.
 //!
-//! Each double-quoted string is moved onto its own lines with one level of escaping removed;
-//! positions still map back to the paste. Byte escapes (`\x00`, `\u0000`) are left for the string
-//! parser.
+//! Each string is moved onto its own lines with one level of escaping removed; positions still map
+//! back to the paste. Byte escapes (`\x00`, `\u0000`) are left for the string parser.
 
 use crate::text::hextext::{
     lex::{
@@ -16,13 +15,13 @@ use crate::text::hextext::{
 /// Maximum nesting: enough for a log line inside a container log inside a report.
 pub(crate) const MAX_DEPTH: usize = 3;
 
-/// Unwraps one level of strings. Returns `None` if no string contains embedded text.
-pub(crate) fn unwrap_strings(text: &NormalisedText) -> Option<NormalisedText> {
+/// Unwraps one level of the strings in any of `quotes`. Returns `None` if none contains embedded text.
+pub(crate) fn unwrap_strings(text: &NormalisedText, quotes: &[u8]) -> Option<NormalisedText> {
     let code = text.bytes();
     memchr::memchr(b'\\', code)?;
     let scan = scan::scan(code, text.substitutions(), ScanMode::CommentsAsText);
     let is_text = |string: &&StringLiteral| {
-        string.quote == b'"'
+        quotes.contains(&string.quote)
             && string.closed
             && string.prefix.is_empty()
             && embeds_text(slice(code, string.body.clone()))
@@ -40,6 +39,7 @@ pub(crate) fn unwrap_strings(text: &NormalisedText) -> Option<NormalisedText> {
                 b't' => b"\t",
                 b'r' => b"\r",
                 b'"' => b"\"",
+                b'\'' if string.quote == b'\'' => b"'",
                 b'\\' => b"\\",
                 b'/' => b"/",
                 _ => {

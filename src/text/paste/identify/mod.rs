@@ -17,10 +17,11 @@ pub(super) mod verdict;
 
 use super::options::Purpose;
 use crate::message::annotate::{add_diagnosis, decode_message};
-use crate::protocol::decode::{DecodeAs, Framing, Repair, Subject, diagnose};
+use crate::protocol::decode::{Coverage, DecodeAs, Framing, Repair, Subject, diagnose};
 use crate::protocol::schema::{ApiKey, Catalogue};
 use crate::source::log_segment::find_batches;
 use confidence::{is_guess, is_unsupported_produce, rivals};
+use evidence::{Basis, POSSIBLE};
 use frame_type::{FrameType, Scored};
 use lone_response::{guess_api, guess_version, resembles_response};
 use raw_evidence::{header_offset, int16, is_size_prefixed};
@@ -71,6 +72,14 @@ impl Identifier {
         surroundings.may_search =
             may_search && !(purpose == Purpose::Trial && surroundings.identify(catalogue, bytes));
         let mut ranking = rank_types(catalogue, bytes, surroundings);
+        // An answered request is only a hint, because another connection may use the same id.
+        if !surroundings.is_awaited
+            && let Some(bits) = exact_rival(&ranking).map(|rival| rival.score.bits)
+            && let Some(best) = ranking.first_mut()
+        {
+            (best.score.basis, best.score.bits) = (Basis::Values, bits);
+            return Identity { is_guess: true, ranking };
+        }
         if let Some(api) = self.api {
             guess_version(catalogue, api, bytes, may_search, &mut ranking);
         } else if winner(&ranking).is_none()
@@ -102,6 +111,21 @@ impl Identifier {
         };
         Identity { is_guess: is_unfounded || is_guess(&ranking), ranking }
     }
+}
+
+/// A response of another API that the bytes are exactly, if the winner is a malformed response to
+/// a request.
+fn exact_rival(ranking: &[Scored]) -> Option<&Scored> {
+    let best = winner(ranking).filter(|best| {
+        matches!(best.ty, FrameType::Response { is_paired: true, .. })
+            && best.score.coverage != Coverage::Exact
+    })?;
+    ranking.iter().find(|other| {
+        matches!(other.ty, FrameType::Response { .. })
+            && !other.ty.is_same_type(best.ty)
+            && other.score.fit() == Coverage::Exact
+            && other.score.bits >= POSSIBLE
+    })
 }
 
 /// Whether a Produce request that its header alone leaves a guess is confirmed by a right size, a
