@@ -98,10 +98,7 @@ impl Trace {
         if let Some(exceeded) = session.capture().limit_report().message() {
             return Err(Error::new(ErrorKind::Capture, exceeded.to_owned()));
         }
-        let secrecy = match options.show_secrets {
-            true => Secrecy::Show,
-            false => Secrecy::Hide,
-        };
+        let secrecy = if options.show_secrets { Secrecy::Show } else { Secrecy::Hide };
         Ok(Trace { session, secrecy })
     }
 
@@ -178,9 +175,10 @@ impl Exchange<'_> {
     /// The capture time of the first byte.
     pub fn time(&self) -> SystemTime {
         let offset = Duration::from_nanos(self.entry.time().unsigned_abs());
-        match self.entry.time() < 0 {
-            true => SystemTime::UNIX_EPOCH - offset,
-            false => SystemTime::UNIX_EPOCH + offset,
+        if self.entry.time() < 0 {
+            SystemTime::UNIX_EPOCH - offset
+        } else {
+            SystemTime::UNIX_EPOCH + offset
         }
     }
 

@@ -80,9 +80,10 @@ impl OutputFile {
             return Ok(());
         };
         let named = pending.link(&file).or_else(|_| pending.copy(&file))?;
-        match pending.may_replace {
-            true => Ok(named.persist(&pending.path)?),
-            false => Ok(named.persist_noclobber(&pending.path)?),
+        if pending.may_replace {
+            Ok(named.persist(&pending.path)?)
+        } else {
+            Ok(named.persist_noclobber(&pending.path)?)
         }
     }
 }

@@ -471,10 +471,8 @@ fn framed_values() -> Vec<Vec<u8>> {
     let id = [0x47; 16];
     let mut seeds = Vec::new();
     for (schema, data) in samples {
-        let (index, name): (&[u8], &[u8]) = match schema == proto {
-            true => (b"\0", b"\x03\x0a\x01M"),
-            false => (b"", b""),
-        };
+        let (index, name): (&[u8], &[u8]) =
+            if schema == proto { (b"\0", b"\x03\x0a\x01M") } else { (b"", b"") };
         let mut zlib = flate2::write::ZlibEncoder::new(Vec::new(), flate2::Compression::fast());
         std::io::Write::write_all(&mut zlib, &[index, data].concat()).unwrap();
         let values = [

@@ -35,9 +35,12 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
         // For a non-Kafka protocol, either endpoint may be the server.
         let ends = [(connection.server, connection.client), (connection.client, connection.server)];
         let is_tls = protocol == Protocol::Tls;
-        let is_broker = |end: Endpoint| match is_tls {
-            true => servers.contains(&(end, false)) && !tls_servers.contains(&end),
-            false => servers.contains(&(end, false)) || servers.contains(&(end, true)),
+        let is_broker = |end: Endpoint| {
+            if is_tls {
+                servers.contains(&(end, false)) && !tls_servers.contains(&end)
+            } else {
+                servers.contains(&(end, false)) || servers.contains(&(end, true))
+            }
         };
         let Some((server, client)) = ends.into_iter().find(|(end, _)| is_broker(*end)) else {
             continue;

@@ -29,9 +29,10 @@ impl Deadlines {
         }
         let request = exchange.request.filter(|_| is_unanswered(exchange))?;
         let start = request.last_time.max(*busy_until);
-        *busy_until = match is_wait_unknown(session, exchange) {
-            true => i64::MAX,
-            false => start.saturating_add(allowed_wait(session, index, exchange)),
+        *busy_until = if is_wait_unknown(session, exchange) {
+            i64::MAX
+        } else {
+            start.saturating_add(allowed_wait(session, index, exchange))
         };
         Some(*busy_until)
     }

@@ -343,12 +343,11 @@ fn report_orphan_response(
     let is_from_start = connection.is_some_and(|connection| connection.from_start);
     let is_one_sided = connection.is_some_and(|connection| connection.counts.a.packets == 0);
     let (severity, detail) = if is_one_sided {
-        let detail = match connection.is_some_and(|it| activity.two_way.contains(&path(it))) {
-            true => {
-                "only the broker's side of the connection was captured, unlike others of this \
-                 host; if a sidecar redirects the requests, capture its port too, such as 15001"
-            }
-            false => "only the broker's side of the connection was captured",
+        let detail = if connection.is_some_and(|it| activity.two_way.contains(&path(it))) {
+            "only the broker's side of the connection was captured, unlike others of this \
+             host; if a sidecar redirects the requests, capture its port too, such as 15001"
+        } else {
+            "only the broker's side of the connection was captured"
         };
         (Severity::Note, detail)
     } else if has_gaps {

@@ -50,9 +50,10 @@ fn version(api: ApiKey, requested: Option<i16>) -> anyhow::Result<i16> {
         .api(api, Direction::Request)
         .ok_or_else(|| anyhow!("{api} has no request"))?;
     let version = requested.unwrap_or(definition.newest());
-    match definition.ever.contains(version) {
-        true => Ok(version),
-        false => Err(anyhow!("{api} has versions {}, not {version}", definition.ever)),
+    if definition.ever.contains(version) {
+        Ok(version)
+    } else {
+        Err(anyhow!("{api} has versions {}, not {version}", definition.ever))
     }
 }
 

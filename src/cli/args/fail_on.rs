@@ -23,9 +23,6 @@ impl FailOn {
             FailOn::Note => Severity::Note,
             FailOn::Never => return Outcome::Success,
         };
-        match worst >= Some(threshold) {
-            true => Outcome::Failure,
-            false => Outcome::Success,
-        }
+        if worst >= Some(threshold) { Outcome::Failure } else { Outcome::Success }
     }
 }

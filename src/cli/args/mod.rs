@@ -160,9 +160,10 @@ impl Args {
             return;
         }
         input.topic.name = None;
-        match is_records {
-            true => filter::require(filter, &format!("topic == {name}")),
-            false => filter::require(filter, &format!("{name} in topics")),
+        if is_records {
+            filter::require(filter, &format!("topic == {name}"))
+        } else {
+            filter::require(filter, &format!("{name} in topics"))
         }
     }
 

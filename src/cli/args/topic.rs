@@ -13,8 +13,9 @@ pub(in crate::cli) struct TopicArg {
 }
 
 fn parse_topic(text: &str) -> Result<String, String> {
-    match is_topic_name(text) {
-        true => Ok(text.to_owned()),
-        false => Err("expected a topic name of letters, digits, '.', '_' and '-'".to_owned()),
+    if is_topic_name(text) {
+        Ok(text.to_owned())
+    } else {
+        Err("expected a topic name of letters, digits, '.', '_' and '-'".to_owned())
     }
 }

@@ -191,9 +191,10 @@ fn equivalent_format(command: &Command, typed: &str, value: Option<&str>) -> Opt
     let flag = format!("--{format}");
     let is_exported = matches!(command.get_name(), "kafscope" | "list" | "show")
         && ExportFormat::from_str(format, false).is_ok();
-    match has_flag(command, &flag) {
-        true => Some(flag),
-        false => is_exported.then(|| format!("export --format {format}")),
+    if has_flag(command, &flag) {
+        Some(flag)
+    } else {
+        is_exported.then(|| format!("export --format {format}"))
     }
 }
 

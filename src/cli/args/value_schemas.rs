@@ -8,10 +8,13 @@ const UNUSED_BY: [&str; 7] = ["layout", "schema", "apis", "error", "site", "comp
 /// Omits the flags from the help of those commands, which still accept them.
 pub(super) fn hide_where_unused(root: Command) -> Command {
     let flags = ValueSchemaArgs::augment_args(Command::new(""));
-    root.mut_subcommands(|command| match UNUSED_BY.contains(&command.get_name()) {
-        // A command's own argument takes the place of the global one with the same id.
-        true => command.args(flags.get_arguments().map(|flag| flag.clone().hide(true))),
-        false => command,
+    root.mut_subcommands(|command| {
+        if UNUSED_BY.contains(&command.get_name()) {
+            // A command's own argument takes the place of the global one with the same id.
+            command.args(flags.get_arguments().map(|flag| flag.clone().hide(true)))
+        } else {
+            command
+        }
     })
 }
 

@@ -24,9 +24,10 @@ pub(in crate::cli) fn expand(command: clap::Command, words: Vec<OsString>) -> Ve
     let is_followed = matches!(matches.try_get_one("follow"), Ok(Some(&true)));
     let paths_of = |word: &OsStr| {
         let paths = matching_paths(word.to_str().filter(|text| is_pattern(text))?).ok()?;
-        let is_expanded = match is_value_of(matches, &TAKE_PATTERNS, word) {
-            true => paths.len() == 1 && !is_followed,
-            false => !paths.is_empty() && is_value_of(matches, &TAKE_NAMES, word),
+        let is_expanded = if is_value_of(matches, &TAKE_PATTERNS, word) {
+            paths.len() == 1 && !is_followed
+        } else {
+            !paths.is_empty() && is_value_of(matches, &TAKE_NAMES, word)
         };
         is_expanded.then(|| Vec::from_iter(paths.into_iter().map(OsString::from)))
     };

@@ -65,9 +65,10 @@ pub(super) fn run(args: &ApisArgs, output: &mut Output) -> anyhow::Result<Outcom
                 join_versions(&header_versions(request, request_header_version)),
                 join_versions(&header_versions(response, response_header_version))
             ),
-            match args.about {
-                true => summary.unwrap_or_default().to_owned(),
-                false => request.listeners.join(", "),
+            if args.about {
+                summary.unwrap_or_default().to_owned()
+            } else {
+                request.listeners.join(", ")
             },
         ))?;
     }

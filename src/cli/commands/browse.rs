@@ -85,9 +85,10 @@ fn run_on_index(
             path.display()
         ));
     }
-    match output.is_terminal() {
-        true => browse_file(args, path, tui_input::index_file(path, file), output),
-        false => decode::run(&DecodeArgs::for_input(path), output),
+    if output.is_terminal() {
+        browse_file(args, path, tui_input::index_file(path, file), output)
+    } else {
+        decode::run(&DecodeArgs::for_input(path), output)
     }
 }
 
@@ -132,9 +133,10 @@ fn run_on_paste(
     if args.filter.filter.is_some() {
         return list::run(&list_args(args, inputs), output);
     }
-    match can_browse && args.input.topic.name.is_none() {
-        true => browse_file(args, path, tui_input::paste(path)?, output),
-        false => decode_file(args, path, output),
+    if can_browse && args.input.topic.name.is_none() {
+        browse_file(args, path, tui_input::paste(path)?, output)
+    } else {
+        decode_file(args, path, output)
     }
 }
 

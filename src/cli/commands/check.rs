@@ -181,10 +181,7 @@ fn print_file_findings(
 }
 
 fn extent(args: &CheckArgs) -> Extent {
-    match args.all {
-        true => Extent::All,
-        false => Extent::First(MAX_LISTED_EXCHANGES),
-    }
+    if args.all { Extent::All } else { Extent::First(MAX_LISTED_EXCHANGES) }
 }
 
 /// The evidence whose place is printed. Text gives only the primary piece of an incident.

@@ -96,9 +96,10 @@ fn repair(
     if n_items == 0 {
         output.report(&format!("{name}: no Kafka message or structure found"));
     }
-    Ok(match n_printed == n_items && n_items > 0 && reservation.is_none() {
-        true => Outcome::Success,
-        false => Outcome::Failure,
+    Ok(if n_printed == n_items && n_items > 0 && reservation.is_none() {
+        Outcome::Success
+    } else {
+        Outcome::Failure
     })
 }
 
@@ -125,9 +126,10 @@ fn repaired_bytes(
         }
         (Err(reason), _) => return Err(reason.to_string()),
     };
-    match has_secrets && !shows_secrets {
-        true => Err("it contains a secret; --show-secrets prints it".to_owned()),
-        false => Ok((bytes, report)),
+    if has_secrets && !shows_secrets {
+        Err("it contains a secret; --show-secrets prints it".to_owned())
+    } else {
+        Ok((bytes, report))
     }
 }
 
@@ -243,12 +245,13 @@ impl ItemTotals {
             return fail_on.outcome(self.worst);
         }
         let name = paste_input::name(&args.input);
-        output.report(&match is_nothing_decoded {
-            true => format!("{name}: nothing was decoded: no Kafka message or structure found"),
-            false => format!(
+        output.report(&if is_nothing_decoded {
+            format!("{name}: nothing was decoded: no Kafka message or structure found")
+        } else {
+            format!(
                 "{name}: {} of {} items could not be decoded as Kafka messages or structures",
                 self.n_undecoded, self.n_items
-            ),
+            )
         });
         Outcome::Failure
     }

@@ -52,9 +52,10 @@ pub(super) fn run(args: &EncodeArgs, output: &mut Output) -> anyhow::Result<Outc
         }
         has_input = true;
     }
-    match has_input {
-        true => Ok(Outcome::Success),
-        false => Err(anyhow!("{name} is empty; expected JSON values")),
+    if has_input {
+        Ok(Outcome::Success)
+    } else {
+        Err(anyhow!("{name} is empty; expected JSON values"))
     }
 }
 

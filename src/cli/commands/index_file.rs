@@ -26,9 +26,10 @@ pub(super) fn list(
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     let name = escape_user_input(&path.display().to_string());
-    match args.json {
-        true => index_json(&name, file).try_for_each(|line| output.json(&line))?,
-        false => output.stream(|out| index_table(out, file))?,
+    if args.json {
+        index_json(&name, file).try_for_each(|line| output.json(&line))?
+    } else {
+        output.stream(|out| index_table(out, file))?
     }
     let mut in_entries = (0..file.n_entries()).flat_map(|idx| entry_problems(file, idx));
     let listed = in_entries.by_ref().take(MAX_LISTED_PROBLEMS);
@@ -60,9 +61,10 @@ pub(super) fn show(
         if first <= last {
             if !args.json {
                 let title = output.palette().title();
-                let entries = match first == last {
-                    true => format!("entry {first}"),
-                    false => format!("entries {first} to {last}"),
+                let entries = if first == last {
+                    format!("entry {first}")
+                } else {
+                    format!("entries {first} to {last}")
                 };
                 let (at, end) = (file.position(first - 1), file.position(last));
                 output.line(format_args!(

@@ -25,10 +25,7 @@ pub(super) fn run(args: &LayoutArgs, output: &mut Output) -> anyhow::Result<Outc
     };
     let prose = Prose::new(cut, palette);
     // Redirected, the diagram on its own has exactly the documented rows.
-    let nesting = match output.is_terminal() {
-        true => Nesting::Labelled,
-        false => Nesting::Indented,
-    };
+    let nesting = if output.is_terminal() { Nesting::Labelled } else { Nesting::Indented };
     match part {
         LayoutPart::About => {
             prose.purpose(&mut text, api)?;

@@ -193,10 +193,7 @@ fn print_losses(
 }
 
 fn outcome(has_output: bool) -> Outcome {
-    match has_output {
-        true => Outcome::Success,
-        false => Outcome::Failure,
-    }
+    if has_output { Outcome::Success } else { Outcome::Failure }
 }
 
 /// Prints the lanes, then the changes.
@@ -251,10 +248,7 @@ fn print_account(
         output.line("")?;
     }
     let palette = output.palette();
-    let rows = match args.timeline && args.top.is_none() {
-        true => RowLimit::All,
-        false => extent(args),
-    };
+    let rows = if args.timeline && args.top.is_none() { RowLimit::All } else { extent(args) };
     output.stream(|out| account_text(out, table, palette, screen::marks(), rows, fit))?;
     Ok(true)
 }
@@ -440,10 +434,7 @@ fn width(args: &StatsArgs) -> LineWidth {
 
 /// The number of rows to print per table.
 fn extent(args: &StatsArgs) -> RowLimit {
-    match args.all {
-        true => RowLimit::All,
-        false => RowLimit::Top(args.top.unwrap_or(DEFAULT_ROWS)),
-    }
+    if args.all { RowLimit::All } else { RowLimit::Top(args.top.unwrap_or(DEFAULT_ROWS)) }
 }
 
 /// The requested tables and accounts in order, without duplicates.

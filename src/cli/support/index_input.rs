@@ -55,9 +55,6 @@ pub(in crate::cli) fn recognise(path: &Path) -> Option<IndexName> {
 }
 
 fn open(path: &Path, name: IndexName) -> anyhow::Result<IndexFile> {
-    let bytes = match name.is_compressed {
-        true => input::decompress(path)?,
-        false => input::read(path)?,
-    };
+    let bytes = if name.is_compressed { input::decompress(path)? } else { input::read(path)? };
     Ok(IndexFile::new(name, bytes))
 }

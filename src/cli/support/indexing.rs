@@ -54,9 +54,10 @@ fn open(
     args.auxiliary.input_files(paths, None).check_stdout()?;
     new_session(args, output, || {
         let finder = Finder::new(paths);
-        Ok(match reading.follows {
-            false => Capture::open_within(finder.find()?, reading.window)?,
-            true => Capture::follow_within(finder, reading.window)?,
+        Ok(if !reading.follows {
+            Capture::open_within(finder.find()?, reading.window)?
+        } else {
+            Capture::follow_within(finder, reading.window)?
         })
     })
 }
@@ -146,9 +147,10 @@ pub(in crate::cli) fn index_quietly(
     output: &mut Output,
 ) -> anyhow::Result<Session> {
     let session = open_capture_or_dump(paths, args, Reading::default(), output)?;
-    match session.capture().is_live() {
-        true => run_in_background(&session, |done| wait_for_end(&session, done))?,
-        false => run_to_end(&session),
+    if session.capture().is_live() {
+        run_in_background(&session, |done| wait_for_end(&session, done))?
+    } else {
+        run_to_end(&session)
     }
     Ok(session)
 }

@@ -78,9 +78,10 @@ pub(in crate::cli) fn scope<T>(
             Some(_) => "the earlier packets",
             None => "the packets",
         };
-        output.report(&match first == last {
-            true => format!("wrote {packets} to {first}"),
-            false => format!("wrote {packets} to the files from {first} to {last}"),
+        output.report(&if first == last {
+            format!("wrote {packets} to {first}")
+        } else {
+            format!("wrote {packets} to the files from {first} to {last}")
         });
     }
     if status.is_proxy() && (status.files.is_some() || status.is_saved) {

@@ -41,9 +41,10 @@ impl LabelledStdout {
             return Ok(discarded);
         }
         operation(&mut self.stdout).or_else(|error| {
-            let kind = match platform::is_broken_pipe(&error) {
-                true => io::ErrorKind::BrokenPipe,
-                false => error.kind(),
+            let kind = if platform::is_broken_pipe(&error) {
+                io::ErrorKind::BrokenPipe
+            } else {
+                error.kind()
             };
             self.is_discarding = self.outlives_reader && kind == io::ErrorKind::BrokenPipe;
             // The kind is preserved, so that a broken pipe can be recognised.

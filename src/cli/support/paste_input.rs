@@ -110,9 +110,10 @@ impl PasteInput {
             Ok(paste) => Ok(Some(PasteInput { name, paste, topic: None, is_redacted: false })),
             Err(PasteError::LogNumbers(numbers)) => {
                 for number in &numbers {
-                    match json {
-                        true => output.json(&number_json(number))?,
-                        false => output.line(number_line(number))?,
+                    if json {
+                        output.json(&number_json(number))?
+                    } else {
+                        output.line(number_line(number))?
                     }
                 }
                 Ok(None)
@@ -156,10 +157,7 @@ impl PasteInput {
 
     /// Prefixes the input name to paste errors, but not to output errors from the handler.
     fn add_name(&self, error: anyhow::Error) -> anyhow::Error {
-        match error.is::<PasteError>() {
-            true => error.context(self.name.clone()),
-            false => error,
-        }
+        if error.is::<PasteError>() { error.context(self.name.clone()) } else { error }
     }
 }
 

@@ -94,10 +94,8 @@ impl Settings {
         Ok(Settings {
             bootstrap,
             tls: tls.transpose()?,
-            client_protocol: protocol.map(|protocol| match protocol.has_sasl {
-                true => "SASL_PLAINTEXT",
-                false => "PLAINTEXT",
-            }),
+            client_protocol: protocol
+                .map(|protocol| if protocol.has_sasl { "SASL_PLAINTEXT" } else { "PLAINTEXT" }),
             warnings,
         })
     }

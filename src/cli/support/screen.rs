@@ -44,8 +44,5 @@ pub(in crate::cli) fn marks() -> Glyphs {
         .to_ascii_lowercase();
     let is_utf8 = locale.contains("utf-8") || locale.contains("utf8");
     let is_dumb = env::var("TERM").is_ok_and(|term| term == "dumb");
-    match is_utf8 && !is_dumb {
-        true => Glyphs::Unicode,
-        false => Glyphs::Ascii,
-    }
+    if is_utf8 && !is_dumb { Glyphs::Unicode } else { Glyphs::Ascii }
 }

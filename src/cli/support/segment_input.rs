@@ -45,13 +45,15 @@ pub(in crate::cli) fn reject_options(logs: &Logs, options: &ExchangeOptions) -> 
     let Some(phrase) = options.applies_phrase() else {
         return Ok(());
     };
-    let what = match Path::new(&logs.name).is_file() {
-        true => " is a log segment",
-        false => ": the input is log segments",
+    let what = if Path::new(&logs.name).is_file() {
+        " is a log segment"
+    } else {
+        ": the input is log segments"
     };
-    let hint = match options.without(&ExchangeOptions::ROWS).is_empty() {
-        true => ", and to `kafscope records` on segments",
-        false => "",
+    let hint = if options.without(&ExchangeOptions::ROWS).is_empty() {
+        ", and to `kafscope records` on segments"
+    } else {
+        ""
     };
     Err(anyhow!("{}{what}; {phrase} only to captures{hint}", logs.name))
 }
@@ -66,9 +68,10 @@ pub(in crate::cli) fn open_logs(
     let mut found = Found::default();
     let (mut first_log, mut first_other) = (None, None);
     for path in paths {
-        match found.add(path, topic)? {
-            true => first_log = first_log.or(Some(path)),
-            false => first_other = first_other.or(Some(path)),
+        if found.add(path, topic)? {
+            first_log = first_log.or(Some(path))
+        } else {
+            first_other = first_other.or(Some(path))
         }
     }
     let Some(first) = first_log else {

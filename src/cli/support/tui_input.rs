@@ -163,11 +163,10 @@ fn may_be_keyboard(path: &Path) -> bool {
 
 /// Whether `path` is neither a regular file nor a directory.
 fn is_pipe(path: &Path) -> bool {
-    match path.as_os_str() == "-" {
-        true => {
-            !platform::duplicate(io::stdin()).is_ok_and(|file| platform::is_regular_file(&file))
-        }
-        false => path.metadata().is_ok_and(|file| !file.is_file() && !file.is_dir()),
+    if path.as_os_str() == "-" {
+        !platform::duplicate(io::stdin()).is_ok_and(|file| platform::is_regular_file(&file))
+    } else {
+        path.metadata().is_ok_and(|file| !file.is_file() && !file.is_dir())
     }
 }
 

@@ -220,9 +220,10 @@ pub(crate) fn add_diagnosis_problems(
         .filter(|fix| fix.is_drawable() && !fix.is_partial)
         .and_then(|fix| Edit::apply(&fix.edits, bytes))
         .is_some_and(|fixed| !diagnose_given(catalogue, subject, premises, &fixed).is_empty());
-    match has_further_fault {
-        true => apply_diagnosis(catalogue, subject, premises, repairs, tree),
-        false => repair::report(tree, repairs),
+    if has_further_fault {
+        apply_diagnosis(catalogue, subject, premises, repairs, tree)
+    } else {
+        repair::report(tree, repairs)
     }
 }
 

@@ -188,10 +188,7 @@ fn key(tree: &Tree, id: NodeId) -> Key {
             break;
         }
     }
-    match identity.is_empty() {
-        true => position(tree, id),
-        false => Key::Identity(identity),
-    }
+    if identity.is_empty() { position(tree, id) } else { Key::Identity(identity) }
 }
 
 /// The bytes of a value without its length prefix.

@@ -111,9 +111,8 @@ impl Repaired {
     /// changes of a message that has secrets give only their lengths.
     pub(crate) fn report(&self, hides_secrets: bool) -> Vec<String> {
         let is_hidden = hides_secrets && self.has_secrets;
-        let text = |bytes: &[u8]| match is_hidden {
-            true => n_bytes(bytes.len() as u64).to_string(),
-            false => leading_hex(bytes),
+        let text = |bytes: &[u8]| {
+            if is_hidden { n_bytes(bytes.len() as u64).to_string() } else { leading_hex(bytes) }
         };
         let mut lines = Vec::new();
         for step in &self.steps {
@@ -142,9 +141,10 @@ pub(super) fn leading_hex(bytes: &[u8]) -> String {
     }
     let shown = bytes.iter().take(MAX_SHOWN_BYTES);
     let text = Vec::from_iter(shown.map(|byte| format!("{byte:02x}"))).join(" ");
-    match bytes.len() > MAX_SHOWN_BYTES {
-        true => format!("{text} ... ({})", n_bytes(bytes.len() as u64)),
-        false => text,
+    if bytes.len() > MAX_SHOWN_BYTES {
+        format!("{text} ... ({})", n_bytes(bytes.len() as u64))
+    } else {
+        text
     }
 }
 

@@ -167,9 +167,10 @@ fn in_malformed_configs(tree: &Tree, message: NodeId) -> Option<Span> {
         return None;
     }
     let span = tree.span(message);
-    let start = match node.name.ends_with("Request") {
-        true => config_secrets::first_credential(tree.bytes(span)),
-        false => config_secrets::first_sensitive(tree.bytes(span)),
+    let start = if node.name.ends_with("Request") {
+        config_secrets::first_credential(tree.bytes(span))
+    } else {
+        config_secrets::first_sensitive(tree.bytes(span))
     };
     Some(Span::new(span.buffer, span.at + start?, span.end()))
 }

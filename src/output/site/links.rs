@@ -56,9 +56,10 @@ pub(super) fn link_errors(out: &mut String, text: &str) -> fmt::Result {
         // A single upper-case word without an underscore is too ambiguous to link.
         let is_error = piece.contains('_')
             && ErrorCode::parse(piece).is_some_and(|code| code.name() == Some(piece));
-        match is_error {
-            true => write!(out, "<a href=\"{ERRORS}#{piece}\"><code>{piece}</code></a>")?,
-            false => write!(out, "{}", Markup(piece))?,
+        if is_error {
+            write!(out, "<a href=\"{ERRORS}#{piece}\"><code>{piece}</code></a>")?
+        } else {
+            write!(out, "{}", Markup(piece))?
         }
         rest = after;
     }

@@ -30,9 +30,10 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &StructureEntry) -> f
     template.open(out)?;
     write!(out, "<nav aria-label=\"Versions\"><ul class=\"versions\">")?;
     for version in definition.ever.iter() {
-        let class = match definition.valid.contains(version) {
-            true => "",
-            false => " class=\"old\" title=\"removed\"",
+        let class = if definition.valid.contains(version) {
+            ""
+        } else {
+            " class=\"old\" title=\"removed\""
         };
         write!(out, "<li><a href=\"#v{version}\"{class}>v{version}</a></li>")?;
     }

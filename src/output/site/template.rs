@@ -62,9 +62,10 @@ pub(super) enum Position<'a> {
 impl Template<'_> {
     /// Writes everything up to and including the heading.
     pub(super) fn open(&self, out: &mut String) -> fmt::Result {
-        let title = match self.heading.contains(SUBJECT) {
-            true => self.heading.to_owned(),
-            false => format!("{} - {SUBJECT}", self.heading),
+        let title = if self.heading.contains(SUBJECT) {
+            self.heading.to_owned()
+        } else {
+            format!("{} - {SUBJECT}", self.heading)
         };
         head(out, self.dress, &title)?;
         write!(

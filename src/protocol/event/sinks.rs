@@ -41,10 +41,7 @@ impl Scope {
     };
 
     fn descend(self, node: &Node) -> Descend {
-        match (self.enters)(node) {
-            true => Descend::Into,
-            false => Descend::Skip,
-        }
+        if (self.enters)(node) { Descend::Into } else { Descend::Skip }
     }
 }
 

@@ -122,10 +122,7 @@ mod tests {
                         .iter()
                         .filter(|version| rule.versions.contains(version))
                         .map(|version| has(&catalogue.plan(message, version).unwrap().body, name));
-                    match all {
-                        true => versions.all(|has| has),
-                        false => versions.any(|has| has),
-                    }
+                    if all { versions.all(|has| has) } else { versions.any(|has| has) }
                 };
                 // A rule applies to whichever versions in its range have the field.
                 assert!(exists(rule.field, false), "{context}");

@@ -81,9 +81,10 @@ fn header<S: Sink>(walker: &mut Walker<'_, S>, cursor: &mut Cursor<'_>) {
     delimiter(walker, "separator", 1, cursor);
     if let Some(name) = authzid.strip_prefix("a=") {
         delimiter(walker, "attribute", 2, cursor);
-        let field = match uses_delegation_token(cursor.rest()) {
-            true => secret(AUTHZID.name, AUTHZID.about),
-            false => AUTHZID,
+        let field = if uses_delegation_token(cursor.rest()) {
+            secret(AUTHZID.name, AUTHZID.about)
+        } else {
+            AUTHZID
         };
         text(walker, field, name.len(), cursor);
     }

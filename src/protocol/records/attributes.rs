@@ -40,10 +40,7 @@ impl Attributes {
 
     /// The source of the timestamps (bit 3).
     pub fn timestamp_type(self) -> TimestampType {
-        match self.has(3) {
-            true => TimestampType::LogAppendTime,
-            false => TimestampType::CreateTime,
-        }
+        if self.has(3) { TimestampType::LogAppendTime } else { TimestampType::CreateTime }
     }
 
     /// Whether the batch belongs to a transaction (bit 4, KIP-98).

@@ -72,9 +72,10 @@ impl Mismatch<'_> {
                 ),
             ];
             let (_, before, after) = forms.into_iter().find(|form| form.0 == self.stored)?;
-            let instead = match polynomial == self.polynomial {
-                true => String::new(),
-                false => format!(", but this format uses {}", self.polynomial.full_name()),
+            let instead = if polynomial == self.polynomial {
+                String::new()
+            } else {
+                format!(", but this format uses {}", self.polynomial.full_name())
             };
             Some(format!("{before}the {} of {what}{after}{instead}", polynomial.name()))
         })

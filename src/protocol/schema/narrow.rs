@@ -18,9 +18,10 @@ pub fn narrowed(file: &str, text: &str, version: i16) -> Option<Json> {
     definition.insert("validVersions".into(), single_version());
     definition.shift_remove("allVersions");
     if definition.contains_key("flexibleVersions") {
-        let flexible = match range_contains(&definition, "flexibleVersions", version) {
-            true => single_version(),
-            false => "none".into(),
+        let flexible = if range_contains(&definition, "flexibleVersions", version) {
+            single_version()
+        } else {
+            "none".into()
         };
         definition.insert("flexibleVersions".into(), flexible);
     }
@@ -42,10 +43,7 @@ fn narrow_list(object: &mut Map<String, Json>, list: &str, version: i16) {
 
 /// Narrows a field or struct. Returns `false` if it does not exist in `version`.
 fn narrow(object: &mut Map<String, Json>, version: i16) -> bool {
-    let range_key = match object.contains_key("versions") {
-        true => "versions",
-        false => "taggedVersions",
-    };
+    let range_key = if object.contains_key("versions") { "versions" } else { "taggedVersions" };
     if !range_contains(object, range_key, version) {
         return false;
     }
@@ -61,9 +59,10 @@ fn narrow(object: &mut Map<String, Json>, version: i16) -> bool {
     }
     // A field's `flexibleVersions` overrides the message's, so "none" must be kept.
     if object.contains_key("flexibleVersions") {
-        let flexible = match range_contains(object, "flexibleVersions", version) {
-            true => version.to_string(),
-            false => "none".to_owned(),
+        let flexible = if range_contains(object, "flexibleVersions", version) {
+            version.to_string()
+        } else {
+            "none".to_owned()
         };
         object.insert("flexibleVersions".into(), flexible.into());
     }

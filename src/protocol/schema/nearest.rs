@@ -8,9 +8,10 @@ pub fn nearest<'a>(name: &str, candidates: impl Iterator<Item = &'a str>) -> Opt
         .map(|candidate| {
             let lower = candidate.to_ascii_lowercase();
             // Treat a prefix as a near match, however much of the name is missing.
-            let distance = match lower.starts_with(&name) {
-                true => 1,
-                false => strsim::damerau_levenshtein(&name, &lower),
+            let distance = if lower.starts_with(&name) {
+                1
+            } else {
+                strsim::damerau_levenshtein(&name, &lower)
             };
             (distance, candidate)
         })

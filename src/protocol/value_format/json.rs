@@ -103,9 +103,10 @@ impl<'a> JsonWalker<'a> {
             }
             idx += 1;
         }
-        match self.eat(close) {
-            true => Ok(fields),
-            false => Err(self.expected(&format!("',' or '{}'", char::from(close)))),
+        if self.eat(close) {
+            Ok(fields)
+        } else {
+            Err(self.expected(&format!("',' or '{}'", char::from(close))))
         }
     }
 

@@ -67,9 +67,12 @@ impl Literal {
 
     /// Whether `bytes` have the text, or a JSON escape that may be part of it.
     pub(super) fn may_be_stored_in(&self, bytes: &[u8]) -> bool {
-        let has_escape = || match self.has_short_escape {
-            true => memchr(b'\\', bytes).is_some(),
-            false => self.unicode_escape.find(bytes).is_some(),
+        let has_escape = || {
+            if self.has_short_escape {
+                memchr(b'\\', bytes).is_some()
+            } else {
+                self.unicode_escape.find(bytes).is_some()
+            }
         };
         self.is_in(bytes) || has_escape()
     }

@@ -44,10 +44,7 @@ impl Format {
             Some("record" | "error" | "enum" | "fixed") => false,
             _ => keywords.iter().any(|name| json.get(name).is_some()),
         };
-        match is_json_schema {
-            true => Format::Json,
-            false => Format::Avro,
-        }
+        if is_json_schema { Format::Json } else { Format::Avro }
     }
 }
 

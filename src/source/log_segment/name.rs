@@ -44,9 +44,10 @@ impl DirName {
 
 /// The topic and partition number of a segment or KRaft snapshot, as far as its path gives them.
 pub(crate) fn topic_partition_of(file: &Path) -> Option<DirName> {
-    match is_snapshot_name(file) {
-        true => Some(DirName { topic: METADATA_TOPIC.to_owned(), partition: 0 }),
-        false => DirName::of(file.parent()?),
+    if is_snapshot_name(file) {
+        Some(DirName { topic: METADATA_TOPIC.to_owned(), partition: 0 })
+    } else {
+        DirName::of(file.parent()?)
     }
 }
 

@@ -97,10 +97,7 @@ impl<'f> Segment<'f> {
     /// Number of preallocated zero bytes, if only those remain; otherwise 0.
     pub fn preallocated(&self) -> usize {
         let rest = self.rest();
-        match is_preallocated(rest) {
-            true => rest.len(),
-            false => 0,
-        }
+        if is_preallocated(rest) { rest.len() } else { 0 }
     }
 
     /// The next batch, with `problems` left at 0, which is faster than [`Iterator::next`].
@@ -225,9 +222,10 @@ impl Batch {
     /// The bytes to decode: all of them, or the start of a damaged entry.
     fn shown<'f>(&self, file: &'f MappedFile) -> &'f [u8] {
         let bytes = self.bytes(file);
-        match self.is_damaged() {
-            true => bytes.get(..MAX_DAMAGED_BYTES_SHOWN).unwrap_or(bytes),
-            false => bytes,
+        if self.is_damaged() {
+            bytes.get(..MAX_DAMAGED_BYTES_SHOWN).unwrap_or(bytes)
+        } else {
+            bytes
         }
     }
 

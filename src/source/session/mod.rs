@@ -242,10 +242,11 @@ impl Session {
         let reader = SegmentReader::new(&self.capture, &self.options.ports, packets)
             .with_rules(self.rules)
             .with_horizons();
-        let read_ahead = match tls::waits_for_secrets(&self.capture) {
+        let read_ahead = if tls::waits_for_secrets(&self.capture) {
             // The secrets that a connection finds must not depend on thread timing.
-            true => ReadAhead::Disabled,
-            false => ReadAhead::Enabled,
+            ReadAhead::Disabled
+        } else {
+            ReadAhead::Enabled
         };
         let summary_worker = SummaryWorker::new(summariser, &self.cluster);
         let scheduler = Scheduler::new(reader, read_ahead, summary_worker);
@@ -292,9 +293,10 @@ impl Session {
             drop(self.reader_gate.write());
         }
         self.set_packet_order(PacketOrder::File);
-        match self.was_abandoned() {
-            false => indexer.finish(&mut self.index_mut()),
-            true => indexer.flush(&mut self.index_mut()),
+        if !self.was_abandoned() {
+            indexer.finish(&mut self.index_mut())
+        } else {
+            indexer.flush(&mut self.index_mut())
         }
         PacketOrder::File
     }
@@ -356,9 +358,10 @@ impl Session {
     /// The bytes of a message, including its size prefix, with the packets that they came from.
     pub fn bytes(&self, message: &Message) -> ReassembledMessage {
         let horizon = self.capture.window().map(|_| self.capture.horizon());
-        match horizon.as_ref().is_none_or(|it| it.precedes(message)) {
-            true => self.reassemble(message),
-            false => self.discarded_bytes(message),
+        if horizon.as_ref().is_none_or(|it| it.precedes(message)) {
+            self.reassemble(message)
+        } else {
+            self.discarded_bytes(message)
         }
     }
 

@@ -132,9 +132,12 @@ impl Relays {
             hosts.insert(connection.client.addr);
         }
         if relay_hosts.is_disjoint(&other_hosts) {
-            let terms = relay_hosts.iter().map(|host| match host.is_ipv4() {
-                true => format!("!client.startsWith(\"{host}:\")"),
-                false => format!("!client.startsWith(\"[{host}]:\")"),
+            let terms = relay_hosts.iter().map(|host| {
+                if host.is_ipv4() {
+                    format!("!client.startsWith(\"{host}:\")")
+                } else {
+                    format!("!client.startsWith(\"[{host}]:\")")
+                }
             });
             return Vec::from_iter(terms).join(" && ");
         }

@@ -190,9 +190,10 @@ impl Session {
                 continue;
             };
             let key = (message.place, message.seq);
-            let copy = match previous.precedes(message) {
-                true => Some(self.reassemble(message)),
-                false => older.remove(&key),
+            let copy = if previous.precedes(message) {
+                Some(self.reassemble(message))
+            } else {
+                older.remove(&key)
             };
             copies.extend(copy.map(|copy| (key, copy)));
             n_left = rest;

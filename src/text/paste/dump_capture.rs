@@ -94,9 +94,10 @@ impl DumpCapture {
 fn sized_frame(tree: &Tree) -> (Vec<u8>, usize) {
     let bytes = tree.buffers().first().map_or(&[][..], |it| &it.bytes);
     let mut nodes = tree.nodes().filter_map(|id| tree.node(id));
-    let mut frame = match nodes.any(|node| node.role == Role::FrameSize) {
-        true => Vec::new(),
-        false => (bytes.len() as u32).to_be_bytes().to_vec(),
+    let mut frame = if nodes.any(|node| node.role == Role::FrameSize) {
+        Vec::new()
+    } else {
+        (bytes.len() as u32).to_be_bytes().to_vec()
     };
     let is_known = |&at: &usize| tree.gap_at(BufferId::FRAME, at).is_none();
     let n_known = (0..bytes.len()).take_while(is_known).count();

@@ -286,10 +286,12 @@ pub(super) fn line_list(lines: impl IntoIterator<Item = RangeInclusive<u32>>) ->
         }
     }
     let listed = ranges.iter().take(MAX_LISTED_RANGES);
-    let listed = listed.map(|(first, last)| match first == last {
-        true => first.to_string(),
-        false => format!("{first}-{last}"),
-    });
+    let listed =
+        listed.map(
+            |(first, last)| {
+                if first == last { first.to_string() } else { format!("{first}-{last}") }
+            },
+        );
     let mut list = listed.collect::<Vec<_>>().join(", ");
     if ranges.len() > MAX_LISTED_RANGES {
         list += &format!(" and {} more ranges", ranges.len() - MAX_LISTED_RANGES);

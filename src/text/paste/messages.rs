@@ -290,10 +290,7 @@ impl MessageDecoder<'_> {
     }
 
     fn awaited(&self, way: Endpoints) -> Awaited {
-        match self.correlator.requests.await_secret(way) {
-            true => Awaited::Secret,
-            false => Awaited::NoSecret,
-        }
+        if self.correlator.requests.await_secret(way) { Awaited::Secret } else { Awaited::NoSecret }
     }
 
     /// Emits the valid batches in `bytes` instead of `item`, if they are the stronger evidence.

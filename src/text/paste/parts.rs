@@ -107,17 +107,21 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     /// Emits the bytes between a gap and the next message boundary undecoded, apart from valid
     /// record batches.
     fn report_skipped(&mut self, skipped: Part, is_message_tail: bool) -> Result<(), V::Error> {
-        let reason = match is_message_tail {
-            true => "they belong to the message that the gap interrupts",
-            false => "their offset within a message is unknown",
+        let reason = if is_message_tail {
+            "they belong to the message that the gap interrupts"
+        } else {
+            "their offset within a message is unknown"
         };
         let len = skipped.bytes.len();
         let source = SourceMap::new(skipped.places);
         // A secret that the gap interrupts continues after it.
         let is_secret = self.visitor.last_had_secrets || is_config_fragment(&skipped.bytes);
-        let undecoded = |bytes: &[u8], at| match is_secret {
-            true => frame::undecoded(AFTER_GAP, bytes, Some(0), &source.skip(at)),
-            false => PasteItem::undecoded(AFTER_GAP, bytes.to_vec(), source.skip(at)),
+        let undecoded = |bytes: &[u8], at| {
+            if is_secret {
+                frame::undecoded(AFTER_GAP, bytes, Some(0), &source.skip(at))
+            } else {
+                PasteItem::undecoded(AFTER_GAP, bytes.to_vec(), source.skip(at))
+            }
         };
         if salvage_batches(&skipped.bytes, &source, undecoded, &mut self.visitor)? {
             return Ok(());

@@ -215,10 +215,8 @@ pub fn measure_fit(
     let mut first_error = None;
     for part in parts {
         if let Some(error) = find_error(&part.bytes) {
-            worst = worst.min(match is_size_prefixed(&part.bytes) {
-                true => Fit::Partly,
-                false => Fit::Nothing,
-            });
+            worst =
+                worst.min(if is_size_prefixed(&part.bytes) { Fit::Partly } else { Fit::Nothing });
             first_error.get_or_insert(error);
         }
     }

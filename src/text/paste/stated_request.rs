@@ -49,12 +49,13 @@ pub(super) fn decode_stated_requests(
     });
     let items: Vec<PasteItem> = items.collect();
     // A body can start with a count that equals its length by chance.
-    match items.iter().all(|item| item.tree.has_errors()) {
-        true => match stated.body(bytes, source) {
+    if items.iter().all(|item| item.tree.has_errors()) {
+        match stated.body(bytes, source) {
             Some(body) if !body.tree.has_errors() => vec![body],
             _ => items,
-        },
-        false => items,
+        }
+    } else {
+        items
     }
 }
 

@@ -51,10 +51,7 @@ pub(crate) fn plan(
     others: &[&'static str],
 ) -> Result<(&'static Plan, StructurePrefix), FlagError> {
     let catalogue = Catalogue::current();
-    let name = match name.eq_ignore_ascii_case(CONTROL_KEY.0) {
-        true => CONTROL_KEY.1,
-        false => name,
-    };
+    let name = if name.eq_ignore_ascii_case(CONTROL_KEY.0) { CONTROL_KEY.1 } else { name };
     let known =
         catalogue.names().find(|known| known.eq_ignore_ascii_case(name)).ok_or_else(|| {
             let others = RECORD_NAMES.into_iter().chain(others.iter().copied());

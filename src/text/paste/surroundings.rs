@@ -39,9 +39,10 @@ pub(super) fn read_by_lines(
         return whole;
     };
     // The lines between packets say how they belong together.
-    let (mut paste, is_excerpted) = match lines.are_all_bytes() || is_conversation(parts) {
-        true => (whole?, false),
-        false => ignore_surroundings(catalogue, input, options, &mut lines, whole)?,
+    let (mut paste, is_excerpted) = if lines.are_all_bytes() || is_conversation(parts) {
+        (whole?, false)
+    } else {
+        ignore_surroundings(catalogue, input, options, &mut lines, whole)?
     };
     add_leftovers(catalogue, options, lines, &mut paste);
     if is_excerpted {

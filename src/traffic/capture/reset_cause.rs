@@ -109,10 +109,11 @@ impl ResetCause {
 fn printable(text: &str) -> String {
     let characters = text.chars().take(MAX_TEXT_LEN);
     characters
-        .map(|character| match character.is_control() {
-            true => char::REPLACEMENT_CHARACTER,
-            false => character,
-        })
+        .map(
+            |character| {
+                if character.is_control() { char::REPLACEMENT_CHARACTER } else { character }
+            },
+        )
         .collect()
 }
 
@@ -155,9 +156,10 @@ impl Failure {
 
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.fix.is_empty() {
-            true => f.write_str(&self.cause),
-            false => write!(f, "{}; {}", self.cause, self.fix),
+        if self.fix.is_empty() {
+            f.write_str(&self.cause)
+        } else {
+            write!(f, "{}; {}", self.cause, self.fix)
         }
     }
 }

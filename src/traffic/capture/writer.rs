@@ -83,10 +83,8 @@ impl<W: Write> CaptureWriter<W> {
         secrets: &[(u32, &[u8])],
     ) -> io::Result<CaptureWriter<W>> {
         if profile.fits_pcap() && secrets.is_empty() {
-            let (magic, unit) = match profile.has_nanos {
-                true => (0xa1b2_3c4d, 1),
-                false => (0xa1b2_c3d4, 1_000),
-            };
+            let (magic, unit) =
+                if profile.has_nanos { (0xa1b2_3c4d, 1) } else { (0xa1b2_c3d4, 1_000) };
             let link = profile.links.first().map_or(1, |link| link.0);
             let mut header = Vec::new();
             header.put_u32_le(magic);

@@ -114,9 +114,10 @@ fn v6_key(segment: &Segment) -> (([u64; 3], [u64; 3]), End) {
 
 /// Orders two endpoints the same way for both directions, and returns which of them is `source`.
 fn ordered<T: Ord>(source: T, destination: T) -> ((T, T), End) {
-    match source <= destination {
-        true => ((source, destination), End::A),
-        false => ((destination, source), End::B),
+    if source <= destination {
+        ((source, destination), End::A)
+    } else {
+        ((destination, source), End::B)
     }
 }
 

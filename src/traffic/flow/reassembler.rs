@@ -404,9 +404,10 @@ impl Reassembler {
             return None;
         };
         let (before, before_sender) = *flow.outlier.replace(Box::new((*segment, sender)))?;
-        let (seq, ack) = match before.source == segment.source {
-            true => (before.seq, before.ack),
-            false => (before.ack, before.seq),
+        let (seq, ack) = if before.source == segment.source {
+            (before.seq, before.ack)
+        } else {
+            (before.ack, before.seq)
         };
         let near =
             |a: u32, b: u32| (a.wrapping_sub(b) as i32).unsigned_abs() <= limits::MAX_SEQ_DISTANCE;

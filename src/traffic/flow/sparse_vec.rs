@@ -39,10 +39,7 @@ impl<T> SparseVec<T> {
     /// Where entry `idx` is in [`SparseVec::as_slice`].
     #[inline(always)]
     pub(crate) fn position(&self, idx: usize) -> Option<usize> {
-        match idx >= self.first_new {
-            true => Some(idx - self.n_removed),
-            false => self.old_position(idx),
-        }
+        if idx >= self.first_new { Some(idx - self.n_removed) } else { self.old_position(idx) }
     }
 
     #[cold]

@@ -54,9 +54,8 @@ fn earliest(source: Endpoint, destination: Endpoint, seq: u32, later: &[Segment]
         }
     }
     runs.sort_unstable();
-    let reach = |reached: u32, (back, len): (u32, u32)| match back.saturating_sub(len) <= reached {
-        true => back,
-        false => reached,
+    let reach = |reached: u32, (back, len): (u32, u32)| {
+        if back.saturating_sub(len) <= reached { back } else { reached }
     };
     let back = runs.into_iter().fold(0, reach);
     (back > 0).then(|| seq.wrapping_sub(back))

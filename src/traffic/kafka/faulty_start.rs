@@ -188,9 +188,10 @@ impl FaultyRequest {
         let stream = &state.streams[side];
         let is_first_sent = stream.mode() == Mode::Start || state.classification.is_initiator(side);
         if state.classification.is_known_broker(side.other()) {
-            return match self.is_empty_produce {
-                true => is_named && is_first_sent,
-                false => is_named || is_first_sent || self.has_body && has_client_id_field,
+            return if self.is_empty_produce {
+                is_named && is_first_sent
+            } else {
+                is_named || is_first_sent || self.has_body && has_client_id_field
             };
         }
         if self.is_empty_produce || ApiKey(header.api_key).name().is_none() {

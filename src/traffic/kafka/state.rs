@@ -74,9 +74,10 @@ impl ConnectionState {
 
     /// Records that an unknown number of messages from `side` were lost, starting at offset `at`.
     pub(super) fn lose_messages(&mut self, side: Side, at: u64) {
-        match self.client() == Some(side) {
-            true => self.correlator.lose_requests(RequestLoss::From(at)),
-            false => self.correlator.lose_responses(at),
+        if self.client() == Some(side) {
+            self.correlator.lose_requests(RequestLoss::From(at))
+        } else {
+            self.correlator.lose_responses(at)
         }
     }
 }

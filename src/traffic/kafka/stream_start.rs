@@ -244,10 +244,7 @@ fn assess_first_request(
     let catalogue = state.catalogue;
     let closed = state.streams[side].is_closed();
     let Some(size) = read_u32(window, at) else {
-        return match closed {
-            true => FirstRequest::No,
-            false => FirstRequest::NeedMore,
-        };
+        return if closed { FirstRequest::No } else { FirstRequest::NeedMore };
     };
     if !(8..=limits::MAX_CANDIDATE_SIZE).contains(&size) {
         return FirstRequest::No;
@@ -260,10 +257,7 @@ fn assess_first_request(
     let len = ((captured_end - at) as usize).min(MAX_HEADER_LEN);
     let Some((header, fit)) = RequestHeader::read(catalogue, window.bytes(at, len), frame_len)
     else {
-        return match cannot_grow {
-            true => FirstRequest::No,
-            false => FirstRequest::NeedMore,
-        };
+        return if cannot_grow { FirstRequest::No } else { FirstRequest::NeedMore };
     };
     let is_complete = captured_end == end;
     let all_zeros = is_complete && validate::is_all_zeros(window.bytes(at, frame_len as usize));
@@ -290,9 +284,10 @@ fn assess_first_request(
             // Small integers and zeros fit as an empty Produce request, so a fit is not enough.
             let mut nonzero = frame.iter().skip(4).filter(|&&byte| byte != 0);
             let has_content = nonzero.nth(limits::MIN_NONZERO_BYTES - 1).is_some();
-            match has_content && validate::request_fits(catalogue, frame, header) {
-                true => FirstRequest::Certain,
-                false => possible,
+            if has_content && validate::request_fits(catalogue, frame, header) {
+                FirstRequest::Certain
+            } else {
+                possible
             }
         }
         HeaderFit::Known if prefix_mismatches => possible,

@@ -193,10 +193,7 @@ impl FragmentedPacket {
 impl Fragment {
     /// The flags of a first fragment, given those of its packet. FIN belongs to the last fragment.
     fn flags(&self, flags: Flags) -> Flags {
-        match self.is_last {
-            true => flags,
-            false => Flags(flags.0 & !Flags::FIN.0),
-        }
+        if self.is_last { flags } else { Flags(flags.0 & !Flags::FIN.0) }
     }
 
     /// Payload bytes lost to the snap length, given that the packet starts with `header_len` bytes

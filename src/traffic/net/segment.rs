@@ -165,9 +165,10 @@ impl Segment {
     /// `None` if there are IP options or extension headers.
     fn lower_layers<'c>(&self, capture: &'c Capture) -> Option<LowerLayers<'c>> {
         let is_v4 = self.source.addr.is_ipv4();
-        let (ip_len, ether_type) = match is_v4 {
-            true => (Ipv4Header::MIN_LEN, EtherType::IPV4.0.to_be_bytes()),
-            false => (Ipv6Header::LEN, EtherType::IPV6.0.to_be_bytes()),
+        let (ip_len, ether_type) = if is_v4 {
+            (Ipv4Header::MIN_LEN, EtherType::IPV4.0.to_be_bytes())
+        } else {
+            (Ipv6Header::LEN, EtherType::IPV6.0.to_be_bytes())
         };
         let len = SLL2_LEN + ip_len;
         let tcp_len = 4 * usize::from(self.header(capture)?.data_offset());

@@ -78,10 +78,7 @@ impl Tls {
     pub fn resume(&mut self, from: Peer, is_early: bool, keys: &KeyLog, output: &mut Output) {
         let stream = self.state.stream_mut(from);
         stream.is_waiting = false;
-        stream.hello_wait = match is_early {
-            true => HelloWait::Overflowed,
-            false => HelloWait::Finished,
-        };
+        stream.hello_wait = if is_early { HelloWait::Overflowed } else { HelloWait::Finished };
         self.advance(from, keys, output);
     }
 

@@ -119,9 +119,10 @@ impl Negotiated {
     pub(super) fn tls12_epoch(&self, from: Peer, keys: &KeyLog) -> Option<Epoch> {
         let hello = self.server_hello.as_ref()?;
         let (protection, hash) = hello.suite.protection()?;
-        let order = match hello.encrypt_then_mac {
-            true => MacOrder::EncryptThenMac,
-            false => MacOrder::MacThenEncrypt,
+        let order = if hello.encrypt_then_mac {
+            MacOrder::EncryptThenMac
+        } else {
+            MacOrder::MacThenEncrypt
         };
         let randoms = (self.client_random.as_ref()?, &hello.random);
         let master = self.secrets(keys)?.of(Label::Master)?;

@@ -202,14 +202,14 @@ impl Session {
                 Part::Lost(None) => may_skip = true,
                 Part::Data { plain, .. } => {
                     let rest = &sent[at.min(sent.len())..];
-                    let skip = match may_skip {
-                        false => 0,
-                        true => rest
-                            .windows(plain.len())
+                    let skip = if !may_skip {
+                        0
+                    } else {
+                        rest.windows(plain.len())
                             .position(|window| window == plain.as_slice())
                             .unwrap_or_else(|| {
                                 panic!("{}: plaintext not found after offset {at}", self.name)
-                            }),
+                            })
                     };
                     may_skip = false;
                     assert!(

@@ -146,12 +146,13 @@ impl App {
         self.end_detour();
         let (side, selected) = (self.wanted_side(), self.pastes.selected());
         indexes.iter().try_for_each(|&idx| self.check_number(idx))?;
-        let operands = indexes.map(|idx| match self.pastes.is_shown() {
-            true => {
+        let operands = indexes.map(|idx| {
+            if self.pastes.is_shown() {
                 self.pastes.open(idx, &mut self.panes);
                 self.operand()
+            } else {
+                Some(Operand::captured(self.list.unit.singular(), (idx, side)))
             }
-            false => Some(Operand::captured(self.list.unit.singular(), (idx, side))),
         });
         if self.pastes.is_shown() {
             self.pastes.open(selected, &mut self.panes);
@@ -193,9 +194,10 @@ impl App {
 
     /// An edit that was being decoded when its message was covered has lost the result.
     fn redecode_if_pending(&self) -> Effect {
-        match self.panes.message().is_some_and(|it| !it.is_decoded()) {
-            true => self.redecode(),
-            false => Effect::None,
+        if self.panes.message().is_some_and(|it| !it.is_decoded()) {
+            self.redecode()
+        } else {
+            Effect::None
         }
     }
 }

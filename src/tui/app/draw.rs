@@ -109,9 +109,10 @@ fn empty_list_text(app: &App) -> Cow<'_, str> {
     } else if let Some(text) = app.live.placeholder() {
         text.into()
     } else if app.is_indexing() {
-        match app.list.has_batches() {
-            true => "reading batches ...".into(),
-            false => "looking for Kafka messages ...".into(),
+        if app.list.has_batches() {
+            "reading batches ...".into()
+        } else {
+            "looking for Kafka messages ...".into()
         }
     } else {
         let key = app.keymap.name_of(Action::Tab(Tab::Reference));

@@ -237,10 +237,7 @@ fn when_empty(app: &App) -> Vec<Hint> {
 }
 
 fn in_pager(app: &App) -> Vec<Hint> {
-    let back = match app.has_content_under_pager() {
-        true => "back",
-        false => "quit",
-    };
+    let back = if app.has_content_under_pager() { "back" } else { "quit" };
     let quit = (&[Action::Quit] as &[Action], back);
     let mut hints = vec![HELP];
     hints.extend(app.pagers.top().and_then(|pager| pager.link()).map(link_hint));
@@ -262,17 +259,15 @@ fn link_hint(link: &Link) -> Hint {
 }
 
 fn records_hint(app: &App) -> Hint {
-    match app.can_resume_records() {
-        true => (&[Action::Back], "records"),
-        false => (&[Action::Tab(Tab::Records)], "records"),
+    if app.can_resume_records() {
+        (&[Action::Back], "records")
+    } else {
+        (&[Action::Tab(Tab::Records)], "records")
     }
 }
 
 fn in_records(app: &App) -> Vec<Hint> {
-    let trace = match app.records.is_tracing() {
-        true => "next",
-        false => "trace",
-    };
+    let trace = if app.records.is_tracing() { "next" } else { "trace" };
     let mut hints = vec![HELP];
     if app.is_indexing() {
         hints.push(follow_hint(app.records.is_following()));
@@ -301,9 +296,10 @@ pub(super) fn routine_hint(app: &App) -> Hint {
 }
 
 fn routine_label(is_hidden: bool) -> Hint {
-    match is_hidden {
-        true => (&[Action::HideRoutine], "show routine"),
-        false => (&[Action::HideRoutine], "hide routine"),
+    if is_hidden {
+        (&[Action::HideRoutine], "show routine")
+    } else {
+        (&[Action::HideRoutine], "hide routine")
     }
 }
 

@@ -155,9 +155,10 @@ impl App {
 
     pub(super) fn toggle_follow(&mut self) {
         self.list.toggle_follow();
-        self.notify(match self.list.follows {
-            true => "following new exchanges",
-            false => "stopped following",
+        self.notify(if self.list.follows {
+            "following new exchanges"
+        } else {
+            "stopped following"
         });
     }
 
@@ -173,9 +174,10 @@ impl App {
         let had_filter = !self.list.query().filter.is_empty();
         if self.list.reveal(location.idx) {
             self.search.update_list_marks(&self.list);
-            self.notify(match had_filter {
-                true => "cleared the filter because it hides this exchange",
-                false => "showing all exchanges, because this one was hidden",
+            self.notify(if had_filter {
+                "cleared the filter because it hides this exchange"
+            } else {
+                "showing all exchanges, because this one was hidden"
             });
         }
         self.panes.choice.prefer(location.side);
@@ -318,10 +320,7 @@ impl App {
     pub(super) fn open_pasted(&mut self, nth: usize) -> Effect {
         self.close_views();
         self.records.close();
-        match self.pastes.open(nth, &mut self.panes) {
-            true => self.redecode(),
-            false => Effect::None,
-        }
+        if self.pastes.open(nth, &mut self.panes) { self.redecode() } else { Effect::None }
     }
 
     /// Opens pasted message `nth`, or the last one, unless it is already open.
@@ -339,9 +338,10 @@ impl App {
             return Effect::None;
         }
         if !self.pastes.has_messages() {
-            match self.has_capture() {
-                true => self.notify("nothing has been pasted; paste bytes to decode them"),
-                false => self.prompt_for_paste(""),
+            if self.has_capture() {
+                self.notify("nothing has been pasted; paste bytes to decode them")
+            } else {
+                self.prompt_for_paste("")
             }
             return Effect::None;
         }

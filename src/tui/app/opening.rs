@@ -67,9 +67,10 @@ impl App {
         messages: Vec<DecodedMessage>,
     ) -> Effect {
         self.saver.input_files.captures.extend(paths);
-        match self.pastes.has_messages() {
-            true => self.notify(format!("added the messages of {name}")),
-            false => self.set_paste_file(escape_user_input(name), messages.len()),
+        if self.pastes.has_messages() {
+            self.notify(format!("added the messages of {name}"))
+        } else {
+            self.set_paste_file(escape_user_input(name), messages.len())
         }
         self.update(Msg::Pasted(Ok(messages)))
     }

@@ -91,10 +91,7 @@ impl App {
     pub(in crate::tui) fn resume_after(&mut self, above: &App) -> Effect {
         self.take_settings(above);
         self.stack.is_leaving = false;
-        let effect = match above.stack.is_leaving {
-            true => Effect::None,
-            false => self.quit(),
-        };
+        let effect = if above.stack.is_leaving { Effect::None } else { self.quit() };
         self.finish_update(effect)
     }
 
@@ -338,9 +335,10 @@ impl App {
         };
         let key = self.keymap.name_of(Action::Pasted);
         let open = format!("or {}open a file", self.keymap.name_of(Action::Command));
-        let field = match self.pastes.has_messages() || self.stack.has_conversation {
-            true => format!("> paste hex here, {open}; {key} returns to the last paste"),
-            false => format!("> paste hex, a dump or log lines here, type a name, {open}"),
+        let field = if self.pastes.has_messages() || self.stack.has_conversation {
+            format!("> paste hex here, {open}; {key} returns to the last paste")
+        } else {
+            format!("> paste hex, a dump or log lines here, type a name, {open}")
         };
         let x = text_at(buffer, area, 0, 0, " no capture  ", self.theme.dim());
         let width = usize::from(area.width.saturating_sub(x));

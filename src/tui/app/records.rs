@@ -45,10 +45,7 @@ impl App {
         }
         if let TaskReply::Table(reply) = output.reply {
             self.tables.apply(output.ticket, reply);
-            let effect = match self.tables.is_open_deferred {
-                true => self.open_row(),
-                false => Effect::None,
-            };
+            let effect = if self.tables.is_open_deferred { self.open_row() } else { Effect::None };
             return self.finish_update(effect);
         }
         if let Some(notice) = self.records.apply(output) {

@@ -23,9 +23,10 @@ impl App {
     /// Asks for the message's file name in the tree and the grid, and opens the menu elsewhere
     /// and for a finding.
     pub(super) fn on_save_key(&mut self) {
-        match self.row_noun().is_some() || self.shown_finding().is_some() {
-            true => self.open_save_menu(),
-            false => self.prompt_for_message(),
+        if self.row_noun().is_some() || self.shown_finding().is_some() {
+            self.open_save_menu()
+        } else {
+            self.prompt_for_message()
         }
     }
 
@@ -58,10 +59,7 @@ impl App {
             choices.iter().map(move |&(key, format, _)| (key, label(format)))
         });
         let listed = self.listed_exchanges();
-        let mut menu = match self.can_save_capture() {
-            true => save_menu(&listed),
-            false => Vec::new(),
-        };
+        let mut menu = if self.can_save_capture() { save_menu(&listed) } else { Vec::new() };
         // In the pager, a name that ends in .txt stands for its text.
         if screen != Screen::Pager && (!menu.is_empty() || self.panes.message().is_some()) {
             menu.push((MESSAGE_KEY, "the open message, as bytes, text or HTML".to_owned()));

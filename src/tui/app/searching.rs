@@ -55,9 +55,10 @@ impl App {
         self.search.confirm_pattern();
         self.end_detour();
         self.panes.jump_on_open(Some(hit.span));
-        match self.panes.loaded() == Some((hit.idx, hit.side)) {
-            true => self.panes.apply_pending_jump(),
-            false => self.jump_to_side((hit.idx, hit.side)),
+        if self.panes.loaded() == Some((hit.idx, hit.side)) {
+            self.panes.apply_pending_jump()
+        } else {
+            self.jump_to_side((hit.idx, hit.side))
         }
         if hit.span != Hit::ROW || !matches!(self.search.pattern(), Some(Pattern::Text(_))) {
             self.layout.leave_list_for(Pane::Tree);

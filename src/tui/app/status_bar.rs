@@ -75,10 +75,7 @@ fn field_status(app: &App, areas: &Areas) -> Option<FieldStatus> {
 fn messages(app: &App) -> Vec<Part> {
     let mut parts = Vec::new();
     if let Some(n_searched) = app.search.progress() {
-        let unit = match app.pastes.is_shown() {
-            true => "messages",
-            false => app.list.unit.plural(),
-        };
+        let unit = if app.pastes.is_shown() { "messages" } else { app.list.unit.plural() };
         let text = format!("searching, {n_searched} {unit} so far; Esc cancels");
         parts.push((text, app.theme.notice()));
     }

@@ -342,9 +342,10 @@ impl App {
         }
         if self.screen() == Screen::Records {
             // Records have no field paths, so a leading dot is text.
-            self.records.search(match text.starts_with('.') {
-                true => Pattern::Text(text.to_owned()),
-                false => Pattern::parse(text)?,
+            self.records.search(if text.starts_with('.') {
+                Pattern::Text(text.to_owned())
+            } else {
+                Pattern::parse(text)?
             });
             self.activate_search();
             return Ok(Effect::None);
@@ -365,9 +366,10 @@ impl App {
     /// Checks that there is an exchange `idx`, or a pasted message while those are listed.
     pub(super) fn check_number(&self, idx: usize) -> Result<(), String> {
         let unit = self.list.unit;
-        let (noun, nouns, len) = match self.pastes.is_shown() {
-            true => ("message", "messages", self.pastes.len()),
-            false => (unit.singular(), unit.plural(), self.status.len),
+        let (noun, nouns, len) = if self.pastes.is_shown() {
+            ("message", "messages", self.pastes.len())
+        } else {
+            (unit.singular(), unit.plural(), self.status.len)
         };
         if idx >= len {
             let n = idx + 1;

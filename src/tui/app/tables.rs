@@ -149,10 +149,7 @@ impl App {
     pub(super) fn click_table(&mut self, at: Position) -> Effect {
         let area = self.pager_area();
         let ui = DrawContext::new(self.theme, &self.keymap, &self.layout, self.traffic.names());
-        match self.tables.click(ui, at, area) {
-            true => self.open_selection(),
-            false => Effect::None,
-        }
+        if self.tables.click(ui, at, area) { self.open_selection() } else { Effect::None }
     }
 
     /// The wheel acts on the timeline or on the rows, whichever is under the pointer.

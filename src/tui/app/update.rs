@@ -230,9 +230,10 @@ impl App {
             self.notice.take_if(|it| matches!(it, Notice::EmptyList(_)));
         }
         if is_empty && !is_outdated && self.status.len > 0 {
-            let notice = match self.list.hides_routine() {
-                true => "no exchanges to list, apart from any routine traffic",
-                false => "no exchanges match the filter; F shows all",
+            let notice = if self.list.hides_routine() {
+                "no exchanges to list, apart from any routine traffic"
+            } else {
+                "no exchanges match the filter; F shows all"
             };
             let filter = Filter::parse(&query.filter).ok();
             let text = match filter.and_then(|filter| self.filter_warning(&filter)) {

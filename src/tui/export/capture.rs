@@ -100,9 +100,10 @@ pub(crate) fn parse_flags(mut rest: &str) -> Result<(Option<CaptureChoice>, &str
         rest = after.trim_start();
     }
     // A flag after the name must not result in a file with more content than was asked for.
-    match rest.contains(" --") {
-        true => Err("flags must come before the file name".to_owned()),
-        false => Ok((choice, rest)),
+    if rest.contains(" --") {
+        Err("flags must come before the file name".to_owned())
+    } else {
+        Ok((choice, rest))
     }
 }
 
@@ -141,9 +142,10 @@ impl CaptureChoice {
             (CaptureScope::Listed, 1) => "the listed exchange".to_owned(),
             (CaptureScope::Listed, n) => format!("the {n} listed exchanges"),
         };
-        match self.is_redacted {
-            true => format!("redacted: {exchanges}"),
-            false => format!("original packets: {exchanges}"),
+        if self.is_redacted {
+            format!("redacted: {exchanges}")
+        } else {
+            format!("original packets: {exchanges}")
         }
     }
 
@@ -157,9 +159,10 @@ impl CaptureChoice {
 
     /// What to know before sharing the file.
     pub(super) fn caveat(self) -> &'static str {
-        match self.is_redacted {
-            true => "without record data and secrets; names and addresses remain",
-            false => "with any record data and credentials in the packets",
+        if self.is_redacted {
+            "without record data and secrets; names and addresses remain"
+        } else {
+            "with any record data and credentials in the packets"
         }
     }
 
@@ -266,10 +269,8 @@ impl CaptureContent {
         let entry = entry.ok_or_else(|| {
             io::Error::other("the whole capture, as it is now, does not have this finding")
         })?;
-        let payloads = match self.choice.is_redacted {
-            true => Payloads::Redacted,
-            false => Payloads::Original,
-        };
+        let payloads =
+            if self.choice.is_redacted { Payloads::Redacted } else { Payloads::Original };
         let excerpt = excerpt_of(session, &all, entry, payloads, options)?;
         let kind = entry.kind();
         if let Some(loss) = excerpt.loss {

@@ -27,10 +27,7 @@ pub(crate) fn list_directory(directory: &str, stop: &dyn Fn() -> bool) -> Vec<St
                 return None;
             }
             // `is_dir` follows symbolic links.
-            match entry.path().is_dir() {
-                true => Some(format!("{name}/")),
-                false => Some(name),
-            }
+            if entry.path().is_dir() { Some(format!("{name}/")) } else { Some(name) }
         })
         .take(MAX_ENTRIES)
         .collect();

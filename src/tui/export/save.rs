@@ -223,9 +223,10 @@ impl Saver {
             return SaveOutcome::Finished(notice);
         }
         self.n_saved_packets = self.n_packets_at_start;
-        match self.quits_when_saved {
-            true => SaveOutcome::ReadyToQuit(notice),
-            false => SaveOutcome::Finished(notice),
+        if self.quits_when_saved {
+            SaveOutcome::ReadyToQuit(notice)
+        } else {
+            SaveOutcome::Finished(notice)
         }
     }
 

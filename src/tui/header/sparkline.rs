@@ -51,9 +51,10 @@ pub(super) fn draw(
             Some((severity, _)) if !is_alarming => (symbol, theme.severity(severity)),
             _ => (symbol, style),
         };
-        let style = match range.as_ref().is_some_and(|it| it.contains(&usize::from(x))) {
-            true => style.add_modifier(Modifier::REVERSED),
-            false => style,
+        let style = if range.as_ref().is_some_and(|it| it.contains(&usize::from(x))) {
+            style.add_modifier(Modifier::REVERSED)
+        } else {
+            style
         };
         text_at(buffer, area, x, 0, symbol, style);
     }

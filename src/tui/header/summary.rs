@@ -160,10 +160,7 @@ impl Summary<'_> {
     }
 
     pub(super) fn error_style(&self, theme: Theme) -> Style {
-        match self.is_alarming() {
-            true => theme.error(),
-            false => theme.dim(),
-        }
+        if self.is_alarming() { theme.error() } else { theme.dim() }
     }
 
     /// The items from the left, and the area of the sparkline. The counts get their width first,

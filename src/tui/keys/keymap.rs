@@ -66,12 +66,11 @@ impl Keymap {
                 rebound.push(scope);
             }
         }
-        match rebound.is_empty() {
-            false => Ok(()),
-            true => {
-                let names: Vec<String> = bindings().map(|binding| binding.action.name()).collect();
-                Err(unknown_name("action", name, names.iter().map(String::as_str)))
-            }
+        if !rebound.is_empty() {
+            Ok(())
+        } else {
+            let names: Vec<String> = bindings().map(|binding| binding.action.name()).collect();
+            Err(unknown_name("action", name, names.iter().map(String::as_str)))
         }
     }
 

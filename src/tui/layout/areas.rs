@@ -108,10 +108,8 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
     let tiny = area.height < 12 || area.width < 40;
     let bars = if area.height < 6 { 0 } else { 1 };
     let status = if area.height >= 20 { 2 } else { bars };
-    let notes = match layout.zoomed || tiny {
-        true => 0,
-        false => notes_height(content, area.height - status - bars),
-    };
+    let notes =
+        if layout.zoomed || tiny { 0 } else { notes_height(content, area.height - status - bars) };
     let [main, notes, status, hints] = Layout::vertical([
         Constraint::Fill(1),
         Constraint::Length(notes),
@@ -161,10 +159,8 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
         place_inspector(layout, content, &mut areas, main);
         return areas;
     }
-    let trees = match has_grid {
-        true => divide_message(layout, content, message, &mut areas),
-        false => message,
-    };
+    let trees =
+        if has_grid { divide_message(layout, content, message, &mut areas) } else { message };
     divide_sides(layout, content, trees, &mut areas);
     place_inspector(layout, content, &mut areas, main);
     areas.field = beside_bytes(content, areas.grid);
@@ -219,9 +215,10 @@ fn is_grid_beside_tree(content: LayoutContent, width: u16) -> bool {
 
 /// Minimum combined height of the tree and the grid.
 fn min_message_height(content: LayoutContent, width: u16) -> u16 {
-    match is_grid_beside_tree(content, width) {
-        true => MIN_TREE_HEIGHT.max(MIN_GRID_HEIGHT),
-        false => MIN_TREE_HEIGHT + MIN_GRID_HEIGHT,
+    if is_grid_beside_tree(content, width) {
+        MIN_TREE_HEIGHT.max(MIN_GRID_HEIGHT)
+    } else {
+        MIN_TREE_HEIGHT + MIN_GRID_HEIGHT
     }
 }
 
@@ -359,10 +356,7 @@ fn place_inspector(layout: &ScreenLayout, content: LayoutContent, areas: &mut Ar
     } else if !areas.exchanges.is_empty() && !areas.tree.is_empty() {
         areas.inspector = bottom_right(areas.tree);
     } else {
-        let pane = match areas.tree.is_empty() {
-            true => &mut areas.exchanges,
-            false => &mut areas.tree,
-        };
+        let pane = if areas.tree.is_empty() { &mut areas.exchanges } else { &mut areas.tree };
         [*pane, areas.inspector] = split_bottom(*pane, inspector_height(*pane));
     }
 }
@@ -445,9 +439,10 @@ mod tests {
             let is_inside = area.is_empty() || screen.intersection(area) == area;
             assert!(is_inside, "{pane:?}, {screen}");
             let shown = usize::from(area.height).saturating_sub(header_rows);
-            let min = match screen.width >= 40 && screen.height >= 12 {
-                true => usize::from(MIN_CONTENT_ROWS),
-                false => 1,
+            let min = if screen.width >= 40 && screen.height >= 12 {
+                usize::from(MIN_CONTENT_ROWS)
+            } else {
+                1
             };
             assert!(area.is_empty() || shown >= min, "{pane:?}, {screen}");
             rows += area.width as usize * area.height as usize;

@@ -166,9 +166,6 @@ impl ActiveQuery {
     }
 
     fn restart_from(&self, result: &QueryResult) -> QueryResult {
-        match self.query.sort.is_empty() {
-            true => result.clone(),
-            false => QueryResult::default(),
-        }
+        if self.query.sort.is_empty() { result.clone() } else { QueryResult::default() }
     }
 }

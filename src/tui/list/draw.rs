@@ -246,9 +246,10 @@ fn draw_header(
         let Some(column) = list.columns.all().get(visible.idx) else {
             continue;
         };
-        let title = match shows_last_byte(list, &column.name) {
-            true => ExchangeField::LatencyLastMs.heading(),
-            false => column.title(),
+        let title = if shows_last_byte(list, &column.name) {
+            ExchangeField::LatencyLastMs.heading()
+        } else {
+            column.title()
         };
         let title = truncate_start(title, visible.width);
         let title = aligned(&title, visible.width, column.is_right_aligned());

@@ -323,9 +323,10 @@ impl ExchangeList {
 
     /// The current query without its filter or, if it has none, without its sort order.
     pub(super) fn cleared(&self) -> Query {
-        match self.query().filter.is_empty() {
-            true => Query::default(),
-            false => self.with_filter(String::new()),
+        if self.query().filter.is_empty() {
+            Query::default()
+        } else {
+            self.with_filter(String::new())
         }
     }
 

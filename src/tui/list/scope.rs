@@ -64,9 +64,12 @@ impl ExchangeList {
         times: RangeInclusive<i64>,
         duration: Option<i64>,
     ) -> Query {
-        let literal = |nanos: i64| match duration.is_some_and(|duration| duration < DAY) {
-            true => format!("\"{}\"", time_of_day(nanos)),
-            false => time_literal(nanos),
+        let literal = |nanos: i64| {
+            if duration.is_some_and(|duration| duration < DAY) {
+                format!("\"{}\"", time_of_day(nanos))
+            } else {
+                time_literal(nanos)
+            }
         };
         // A time of day is truncated to microseconds.
         let (start, end) = (*times.start(), times.end().saturating_add(999));

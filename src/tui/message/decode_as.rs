@@ -102,10 +102,7 @@ fn parse_choice(
         None => (line, None),
     };
     let is_shorthand = !line.starts_with("--");
-    let flags = match is_shorthand {
-        true => expand(line, side)?,
-        false => line.to_owned(),
-    };
+    let flags = if is_shorthand { expand(line, side)? } else { line.to_owned() };
     let mode = DecodeFlags::parse(&flags).and_then(DecodeFlags::mode);
     let message = |direction, api, version| Interpretation::Message { direction, api, version };
     let interpretation = match mode.map_err(|error| error.to_string())? {

@@ -65,18 +65,17 @@ pub(super) fn draw(
     let ty = cut_to_width(&text.ty, width.saturating_sub(x.into()));
     text_at(buffer, area, x, 0, &ty, ui.theme.dim());
 
-    let [mut value, mut meaning] = [value, meaning].map(|text| match text.is_empty() {
-        true => Vec::new(),
-        false => wrap_anywhere(&text, width),
-    });
+    let [mut value, mut meaning] = [value, meaning]
+        .map(|text| if text.is_empty() { Vec::new() } else { wrap_anywhere(&text, width) });
     // If both are long, they share the lines.
     let more = format!("… {} more", ui.keymap.name_of(Action::Whole));
     let n_lines = height.saturating_sub(meaning.len()).max(height.div_ceil(2));
     shorten(&mut value, n_lines, width, &more);
     shorten(&mut meaning, height - value.len(), width, &more);
-    let style = match message.leaves.is_error(id) || message.is_faulty(id) {
-        true => ui.theme.error(),
-        false => Style::new(),
+    let style = if message.leaves.is_error(id) || message.is_faulty(id) {
+        ui.theme.error()
+    } else {
+        Style::new()
     };
     let value = value.iter().map(|line| (line, style));
     let meaning = meaning.iter().map(|line| (line, ui.theme.dim()));
@@ -113,10 +112,7 @@ fn content(message: &OpenMessage, id: NodeId, n_cells: usize) -> Option<String> 
     // A character has at most four bytes.
     let len = span.len.min(4 * (n_cells + 1));
     let masked = tree.masked(Span { len, ..span });
-    let text = match len < span.len {
-        true => whole_characters(&masked),
-        false => &masked,
-    };
+    let text = if len < span.len { whole_characters(&masked) } else { &masked };
     let is_text = is_quoted(Value::Bytes(text, Prefix::Varint));
     match tree.value(id) {
         // The text of a JSON string or a number is not its bytes.

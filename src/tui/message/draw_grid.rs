@@ -299,9 +299,10 @@ impl Grid<'_> {
             }
             (false, false) => Style::new(),
         };
-        match message.highlights.shows_segment_starts && message.starts_packet(at) {
-            true => text_at(buffer, body, x, y, "│", ui.theme.warning()),
-            false => text_at(buffer, body, x, y, " ", gap),
+        if message.highlights.shows_segment_starts && message.starts_packet(at) {
+            text_at(buffer, body, x, y, "│", ui.theme.warning())
+        } else {
+            text_at(buffer, body, x, y, " ", gap)
         };
         let (digits, shown) = if message.tree.gap_at(in_buffer, at).is_some() {
             (UNCAPTURED_BYTE.to_owned(), ' ')
@@ -404,10 +405,8 @@ fn legend(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, from: u16, buf
     let available = usize::from(area.width.saturating_sub(from));
     let full_name = |section| message.tree.section_name(section);
     let needed: usize = sections.iter().map(|&it| full_name(it).len() + 1).sum();
-    let name = |section| match needed <= available + 1 {
-        true => full_name(section),
-        false => short_name(section),
-    };
+    let name =
+        |section| if needed <= available + 1 { full_name(section) } else { short_name(section) };
     let mut x = from;
     for section in sections {
         x = text_at(buffer, area, x, 0, name(section), ui.theme.section(section)) + 1;

@@ -87,9 +87,10 @@ fn body_filter(tree: &Tree, id: NodeId) -> Option<String> {
         Shape::Array { len: None, .. } | Shape::Struct { present: false, .. } => {
             Some(format!("{variable} == null"))
         }
-        _ if node.role == Role::Records => Some(match tree.content(field).is_empty() {
-            true => format!("{variable}.size() == 0"),
-            false => format!("{variable}.size() > 0"),
+        _ if node.role == Role::Records => Some(if tree.content(field).is_empty() {
+            format!("{variable}.size() == 0")
+        } else {
+            format!("{variable}.size() > 0")
         }),
         Shape::Array { .. } => {
             let elements = tree.children(field).filter_map(|child| selector(tree, field, child));
@@ -192,8 +193,9 @@ fn bytes_condition(variable: &str, bytes: &[u8]) -> String {
         Some(text) => text_literal(text),
         None => format!("b\"{}\"", start.escape_ascii()),
     };
-    match start.len() < bytes.len() {
-        true => format!("{variable}.startsWith({literal})"),
-        false => format!("{variable} == {literal}"),
+    if start.len() < bytes.len() {
+        format!("{variable}.startsWith({literal})")
+    } else {
+        format!("{variable} == {literal}")
     }
 }

@@ -99,9 +99,10 @@ impl Folding {
             let is_open =
                 tree.depth(id) < levels && (mode == FoldMode::Folded || is_short(tree, id));
             self.set_unfolded(id, is_open);
-            next = match is_open {
-                true => tree.children(id).next().or_else(|| tree.after(id)),
-                false => tree.after(id),
+            next = if is_open {
+                tree.children(id).next().or_else(|| tree.after(id))
+            } else {
+                tree.after(id)
             };
         }
     }
@@ -185,10 +186,7 @@ impl Folding {
     fn set_unfolded(&mut self, id: NodeId, is_open: bool) {
         if let Some(word) = self.unfolded.get_mut(id.idx() / 64) {
             let bit = 1 << (id.idx() % 64);
-            match is_open {
-                true => *word |= bit,
-                false => *word &= !bit,
-            }
+            if is_open { *word |= bit } else { *word &= !bit }
         }
     }
 
@@ -199,9 +197,10 @@ impl Folding {
         let mut next = self.is_unfolded(id).then(|| tree.children(id).next()).flatten();
         while let Some(id) = next.filter(|&id| end.is_none_or(|end| id < end)) {
             rows.extend(self.is_listed(tree, id).then_some(id));
-            next = match self.is_unfolded(id) {
-                true => tree.children(id).next().or_else(|| tree.after(id)),
-                false => tree.after(id),
+            next = if self.is_unfolded(id) {
+                tree.children(id).next().or_else(|| tree.after(id))
+            } else {
+                tree.after(id)
             };
         }
         rows

@@ -195,10 +195,7 @@ impl OpenMessage {
     }
 
     pub(crate) fn wording(&self) -> Wording {
-        match self.is_unmodified() {
-            true => self.unedited_wording,
-            false => Wording::Counted,
-        }
+        if self.is_unmodified() { self.unedited_wording } else { Wording::Counted }
     }
 
     /// Whether a section occurs in the current buffer.
@@ -359,10 +356,8 @@ impl OpenMessage {
     pub(crate) fn toggle_all(&mut self) {
         let id = self.selected();
         let is_open = |&id: &NodeId| self.is_unfolded(id) || !self.has_children(id);
-        let mode = match self.rows().iter().all(is_open) {
-            true => FoldMode::Folded,
-            false => FoldMode::Unfolded,
-        };
+        let mode =
+            if self.rows().iter().all(is_open) { FoldMode::Folded } else { FoldMode::Unfolded };
         self.folding.reset(&self.tree, mode);
         self.select_row(self.folding.row_of(&self.tree, id));
     }

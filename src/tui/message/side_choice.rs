@@ -33,9 +33,10 @@ impl SideChoice {
             || self.pinned == idx
             || self.has_field(row.text(ExchangeField::Api));
         let has_failed = row.has_error_code() || row.has_problems && self.valid_request == idx;
-        match row.has_response && (!row.has_request || has_failed && !is_chosen) {
-            true => Side::Response,
-            false => self.side,
+        if row.has_response && (!row.has_request || has_failed && !is_chosen) {
+            Side::Response
+        } else {
+            self.side
         }
     }
 

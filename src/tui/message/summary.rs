@@ -204,9 +204,12 @@ impl<'a> Summariser<'a> {
     /// The offsets, record count and attributes of a batch.
     fn batch(self, id: NodeId) -> String {
         let batch = self.batch_facts(id);
-        let offsets = batch.offsets.map(|(first, last)| match first == last {
-            true => format!("offset {first}"),
-            false => format!("offsets {first}-{last}"),
+        let offsets = batch.offsets.map(|(first, last)| {
+            if first == last {
+                format!("offset {first}")
+            } else {
+                format!("offsets {first}-{last}")
+            }
         });
         let parts = [offsets, batch.count, batch.attributes];
         parts.into_iter().flatten().collect::<Vec<_>>().join(", ")

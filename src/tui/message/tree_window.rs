@@ -73,10 +73,7 @@ impl<'m> TreeWindow<'m> {
 
     /// The number of rows that take about `lines` lines.
     pub(super) fn rows_in(self, lines: isize) -> isize {
-        match self.describes_below {
-            true => lines / 2 + lines % 2,
-            false => lines,
-        }
+        if self.describes_below { lines / 2 + lines % 2 } else { lines }
     }
 
     /// Maps a row to its line in the whole tree, exactly for as many rows as the pane can hold.

@@ -298,9 +298,10 @@ fn format_entry(key: &str, column: usize, description: &str, available: usize) -
     if one_line.width() <= available {
         return vec![one_line];
     }
-    let (first, indent) = match available >= column + MIN_DESCRIPTION_WIDTH {
-        true => (None, column),
-        false => (Some(format!("  {key}")), DESCRIPTION_INDENT),
+    let (first, indent) = if available >= column + MIN_DESCRIPTION_WIDTH {
+        (None, column)
+    } else {
+        (Some(format!("  {key}")), DESCRIPTION_INDENT)
     };
     let wrapped = wrap(description, available.saturating_sub(indent).max(1));
     let lines = wrapped.into_iter().enumerate().map(|(idx, line)| {
@@ -349,10 +350,10 @@ fn merge_opposites(one: &str, other: &str) -> Option<String> {
     if !is_same_length || n_different != 1 || words.len() < 2 {
         return None;
     }
-    let words = words.iter().map(|(one, other)| match one == other {
-        true => (*one).to_owned(),
-        false => format!("{one}/{other}"),
-    });
+    let words =
+        words.iter().map(
+            |(one, other)| if one == other { (*one).to_owned() } else { format!("{one}/{other}") },
+        );
     Some(words.collect::<Vec<String>>().join(" "))
 }
 

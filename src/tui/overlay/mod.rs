@@ -226,12 +226,11 @@ impl Overlay {
         draw_border(ui, area, buffer);
         let shown = usize::from(area.height).saturating_sub(2);
         let first = self.first_line(shown);
-        let mark = match lines.len() > shown {
-            true => {
-                let last = lines.len().min(first + shown);
-                format!(" to line {last} of {} ", lines.len())
-            }
-            false => String::new(),
+        let mark = if lines.len() > shown {
+            let last = lines.len().min(first + shown);
+            format!(" to line {last} of {} ", lines.len())
+        } else {
+            String::new()
         };
         let start = area.width.saturating_sub(u16::try_from(mark.len()).unwrap_or(u16::MAX));
         text_at(buffer, area, start, 0, &mark, ui.theme.title(true));
@@ -330,10 +329,7 @@ fn draw_border(ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {
 fn menu_lines(ui: DrawContext<'_>, menu: &Menu) -> Vec<(String, Style)> {
     let rows = menu.rows.iter().enumerate();
     rows.map(|(row, (letter, label, _))| {
-        let style = match row == menu.selected {
-            true => ui.theme.selection(true),
-            false => Style::new(),
-        };
+        let style = if row == menu.selected { ui.theme.selection(true) } else { Style::new() };
         (format!("{letter}  {label}"), style)
     })
     .collect()

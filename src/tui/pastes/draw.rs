@@ -148,10 +148,7 @@ fn draw_cells(
         }
         let text = cut_to_width(cell, width);
         let pad = " ".repeat(width.saturating_sub(text.width()));
-        let text = match right {
-            true => format!("{pad}{text}  "),
-            false => format!("{text}{pad}  "),
-        };
+        let text = if right { format!("{pad}{text}  ") } else { format!("{text}{pad}  ") };
         x = text_at(buffer, area, x, row, &text, style);
     }
     x

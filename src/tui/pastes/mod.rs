@@ -304,9 +304,10 @@ impl Pastes {
         let Some(mut message) = panes.take_pasted() else {
             return;
         };
-        let decoding = match message.is_decoded() {
-            true => Decoding::Done(Arc::clone(&message.tree), message.decoded.clone()),
-            false => Decoding::Pending(message.redecode_interpretation(true)),
+        let decoding = if message.is_decoded() {
+            Decoding::Done(Arc::clone(&message.tree), message.decoded.clone())
+        } else {
+            Decoding::Pending(message.redecode_interpretation(true))
         };
         if let Some((buffer, interpretation)) = message.take_edits() {
             let edit = StoredEdit { buffer, interpretation, decoding };

@@ -112,9 +112,12 @@ const COMMANDS: &[CommandSpec] = &[
         },
     ),
     entry("connections", "", "list all connections", |_| Ok(Command::Show(View::Connections))),
-    entry("decode", "TEXT", "decode hex or any other notation", |text| match text.is_empty() {
-        true => Err("expected bytes in any notation, such as 0000000c ...".to_owned()),
-        false => Ok(Command::Decode(text.to_owned())),
+    entry("decode", "TEXT", "decode hex or any other notation", |text| {
+        if text.is_empty() {
+            Err("expected bytes in any notation, such as 0000000c ...".to_owned())
+        } else {
+            Ok(Command::Decode(text.to_owned()))
+        }
     }),
     entry("diff", "API FROM TO", "compare two versions, or with N M two messages", diff),
     entry("error", "CODE-or-NAME", "explain an error code", |text| {
@@ -137,15 +140,17 @@ const COMMANDS: &[CommandSpec] = &[
     entry("layout", "API[:VERSION]", "show the documented layout of a version", layout),
     entry("notes", "", "show notes about the capture", |_| Ok(Command::Show(View::Notes))),
     entry("offset", "N", "go to a byte offset, such as 18 or 0x12", |text| {
-        match text.starts_with("0x") {
-            true => parse_offset(text).map(Command::ByteOffset),
-            false => parse_offset(text).map(Command::Offset),
+        if text.starts_with("0x") {
+            parse_offset(text).map(Command::ByteOffset)
+        } else {
+            parse_offset(text).map(Command::Offset)
         }
     }),
     entry("open", "PATH", "open a capture, log segments or a file of bytes", |text| {
-        match text.is_empty() {
-            true => Err("expected the path of a file or directory; Tab completes".to_owned()),
-            false => Ok(Command::Open(text.to_owned())),
+        if text.is_empty() {
+            Err("expected the path of a file or directory; Tab completes".to_owned())
+        } else {
+            Ok(Command::Open(text.to_owned()))
         }
     }),
     entry("packet", "N", "go to the message in packet N of the capture", |text| {
@@ -155,9 +160,12 @@ const COMMANDS: &[CommandSpec] = &[
         }
     }),
     entry("pasted", "", "return to the pasted messages", |_| Ok(Command::Pasted)),
-    entry("path", "FIELD", "go to a field, such as Topics[0].Name", |text| match text.is_empty() {
-        true => Err("expected a field path, such as Topics[0].Name".to_owned()),
-        false => Ok(Command::Path(text.to_owned())),
+    entry("path", "FIELD", "go to a field, such as Topics[0].Name", |text| {
+        if text.is_empty() {
+            Err("expected a field path, such as Topics[0].Name".to_owned())
+        } else {
+            Ok(Command::Path(text.to_owned()))
+        }
     }),
     entry("problems", "", "list the problems that check finds", |_| {
         Ok(Command::Show(View::Problems))

@@ -162,10 +162,7 @@ fn filter(before: &str, occurring: &ObservedValues) -> (usize, Vec<String>) {
         None => Vec::new(),
     };
     if !is_text {
-        let paths = match word.contains('.') {
-            true => complete_path(word),
-            false => Vec::new(),
-        };
+        let paths = if word.contains('.') { complete_path(word) } else { Vec::new() };
         // The `[]` wildcard is valid in column paths but not in filters.
         let paths = paths.iter().filter(|path| !path.contains("[]"));
         let names: Vec<&str> = filter_names().collect();

@@ -22,10 +22,7 @@ pub(crate) fn draw_prompt(ui: DrawContext<'_>, prompt: &Prompt, buffer: &mut Buf
     let height = u16::try_from(lines_above.len() + 1).unwrap_or(u16::MAX).min(screen.height);
     let area = Rect { y: screen.bottom() - height, height, ..screen };
     Clear.render(area, buffer);
-    let style = match prompt.error.is_empty() {
-        true => ui.theme.dim(),
-        false => ui.theme.error(),
-    };
+    let style = if prompt.error.is_empty() { ui.theme.dim() } else { ui.theme.error() };
     for (row, line) in (0..height.saturating_sub(1)).zip(&lines_above) {
         let line = cut_to_width(line, usize::from(area.width));
         text_at(buffer, area, 0, row, &line, style);
@@ -63,9 +60,8 @@ fn lines_above(prompt: &Prompt, width: usize) -> Vec<String> {
         [sentence] => return wrap(sentence, width.max(1)),
         // The input and the carets under it must not be wrapped.
         [message, input, carets, correction @ ..] => {
-            let fitted = |line: &String| match line.width() > width {
-                true => wrap(line, width.max(1)),
-                false => vec![line.clone()],
+            let fitted = |line: &String| {
+                if line.width() > width { wrap(line, width.max(1)) } else { vec![line.clone()] }
             };
             let above = fitted(message).into_iter();
             let above = above.chain([input.clone(), carets.clone()]);
@@ -82,9 +78,12 @@ fn lines_above(prompt: &Prompt, width: usize) -> Vec<String> {
                 .enumerate()
                 .skip(at.saturating_sub(2))
                 .take(MAX_COMPLETIONS)
-                .map(|(idx, completion)| match idx == at {
-                    true => format!("[{}]", completion.trim_end()),
-                    false => completion.trim_end().to_owned(),
+                .map(|(idx, completion)| {
+                    if idx == at {
+                        format!("[{}]", completion.trim_end())
+                    } else {
+                        completion.trim_end().to_owned()
+                    }
                 })
                 .collect();
             let words = escape_user_input(&words.join("  "));

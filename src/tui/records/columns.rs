@@ -146,10 +146,7 @@ impl Presentation {
 }
 
 fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Cell> {
-    let format = match presentation.hides_microseconds {
-        true => "%T%.3f",
-        false => "%T%.6f",
-    };
+    let format = if presentation.hides_microseconds { "%T%.3f" } else { "%T%.6f" };
     let time = row.time.map(|nanos| timestamp(nanos).strftime(format).to_string());
     let direction = match row.time.zip(presentation.origin) {
         Some((time, origin)) if time > origin => {
@@ -163,10 +160,7 @@ fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Cell
         Some(text) => Cell::new(text, Tone::Normal),
         None => Cell::new(absent, Tone::Dim),
     };
-    let outcome = match row.is_failed {
-        true => Tone::Error,
-        false => Tone::Normal,
-    };
+    let outcome = if row.is_failed { Tone::Error } else { Tone::Normal };
     vec![
         plain(&(id.idx + 1).to_string()),
         Cell::new(time.unwrap_or_default(), Tone::Dim),

@@ -83,10 +83,8 @@ impl RecordsView {
         self.end_trace();
         self.visibility = Visibility::Shown;
         if self.list.is_none() {
-            let anchor = match follows {
-                true => Anchor::Newest,
-                false => Anchor::Record(RecordId { idx, nth: 0 }),
-            };
+            let anchor =
+                if follows { Anchor::Newest } else { Anchor::Record(RecordId { idx, nth: 0 }) };
             self.start_list(RecordSelection::All, None, anchor);
         }
     }
@@ -123,9 +121,10 @@ impl RecordsView {
         if self.search.cancel() {
             return;
         }
-        match self.trace.is_some() && self.is_trace_over_list {
-            true => self.end_trace(),
-            false => self.close(),
+        if self.trace.is_some() && self.is_trace_over_list {
+            self.end_trace()
+        } else {
+            self.close()
         }
     }
 
@@ -140,15 +139,14 @@ impl RecordsView {
     /// Shows the records that match a valid filter, or all if it is empty.
     pub(super) fn set_filter(&mut self, filter: String) {
         let selected = self.top().and_then(RecordList::selected_id);
-        let selection = match filter.is_empty() {
-            true => RecordSelection::All,
-            false => RecordSelection::Filter(filter),
-        };
+        let selection =
+            if filter.is_empty() { RecordSelection::All } else { RecordSelection::Filter(filter) };
         // A new filter starts at its first match; removing one keeps the selection.
         let anchor = selected.filter(|_| selection == RecordSelection::All);
-        let anchor = match self.is_following() {
-            true => Anchor::Newest,
-            false => anchor.map_or(Anchor::Top, Anchor::Record),
+        let anchor = if self.is_following() {
+            Anchor::Newest
+        } else {
+            anchor.map_or(Anchor::Top, Anchor::Record)
         };
         self.end_trace();
         let sort = self.list.as_ref().and_then(|list| list.sort);

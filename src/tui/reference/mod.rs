@@ -122,13 +122,12 @@ impl LayoutId {
 
     fn decode(self) -> Option<DecodedMessage> {
         let (catalogue, direction) = (Catalogue::current(), self.direction());
-        let (tree, decoded) = match self.is_example {
-            true => {
-                let plan = catalogue.api_plan(self.api, direction, self.version)?;
-                let frame = example_frame(catalogue, plan)?;
-                framed_tree(catalogue, self.api, direction, self.version, frame)
-            }
-            false => layout_tree(catalogue, self.api, direction, self.version)?,
+        let (tree, decoded) = if self.is_example {
+            let plan = catalogue.api_plan(self.api, direction, self.version)?;
+            let frame = example_frame(catalogue, plan)?;
+            framed_tree(catalogue, self.api, direction, self.version, frame)
+        } else {
+            layout_tree(catalogue, self.api, direction, self.version)?
         };
         Some(DecodedMessage {
             tree,

@@ -270,9 +270,10 @@ fn event_loop(
             0 => {}
             number => return Ok(Ended::Signal(i32::try_from(number).unwrap_or_default())),
         }
-        let timeout = match worker.is_busy() || bookmarks.is_busy() || opening.is_some() {
-            true => BUSY_POLL_INTERVAL,
-            false => IDLE_POLL_INTERVAL,
+        let timeout = if worker.is_busy() || bookmarks.is_busy() || opening.is_some() {
+            BUSY_POLL_INTERVAL
+        } else {
+            IDLE_POLL_INTERVAL
         };
         if let Some(event) = screen.input.next(timeout, app.takes_text())?
             && let Some(msg) = to_msg(event, screen)?

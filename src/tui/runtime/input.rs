@@ -49,10 +49,8 @@ impl Input {
         if self.queue.is_empty() {
             let mut text = String::new();
             self.read_burst(&mut text, timeout, PENDING)?;
-            let judged = match takes_text {
-                true => text.split_once('\n').map_or("", |(_, rest)| rest),
-                false => &text,
-            };
+            let judged =
+                if takes_text { text.split_once('\n').map_or("", |(_, rest)| rest) } else { &text };
             if is_paste(judged) || !takes_text && is_dropped_file(&text) {
                 if text.len() >= MIN_PIECE_CHARS {
                     self.read_burst(&mut text, PASTE_GAP, PASTE_GAP)?;
@@ -82,10 +80,7 @@ impl Input {
                 text.push(c);
             }
             self.queue.push_back(event);
-            timeout = match text.len() < MIN_CHARS {
-                true => gap,
-                false => gap.max(BURST_GAP),
-            };
+            timeout = if text.len() < MIN_CHARS { gap } else { gap.max(BURST_GAP) };
         }
         Ok(())
     }

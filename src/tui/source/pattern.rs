@@ -65,14 +65,16 @@ impl Pattern {
             return bytes(digits);
         }
         if let Some(path) = text.strip_prefix('.') {
-            return match path.is_empty() {
-                true => Err("expected a field name after the dot".to_owned()),
-                false => Ok(Pattern::Path(path.to_lowercase())),
+            return if path.is_empty() {
+                Err("expected a field name after the dot".to_owned())
+            } else {
+                Ok(Pattern::Path(path.to_lowercase()))
             };
         }
-        match text.is_empty() {
-            true => Err("expected a search pattern".to_owned()),
-            false => Ok(Pattern::Text(text.to_owned())),
+        if text.is_empty() {
+            Err("expected a search pattern".to_owned())
+        } else {
+            Ok(Pattern::Text(text.to_owned()))
         }
     }
 

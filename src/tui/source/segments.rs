@@ -256,9 +256,10 @@ impl Exchanges for SegmentSource<'_> {
             Some((key, u32::try_from(idx).ok()?))
         });
         let mut keyed: Vec<_> = keyed.collect();
-        match query.sort.starts_with('-') {
-            true => keyed.sort_unstable_by_key(|&(key, idx)| (Reverse(key), idx)),
-            false => keyed.sort_unstable(),
+        if query.sort.starts_with('-') {
+            keyed.sort_unstable_by_key(|&(key, idx)| (Reverse(key), idx))
+        } else {
+            keyed.sort_unstable()
         }
         if !stop() {
             found(QueryResult {

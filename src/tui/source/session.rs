@@ -294,10 +294,7 @@ impl Exchanges for SessionSource<'_> {
         let index = self.session.index();
         let n_packets = index.n_packets();
         if packet > n_packets {
-            let so_far = match self.session.progress().finished {
-                true => "",
-                false => " so far",
-            };
+            let so_far = if self.session.progress().finished { "" } else { " so far" };
             return format!(
                 "there is no packet {packet}; packets are numbered 1 to {n_packets}{so_far}"
             );
@@ -352,9 +349,10 @@ impl Exchanges for SessionSource<'_> {
                 && (side == Side::Request || self.places(idx, Side::Request, pattern).is_empty())
         };
         let is_text = matches!(pattern, Pattern::Text(_)) && places.is_empty();
-        match is_affected || is_text && exchange.as_ref().is_some_and(is_in_info) {
-            true => vec![Hit::ROW],
-            false => places,
+        if is_affected || is_text && exchange.as_ref().is_some_and(is_in_info) {
+            vec![Hit::ROW]
+        } else {
+            places
         }
     }
 
@@ -393,10 +391,7 @@ impl Exchanges for SessionSource<'_> {
             if let Some(sort) = &sort {
                 sort.add(self.session, &index, &numbers, &mut keyed);
                 // The order is unknown until every key has been collected.
-                numbers = match done {
-                    true => sort.order(std::mem::take(&mut keyed)),
-                    false => Vec::new(),
-                };
+                numbers = if done { sort.order(std::mem::take(&mut keyed)) } else { Vec::new() };
                 if query.sort == SLOWEST_FIRST {
                     put_intended_waits_last(self.session, &index, &mut numbers);
                 }

@@ -92,9 +92,10 @@ pub(super) fn draw<'a>(
         text_at(buffer, area, x, y, &text, line.tone.style(ui.theme));
     }
     if lines.next().is_some() {
-        let hint = match is_zoomed {
-            true => format!(" {} scrolls ", ui.keymap.name_of(Action::Down)),
-            false => format!(" {} shows more ", ui.keymap.name_of(Action::Zoom)),
+        let hint = if is_zoomed {
+            format!(" {} scrolls ", ui.keymap.name_of(Action::Down))
+        } else {
+            format!(" {} shows more ", ui.keymap.name_of(Action::Zoom))
         };
         let x = usize::from(area.width).saturating_sub(hint.width() + 1);
         let x = u16::try_from(x).unwrap_or(0);

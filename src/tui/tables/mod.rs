@@ -333,10 +333,7 @@ impl Tables {
         let now = Instant::now();
         let (idx, version) = wanted.into_iter().flatten().find_map(|idx| {
             let table = self.kept.get(idx).filter(|it| !it.id.is_supplied())?;
-            let version = match is_fixed(table) {
-                true => InputVersion::default(),
-                false => input,
-            };
+            let version = if is_fixed(table) { InputVersion::default() } else { input };
             table.refresh.is_due(version, now).then_some((idx, version))
         })?;
         let lane = if Some(idx) == findings {

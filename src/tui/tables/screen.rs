@@ -48,9 +48,10 @@ pub(super) struct Screen<'a> {
 
 impl<'a> Screen<'a> {
     pub(super) fn siblings(self) -> Vec<(&'static str, TableId)> {
-        match self.unit == Unit::Batch && !self.table.id.is_reference() {
-            true => Vec::new(),
-            false => self.table.id.siblings(),
+        if self.unit == Unit::Batch && !self.table.id.is_reference() {
+            Vec::new()
+        } else {
+            self.table.id.siblings()
         }
     }
 
@@ -124,9 +125,10 @@ impl<'a> Screen<'a> {
         let key = ui.keymap.name_of(Action::NextPane);
         text_at(buffer, areas.siblings, 1, 0, &key, ui.theme.key());
         for (span, label, id) in self.sibling_spans(ui) {
-            let style = match id == table.id {
-                true => ui.theme.notice().add_modifier(Modifier::UNDERLINED),
-                false => ui.theme.dim(),
+            let style = if id == table.id {
+                ui.theme.notice().add_modifier(Modifier::UNDERLINED)
+            } else {
+                ui.theme.dim()
             };
             text_at(buffer, areas.siblings, span.start + 1, 0, label.trim(), style);
         }

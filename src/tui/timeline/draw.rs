@@ -35,9 +35,10 @@ impl TimelineView {
             0 => String::new(),
             _ => format!(", {} of {} lanes", visible.len(), lanes.len()),
         };
-        let title = match self.has_focus {
-            true => self.describe_cursor(&chart.axis, finding),
-            false => format!("timeline{position}; {}", chart.legend(visible)),
+        let title = if self.has_focus {
+            self.describe_cursor(&chart.axis, finding)
+        } else {
+            format!("timeline{position}; {}", chart.legend(visible))
         };
         let area = area.intersection(buffer.area);
         let title = ui.names.shorten(&title, usize::from(area.width.saturating_sub(1)));

@@ -249,9 +249,10 @@ impl TimelineView {
         let marks = self.lane().into_iter().flat_map(|lane| &lane.marks);
         let periods = spans.chain(marks.map(|mark| &mark.period));
         let starts = periods.map(|period| period.start);
-        let found = match is_forward {
-            true => starts.filter(|&start| start > here.end).min(),
-            false => starts.filter(|&start| start < here.start).max(),
+        let found = if is_forward {
+            starts.filter(|&start| start > here.end).min()
+        } else {
+            starts.filter(|&start| start < here.start).max()
         };
         if let Some(time) = found {
             self.move_to(time);

@@ -227,9 +227,10 @@ impl Table {
                 let Some(cell) = cells.and_then(|cells| cells.get(slot.idx)) else {
                     return ("…".into(), Style::new());
                 };
-                let text = match self.verbatim.contains(&slot.idx) {
-                    true => cut_to_width(&cell.text, slot.width).into(),
-                    false => ui.names.fit(&cell.text, slot.width),
+                let text = if self.verbatim.contains(&slot.idx) {
+                    cut_to_width(&cell.text, slot.width).into()
+                } else {
+                    ui.names.fit(&cell.text, slot.width)
                 };
                 (text, cell.tone.style(ui.theme))
             });
@@ -246,9 +247,10 @@ impl Table {
         let to_edge = usize::from(area.width).saturating_sub(slot.x + arrow.width());
         // The full title leaves a blank before the next one.
         let room = slot.width.min(slot.width + slot.gap - 1 - arrow.width().min(slot.width));
-        let title = match slot.column.title.width() <= room.min(to_edge) {
-            true => slot.column.title,
-            false => slot.column.short_title,
+        let title = if slot.column.title.width() <= room.min(to_edge) {
+            slot.column.title
+        } else {
+            slot.column.short_title
         };
         let text = format!("{}{arrow}", cut_to_width(title, to_edge));
         let style = if arrow.is_empty() { theme.dim() } else { theme.notice() };
@@ -266,9 +268,10 @@ impl Table {
 
     /// The width of `area` without the scrollbar, if there is one.
     fn width_for_columns(&self, area: Rect) -> usize {
-        usize::from(match self.len > height(area) {
-            true => area.width.saturating_sub(scrollbar::WIDTH),
-            false => area.width,
+        usize::from(if self.len > height(area) {
+            area.width.saturating_sub(scrollbar::WIDTH)
+        } else {
+            area.width
         })
     }
 
@@ -301,9 +304,10 @@ impl Table {
         });
         let widths = Vec::from_iter(widths);
         let [tight, loose] = [1, 2].map(|gap| fit_columns(&widths, gap, available));
-        let (shown, gap) = match available >= WIDE_GAP_FROM && loose.len() == tight.len() {
-            true => (loose, 2),
-            false => (tight, 1),
+        let (shown, gap) = if available >= WIDE_GAP_FROM && loose.len() == tight.len() {
+            (loose, 2)
+        } else {
+            (tight, 1)
         };
         let mut next = 0;
         let slots = shown.into_iter().filter_map(|(nth, width)| {

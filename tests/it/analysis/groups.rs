@@ -37,9 +37,10 @@ fn accept_join(
     member: &str,
     all: &[&str],
 ) {
-    let listed: Vec<Json> = match all[0] == member {
-        true => all.iter().map(|id| json!({"MemberId": id})).collect(),
-        false => Vec::new(),
+    let listed: Vec<Json> = if all[0] == member {
+        all.iter().map(|id| json!({"MemberId": id})).collect()
+    } else {
+        Vec::new()
     };
     let response = json!({"GenerationId": generation, "ProtocolType": "consumer",
         "ProtocolName": "range", "Leader": all[0], "MemberId": member, "Members": listed});
@@ -233,9 +234,10 @@ fn heartbeat_groups_advance_through_epochs() {
         |traffic: &mut Traffic, connection, member: &str, epoch: i32, to: i32, parts: Json| {
             let request = json!({"GroupId": "k", "MemberId": member, "MemberEpoch": epoch,
             "SubscribedTopicNames": ["orders"]});
-            let assignment = match parts.is_null() {
-                true => Json::Null,
-                false => json!({"TopicPartitions": [{"TopicId": id, "Partitions": parts}]}),
+            let assignment = if parts.is_null() {
+                Json::Null
+            } else {
+                json!({"TopicPartitions": [{"TopicId": id, "Partitions": parts}]})
             };
             let response = json!({"MemberId": member, "MemberEpoch": to, "Assignment": assignment});
             let api = ("ConsumerGroupHeartbeat", 1);

@@ -39,12 +39,13 @@ fn expected_row(exchanges: &[&Json]) -> Json {
         .collect();
     latencies.sort_by(f64::total_cmp);
     let rank = |percent: usize| latencies[(latencies.len() * percent).div_ceil(100).max(1) - 1];
-    let latency = match latencies.is_empty() {
-        true => Json::Null,
-        false => json!({
+    let latency = if latencies.is_empty() {
+        Json::Null
+    } else {
+        json!({
             "count": latencies.len(), "p50": rank(50), "p90": rank(90), "p99": rank(99),
             "max": rank(100), "exact": true,
-        }),
+        })
     };
     json!({
         "exchanges": exchanges.len(),

@@ -46,9 +46,10 @@ impl Twin {
         };
         let (catalogue, plan) = (Catalogue::current(), plan(message, version));
         let (api, body) = (plan.api().unwrap(), encoded(message, version, &values));
-        let (direction, frame) = match message.ends_with("Request") {
-            true => (Direction::Request, request_frame(catalogue, api, version, 20, None, &body)),
-            false => (Direction::Response, response_frame(catalogue, api, version, 20, &body)),
+        let (direction, frame) = if message.ends_with("Request") {
+            (Direction::Request, request_frame(catalogue, api, version, 20, None, &body))
+        } else {
+            (Direction::Response, response_frame(catalogue, api, version, 20, &body))
         };
         Twin { plan, direction, frame }
     }

@@ -64,9 +64,10 @@ fn pastes() -> Vec<(String, String)> {
     assert!(pastes.len() > 6);
     pastes.extend(DUMPS.map(|(name, text)| (name.to_owned(), text.to_owned())));
     for sample in ["samples/topics.pcap", "samples/request-and-response.txt"] {
-        let run = match sample.ends_with("pcap") {
-            true => kafscope(&["show", sample, "1", "--only", "grid"], ""),
-            false => kafscope(&["decode", sample, "--only", "grid"], ""),
+        let run = if sample.ends_with("pcap") {
+            kafscope(&["show", sample, "1", "--only", "grid"], "")
+        } else {
+            kafscope(&["decode", sample, "--only", "grid"], "")
         };
         assert!(run.stdout.contains('|'), "{}", run.stderr);
         pastes.push((format!("the grid of {sample}"), run.stdout));

@@ -55,9 +55,10 @@ fn every_format_lists_like_the_plain_capture() {
         let from_pipe = kafscope(&["list", "-", "--sort", "n"], fixture(name));
         for run in [kafscope(&[&path(name)], ""), from_pipe] {
             assert_eq!((run.status, &run.stdout), (0, &expected), "{name}: {}", run.stderr);
-            match ARCHIVES.contains(&name) {
-                true => assert_reports(&run, 0, "skipped 2 files that are not packet captures"),
-                false => assert_eq!(run.stderr, ""),
+            if ARCHIVES.contains(&name) {
+                assert_reports(&run, 0, "skipped 2 files that are not packet captures")
+            } else {
+                assert_eq!(run.stderr, "")
             }
         }
     }

@@ -258,9 +258,12 @@ fn partially_captured_password_is_masked() {
         for at in frame.len() - token.len()..frame.len() {
             let gap = at..at + 1;
             let holes = std::slice::from_ref(&gap);
-            let (tree, ()) = Builder::build(frame.to_vec(), |bytes, sink| match frame == token {
-                true => sasl_token(Framing::Cut { holes }, bytes, sink),
-                false => drop(request(Catalogue::current(), Framing::Cut { holes }, bytes, sink)),
+            let (tree, ()) = Builder::build(frame.to_vec(), |bytes, sink| {
+                if frame == token {
+                    sasl_token(Framing::Cut { holes }, bytes, sink)
+                } else {
+                    drop(request(Catalogue::current(), Framing::Cut { holes }, bytes, sink))
+                }
             });
             let text = crate::support::program::text(&tree);
             assert!(!text.contains('Z') && !text.contains("5a"), "{text}");

@@ -94,10 +94,8 @@ fn requests_with_wrong_sizes_are_matched_to_their_responses() {
     let expected = [1, 2, 3].map(|id| format!("FindCoordinator #{id} 26/28"));
     for (mistake, _) in SIZE_MISTAKES {
         for n_wrong in [1, 3] {
-            let frames = [1, 2, 3].map(|id| match id <= n_wrong {
-                true => with_size(find(id), mistake),
-                false => find(id),
-            });
+            let frames = [1, 2, 3]
+                .map(|id| if id <= n_wrong { with_size(find(id), mistake) } else { find(id) });
             let [mut in_turn, mut pipelined, mut size_first] = [(); 3].map(|()| Traffic::new());
             pipelined.send(1, Request, &frames.concat());
             for (frame, id) in frames.iter().zip(1..) {

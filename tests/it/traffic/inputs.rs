@@ -264,9 +264,10 @@ mod following {
             }
             list.expect(24);
             let stderr = list.interrupt();
-            let expected = match replaces {
-                true => "the file was replaced by another of the same name",
-                false => "the file was truncated from",
+            let expected = if replaces {
+                "the file was replaced by another of the same name"
+            } else {
+                "the file was truncated from"
             };
             assert!(stderr.contains(expected), "{stderr}");
         }

@@ -176,9 +176,10 @@ fn capture<'a>(packets: impl IntoIterator<Item = &'a Packet>, snap: usize) -> Ve
     let mut file = b"\xd4\xc3\xb2\xa1\x02\0\x04\0\0\0\0\0\0\0\0\0\xff\xff\0\0\x65\0\0\0".to_vec();
     for (n, packet) in packets.into_iter().enumerate() {
         let (client, server) = ([10, 0, 0, 2], [10, 0, 0, 1]);
-        let (source, destination, ports) = match packet.from_client {
-            true => (client, server, [40_000_u16, 9092]),
-            false => (server, client, [9092, 40_000]),
+        let (source, destination, ports) = if packet.from_client {
+            (client, server, [40_000_u16, 9092])
+        } else {
+            (server, client, [9092, 40_000])
         };
         let len = 40 + packet.payload.len();
         let mut ip = vec![0x45, 0];
@@ -472,9 +473,12 @@ fn resynchronises_after_a_gap_in_a_body_or_size_prefix() {
     let kept: Vec<&Packet> = conn
         .packets
         .iter()
-        .filter(|packet| match packet.from_client {
-            true => packet.at != lost_request || packet.payload.is_empty(),
-            false => !(middle..middle + 14_000).contains(&packet.at) && packet.at != end,
+        .filter(|packet| {
+            if packet.from_client {
+                packet.at != lost_request || packet.payload.is_empty()
+            } else {
+                !(middle..middle + 14_000).contains(&packet.at) && packet.at != end
+            }
         })
         .collect();
     let found = found(&conn, &kept, 65535);

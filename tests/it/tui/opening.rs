@@ -94,9 +94,10 @@ fn a_path_opens_however_it_is_pasted() {
     ];
     for text in texts {
         for is_bracketed in [true, false] {
-            match is_bracketed {
-                true => paste(&mut terminal, &text),
-                false => terminal.send(&text),
+            if is_bracketed {
+                paste(&mut terminal, &text)
+            } else {
+                terminal.send(&text)
             }
             terminal.wait_for("exchange 1 of 74");
             terminal.send("\x1b");

@@ -100,9 +100,10 @@ type CellStyle = (String, String, bool);
 fn style(cell: &Cell) -> CellStyle {
     let (foreground, background) = (colour(cell.fg, FOREGROUND), colour(cell.bg, BACKGROUND));
     let bold = cell.modifier.contains(Modifier::BOLD);
-    match cell.modifier.contains(Modifier::REVERSED) {
-        true => (background, foreground, bold),
-        false => (foreground, background, bold),
+    if cell.modifier.contains(Modifier::REVERSED) {
+        (background, foreground, bold)
+    } else {
+        (foreground, background, bold)
     }
 }
 

@@ -45,9 +45,10 @@ fn rename_all(partitions: &mut BTreeSet<(Box<str>, i32)>, index: &Index) {
     let inferred = partitions.iter().filter_map(|(topic, _)| index.inferred_name(topic));
     let inferred = BTreeSet::from_iter(inferred);
     let renamed = std::mem::take(partitions).into_iter().map(|(mut topic, partition)| {
-        match inferred.contains(&*topic) {
-            true => topic = format!("{topic}{INFERRED_MARK}").into(),
-            false => rename(&mut topic, index),
+        if inferred.contains(&*topic) {
+            topic = format!("{topic}{INFERRED_MARK}").into()
+        } else {
+            rename(&mut topic, index)
         }
         (topic, partition)
     });

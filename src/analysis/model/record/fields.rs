@@ -59,10 +59,7 @@ pub(crate) enum RecordValue<'a> {
 
 impl<'a> RecordValue<'a> {
     pub(crate) fn of_part(part: ExactPart<'a>) -> RecordValue<'a> {
-        match part.has_long_number() {
-            true => RecordValue::Exact(part),
-            false => RecordValue::Json(part.json),
-        }
+        if part.has_long_number() { RecordValue::Exact(part) } else { RecordValue::Json(part.json) }
     }
 }
 

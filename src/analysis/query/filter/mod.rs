@@ -259,10 +259,7 @@ fn evaluate<'r>(
     let mut scope = context.new_inner_scope();
     scope.set_variable_resolver(variables);
     let value = Value::resolve_val(expr, &scope).map_err(|error| {
-        match comparisons::is_unusable_value(&error) {
-            true => Failure::Unusable,
-            false => Failure::Missing,
-        }
+        if comparisons::is_unusable_value(&error) { Failure::Unusable } else { Failure::Missing }
     })?;
     value.downcast_ref::<CelBool>().map(|value| *value.inner()).ok_or(Failure::Missing)
 }

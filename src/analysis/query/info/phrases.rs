@@ -40,9 +40,10 @@ impl Sides<'_> {
 
     /// The partitions of a message, or its topics if it names no partition.
     pub(super) fn subjects(self, message: &Digest) -> String {
-        match message.partitions.is_empty() {
-            true => listed(&message.topics),
-            false => self.partitions(&message.partitions),
+        if message.partitions.is_empty() {
+            listed(&message.topics)
+        } else {
+            self.partitions(&message.partitions)
         }
     }
 

@@ -87,18 +87,22 @@ fn has_decode_flags(args: &DiffArgs) -> bool {
 }
 
 pub(super) fn reject_decode_flags(args: &DiffArgs) -> anyhow::Result<()> {
-    match has_decode_flags(args) {
-        true => Err(anyhow!("--as, --api and --version apply only to hex text or raw bytes")),
-        false => Ok(()),
+    if has_decode_flags(args) {
+        Err(anyhow!("--as, --api and --version apply only to hex text or raw bytes"))
+    } else {
+        Ok(())
     }
 }
 
 fn parse_operands(args: &DiffArgs) -> anyhow::Result<[Operand; 2]> {
     let number = |text: &std::ffi::OsString| text.to_str()?.parse::<usize>().ok();
     let path = |text: &std::ffi::OsString| PathBuf::from(text);
-    let entire_input = |text: &std::ffi::OsString| match Sniffed::of(Path::new(text)).is_paste() {
-        true => Operand::Paste(path(text)),
-        false => Operand::Capture(path(text), None),
+    let entire_input = |text: &std::ffi::OsString| {
+        if Sniffed::of(Path::new(text)).is_paste() {
+            Operand::Paste(path(text))
+        } else {
+            Operand::Capture(path(text), None)
+        }
     };
     match args.operands.as_slice() {
         [file, n, m] if number(n).is_some() && number(m).is_some() => {
@@ -125,9 +129,10 @@ fn compare(
     let [from, to] = match pair {
         [Some(from), Some(to)] => [from, to],
         [Some(unmatched), None] | [None, Some(unmatched)] => {
-            match args.json {
-                true => output.json(&json!({ "type": "alone", "message": unmatched.name }))?,
-                false => output.line(format_args!("{}: has no counterpart\n", unmatched.name))?,
+            if args.json {
+                output.json(&json!({ "type": "alone", "message": unmatched.name }))?
+            } else {
+                output.line(format_args!("{}: has no counterpart\n", unmatched.name))?
             }
             return Ok(true);
         }

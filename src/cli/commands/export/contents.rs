@@ -27,9 +27,10 @@ impl Contents {
         preferred: &[Entry],
     ) -> Contents {
         let entries = overview.map(|it| it.entries.as_slice()).unwrap_or_default();
-        let selected: HashSet<usize> = match entries.is_empty() && preferred.is_empty() {
-            true => HashSet::new(),
-            false => numbers.iter().copied().collect(),
+        let selected: HashSet<usize> = if entries.is_empty() && preferred.is_empty() {
+            HashSet::new()
+        } else {
+            numbers.iter().copied().collect()
         };
         let evidence = |entries| {
             html::listed_exchanges(entries).map(|n| n as usize).filter(|n| selected.contains(n))
@@ -63,9 +64,10 @@ impl Contents {
 
     /// The HTML id of the exchange's messages, or else of its row.
     pub(super) fn anchor(&self, n: usize) -> Option<String> {
-        match self.includes(n) {
-            true => Some(format!("x{n}")),
-            false => self.listed_set.contains(&n).then(|| html::row_anchor(n)),
+        if self.includes(n) {
+            Some(format!("x{n}"))
+        } else {
+            self.listed_set.contains(&n).then(|| html::row_anchor(n))
         }
     }
 }

@@ -303,10 +303,7 @@ impl SelectedExchanges<'_> {
                     document.open(out, &title, &self.facts(name, &index))?;
                     let overview = (format == ExportFormat::Html)
                         .then(|| contents::overview(self.session, &index, numbers, entries));
-                    let max_rows = match self.args.wide {
-                        true => usize::MAX,
-                        false => MAX_LISTED_ROWS,
-                    };
+                    let max_rows = if self.args.wide { usize::MAX } else { MAX_LISTED_ROWS };
                     let preferred = match (&self.finding, &overview, self.args.messages) {
                         (Some(finding), ..) => slice::from_ref(&finding.entry),
                         (None, Some(overview), None) => &overview.entries,
@@ -382,10 +379,11 @@ impl SelectedExchanges<'_> {
                 Some(self.open(&exchange, side)?.tree)
             },
             truncation: self.args.truncation(),
-            segments: match self.args.redact {
+            segments: if self.args.redact {
                 // The findings are those of a copy, whose packets have other numbers.
-                true => Vec::new(),
-                false => contents::segments(self.session, index, &overview.entries),
+                Vec::new()
+            } else {
+                contents::segments(self.session, index, &overview.entries)
             },
         };
         overview.write(out, &links)

@@ -49,9 +49,10 @@ impl SelectedFinding {
     /// Describes the finding at the top of a document. Its text may quote what redaction removes.
     pub(super) fn fact(&self, args: &ExportArgs) -> Fact {
         let headline = Headline::of(&self.entry);
-        match args.redact {
-            true => Fact::new("Finding", headline.kind),
-            false => Fact::new("Finding", format!("{headline}: {}", self.entry.message())),
+        if args.redact {
+            Fact::new("Finding", headline.kind)
+        } else {
+            Fact::new("Finding", format!("{headline}: {}", self.entry.message()))
         }
     }
 
@@ -63,10 +64,7 @@ impl SelectedFinding {
         output: &mut Output,
     ) -> anyhow::Result<()> {
         pcap::warn_of_unused_flags(args, output);
-        let payloads = match args.redact {
-            true => Payloads::Redacted,
-            false => Payloads::Original,
-        };
+        let payloads = if args.redact { Payloads::Redacted } else { Payloads::Original };
         let options = WriteOptions::default();
         let excerpt = excerpt_of(session, &self.all, &self.entry, payloads, options)?;
         let headline = self.headline();

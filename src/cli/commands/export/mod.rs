@@ -132,10 +132,7 @@ impl ExportArgs {
     }
 
     fn truncation(&self) -> Truncation {
-        match self.wide {
-            true => Truncation::Wide,
-            false => Truncation::Short,
-        }
+        if self.wide { Truncation::Wide } else { Truncation::Short }
     }
 
     fn target<'o>(&self, output: &'o mut Output) -> anyhow::Result<Target<'o>> {

@@ -20,9 +20,10 @@ pub(super) fn write(
 ) -> anyhow::Result<()> {
     let index = session.index();
     let index = &*index;
-    let chunks: Vec<&[usize]> = match columns.decodes() {
-        true => numbers.chunks(DECODED_CHUNK_ROWS).collect(),
-        false => numbers.chunks(CHUNK_ROWS).collect(),
+    let chunks: Vec<&[usize]> = if columns.decodes() {
+        numbers.chunks(DECODED_CHUNK_ROWS).collect()
+    } else {
+        numbers.chunks(CHUNK_ROWS).collect()
     };
     let fill = |(): &mut (), chunk: usize, rows: &mut ParquetRows| {
         let numbers = chunks.get(chunk).copied().unwrap_or_default();

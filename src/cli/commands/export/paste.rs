@@ -185,9 +185,10 @@ fn write(
         };
         document.open(out, &title, &[Fact::new("From", &name)])?;
         for (number, message) in (1..).zip(&messages) {
-            let (anchor, title) = match is_single {
-                true => (String::new(), String::new()),
-                false => (format!("m{number}"), message.title.clone()),
+            let (anchor, title) = if is_single {
+                (String::new(), String::new())
+            } else {
+                (format!("m{number}"), message.title.clone())
             };
             document.message(out, &message.sheet(anchor, title, args.truncation()), 2)?;
         }

@@ -131,10 +131,7 @@ pub(super) fn write_excerpt(
     output: &mut Output,
 ) -> anyhow::Result<()> {
     let selected = exchanges(session, numbers);
-    let secrets = match args.show_secrets {
-        true => CarriedSecrets::Keep,
-        false => CarriedSecrets::LeaveOut,
-    };
+    let secrets = if args.show_secrets { CarriedSecrets::Keep } else { CarriedSecrets::LeaveOut };
     let mut target = args.target(output)?;
     excerpt.write(&mut target, secrets)?;
     target.finish()?;

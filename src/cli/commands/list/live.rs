@@ -125,10 +125,7 @@ struct OverdueRows {
 
 impl OverdueRows {
     fn add(&mut self, exchange: &Exchange, is_printed: bool) {
-        let rows = match exchange.answered {
-            true => &mut self.expecting,
-            false => &mut self.one_way,
-        };
+        let rows = if exchange.answered { &mut self.expecting } else { &mut self.one_way };
         rows.push_back(OverdueRow {
             n: exchange.n as usize,
             is_printed,
@@ -154,10 +151,7 @@ impl OverdueRows {
                 Some(exchange) if row.has_changed(&exchange) => {
                     let is_final = !may_change(&exchange);
                     let is_printed = row.is_printed || writer.matches(session, &index, &exchange);
-                    let list = match row.is_printed {
-                        true => &mut reprinted,
-                        false => &mut first_printed,
-                    };
+                    let list = if row.is_printed { &mut reprinted } else { &mut first_printed };
                     list.push(exchange);
                     (row.is_printed, row.was_complete) = (is_printed, true);
                     !is_final

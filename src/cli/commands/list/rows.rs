@@ -21,9 +21,10 @@ const CHUNK_ROWS: usize = 1_000;
 
 /// The width to fit rows to; `None` if unlimited.
 fn max_width(args: &ListArgs, output: &Output) -> Option<usize> {
-    match output.is_terminal() && !args.wide {
-        true => terminal::size().ok().map(|(width, _)| width.into()),
-        false => None,
+    if output.is_terminal() && !args.wide {
+        terminal::size().ok().map(|(width, _)| width.into())
+    } else {
+        None
     }
 }
 
@@ -212,18 +213,16 @@ impl RowWriter {
     ) -> anyhow::Result<()> {
         let index = session.index();
         let index = &*index;
-        let numbers = match self.selection.is_all() {
-            true => RowNumbers::UpTo(index.len()),
-            false => RowNumbers::Selected(self.selection.numbers(session, index)),
+        let numbers = if self.selection.is_all() {
+            RowNumbers::UpTo(index.len())
+        } else {
+            RowNumbers::Selected(self.selection.numbers(session, index))
         };
         if numbers.len() == 0 {
             return Ok(());
         }
         let is_table = matches!(self.format, RowFormat::Table(_) | RowFormat::ColumnTable(_));
-        let days = match is_table {
-            true => date_range(index, &numbers),
-            false => None,
-        };
+        let days = if is_table { date_range(index, &numbers) } else { None };
         if days.is_some() && !self.has_custom_columns {
             self.format = RowFormat::columns(ColumnTable::dated(self.width));
         }

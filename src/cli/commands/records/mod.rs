@@ -93,10 +93,7 @@ fn write(
         }
         None => inputs.check_stdout()?,
     }
-    let secrecy = match args.show_secrets {
-        true => Secrecy::Show,
-        false => Secrecy::Hide,
-    };
+    let secrecy = if args.show_secrets { Secrecy::Show } else { Secrecy::Hide };
     let defaults = RecordDefaults {
         is_table: is_table(args),
         has_fixed_columns: args.csv || args.parquet.is_some(),

@@ -87,9 +87,10 @@ impl Selection<'_> {
         let (mut totals, mut result) = (Totals::default(), Ok(()));
         source.windows(&mut |window| {
             result = self.stream_window(&window, empty, deliver, &mut totals);
-            match result.is_ok() && totals.n_rows < self.limit {
-                true => ControlFlow::Continue(()),
-                false => ControlFlow::Break(()),
+            if result.is_ok() && totals.n_rows < self.limit {
+                ControlFlow::Continue(())
+            } else {
+                ControlFlow::Break(())
             }
         });
         result.map(|()| totals)
@@ -129,11 +130,8 @@ impl Selection<'_> {
             }
             deliver(&mut part.rows)?;
             is_limit_reached = totals.n_rows >= self.limit;
-            match is_limit_reached {
-                // Only an error stops the workers.
-                true => Err(io::ErrorKind::Other.into()),
-                false => Ok(()),
-            }
+            // Only an error stops the workers.
+            if is_limit_reached { Err(io::ErrorKind::Other.into()) } else { Ok(()) }
         };
         let result = write_in_order_on(MAX_THREADS, window.n_chunks, || (), new_part, fill, write);
         if is_limit_reached { Ok(()) } else { result }

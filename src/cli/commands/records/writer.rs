@@ -42,9 +42,10 @@ impl Writer {
         output: &Output,
     ) -> anyhow::Result<Writer> {
         let list = args.columns.as_deref();
-        let columns = match args.raw {
-            true => RecordColumn::list(list, RecordField::Value),
-            false => defaults.columns(list),
+        let columns = if args.raw {
+            RecordColumn::list(list, RecordField::Value)
+        } else {
+            defaults.columns(list)
         };
         let columns = columns.context("--columns")?;
         let text = if let Some(path) = &args.parquet {

@@ -79,16 +79,14 @@ impl ShowArgs {
             return Ok((inputs, ranges));
         }
         if self.connection.is_some() {
-            return match ranges.is_empty() {
-                true => Ok((inputs, ranges)),
-                false => Err(anyhow!("--connection cannot be used with exchange numbers")),
+            return if ranges.is_empty() {
+                Ok((inputs, ranges))
+            } else {
+                Err(anyhow!("--connection cannot be used with exchange numbers"))
             };
         }
         let has_filter = self.filter.filter.is_some();
-        let needed = match has_filter {
-            true => NumberPolicy::Optional,
-            false => NumberPolicy::Required,
-        };
+        let needed = if has_filter { NumberPolicy::Optional } else { NumberPolicy::Required };
         let (inputs, mut ranges) = exchange_numbers::split(&self.inputs_and_numbers, needed)?;
         if inputs.is_empty() || (ranges.is_empty() && !has_filter) {
             return Err(anyhow!(

@@ -169,9 +169,10 @@ impl Printer<'_> {
                     if args.show_secrets {
                         opened.tree.set_secrecy(Secrecy::Show);
                     }
-                    match args.json {
-                        true => self.message_json(out, &opened, segments.map(Vec::as_slice))?,
-                        false => self.message_text(out, &opened, segments.map(Vec::as_slice))?,
+                    if args.json {
+                        self.message_json(out, &opened, segments.map(Vec::as_slice))?
+                    } else {
+                        self.message_text(out, &opened, segments.map(Vec::as_slice))?
                     }
                 }
                 None if args.json => {}

@@ -146,9 +146,10 @@ fn format_row(cells: [&str; 9]) -> String {
     ];
     let mut line = String::new();
     for (cell, (width, is_number)) in cells.into_iter().zip(WIDTHS) {
-        let _ = match is_number {
-            true => write!(line, "{cell:>width$}  "),
-            false => write!(line, "{cell:width$}  "),
+        let _ = if is_number {
+            write!(line, "{cell:>width$}  ")
+        } else {
+            write!(line, "{cell:width$}  ")
         };
     }
     line.truncate(line.trim_end().len());

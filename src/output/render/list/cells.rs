@@ -260,9 +260,10 @@ pub(super) fn push_joined<T>(
 
 /// Appends text from the wire, allocating only if it needs escaping.
 fn push_escaped(out: &mut Vec<u8>, text: &str) {
-    match is_plain(text) {
-        true => out.extend_from_slice(text.as_bytes()),
-        false => out.extend_from_slice(escape_str(text).as_bytes()),
+    if is_plain(text) {
+        out.extend_from_slice(text.as_bytes())
+    } else {
+        out.extend_from_slice(escape_str(text).as_bytes())
     }
 }
 

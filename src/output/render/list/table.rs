@@ -145,9 +145,10 @@ impl ColumnTable {
         len: usize,
         nth: impl Fn(usize) -> Option<Exchange>,
     ) {
-        let max_rows = match self.columns.iter().any(Column::is_decoded) {
-            true => MAX_DECODED_ROWS,
-            false => MAX_SAMPLED_ROWS,
+        let max_rows = if self.columns.iter().any(Column::is_decoded) {
+            MAX_DECODED_ROWS
+        } else {
+            MAX_SAMPLED_ROWS
         };
         let widest = self.spacing.max_width.map_or(MAX_ALIGNED_WIDTH, |_| usize::MAX);
         let mut cell = Vec::new();
@@ -421,9 +422,10 @@ mod tests {
             let mut cell = Vec::new();
             push_cell(&mut cell, column.field().unwrap(), index, exchange);
             let cell = String::from_utf8(cell).unwrap();
-            row += &match column.is_number {
-                false => format!("{cell:<width$}  "),
-                true => format!("{cell:>width$}  "),
+            row += &if !column.is_number {
+                format!("{cell:<width$}  ")
+            } else {
+                format!("{cell:>width$}  ")
             };
         }
         row.trim_end_matches(' ').to_owned() + "\n"

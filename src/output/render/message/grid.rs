@@ -64,9 +64,12 @@ pub(super) fn grid_up_to(
     let width = label_width(bytes.len());
     let full_width = width + 1 + 4 * BYTES_PER_ROW + "  ||".len();
     let has_ascii = fitted_width(truncation).is_none_or(|columns| columns >= full_width);
-    let style_of = |at, section| match tree.is_faulty_byte(buffer, at) {
-        true => palette.severity(tree.fault_severity()),
-        false => palette.section(section),
+    let style_of = |at, section| {
+        if tree.is_faulty_byte(buffer, at) {
+            palette.severity(tree.fault_severity())
+        } else {
+            palette.section(section)
+        }
     };
     let dim = palette.dim();
     write!(out, "{dim}{:width$} ", "")?;

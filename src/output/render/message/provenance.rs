@@ -72,9 +72,10 @@ pub fn json(session: &Session, message: &ReassembledMessage) -> Json {
 /// Describes the source of byte `at` of a message, which must lie within `origin`.
 pub fn byte(origin: &Origin, at: usize, file: &str) -> String {
     let offset = origin.offset + at.saturating_sub(origin.range.start) as u64;
-    let in_file = match origin.packet_in_file == origin.packet {
-        true => String::new(),
-        false => format!(" ({} in its file)", origin.packet_in_file),
+    let in_file = if origin.packet_in_file == origin.packet {
+        String::new()
+    } else {
+        format!(" ({} in its file)", origin.packet_in_file)
     };
     format!(
         "packet {}{in_file}, {}, byte {offset} of {}",

@@ -128,9 +128,10 @@ impl Widths {
         let room = width.min(MAX_FIELDS_WIDTH).saturating_sub(place + gaps);
         let (min_type, max_type) = TYPE_WIDTHS;
         let ty = of(TreeColumn::Type, (room.saturating_sub(35) / 4).clamp(min_type, max_type));
-        let name = match columns.contains(&TreeColumn::Value) {
-            true => room / 2 + 1,
-            false => room.saturating_sub(ty),
+        let name = if columns.contains(&TreeColumn::Value) {
+            room / 2 + 1
+        } else {
+            room.saturating_sub(ty)
         };
         let name = of(TreeColumn::Name, name.min(MAX_NAME_WIDTH));
         Widths { name, ty, value: of(TreeColumn::Value, room.saturating_sub(name + ty)), place }
@@ -236,9 +237,10 @@ impl TreeFormat {
         let lacking = needed.max().unwrap_or(0).saturating_sub(name.len());
         let gained = lacking.min(value.len().saturating_sub(MIN_VALUE_WIDTH));
         let fits = |&depth: &usize| indent(depth) + MIN_NAME_WIDTH <= name.len() + gained;
-        self.max_depth = Some(match gained == lacking {
-            true => usize::MAX,
-            false => (1..name.len() + gained).take_while(fits).count(),
+        self.max_depth = Some(if gained == lacking {
+            usize::MAX
+        } else {
+            (1..name.len() + gained).take_while(fits).count()
         });
         for (_, cells) in &mut self.columns {
             for edge in [&mut cells.start, &mut cells.end] {

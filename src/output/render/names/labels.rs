@@ -14,9 +14,8 @@ pub(super) type Labels = Vec<String>;
 
 /// The labels of the sorted `names` for `width`.
 pub(super) fn labels(names: &[Name], width: usize) -> Labels {
-    let mut labels = Labels::from_iter(names.iter().map(|name| match name.text.width() > width {
-        true => name.shortened(width, &[]),
-        false => String::new(),
+    let mut labels = Labels::from_iter(names.iter().map(|name| {
+        if name.text.width() > width { name.shortened(width, &[]) } else { String::new() }
     }));
     let mut pins: HashMap<usize, Vec<usize>> = HashMap::default();
     let mut groups = collisions(&labels);
@@ -74,8 +73,11 @@ fn collisions(labels: &Labels) -> Vec<Vec<usize>> {
 fn excerpts(name: &str, width: usize) -> impl Iterator<Item = String> {
     let ends = name.char_indices().rev().filter_map(|(at, _)| name.get(at..));
     let ends = ends.skip_while(move |end| end.len() + 1 < width);
-    ends.map(move |end| match end.len() == name.len() {
-        true => cut_to_width(end, width),
-        false => cut_to_width(&format!("…{end}"), width),
+    ends.map(move |end| {
+        if end.len() == name.len() {
+            cut_to_width(end, width)
+        } else {
+            cut_to_width(&format!("…{end}"), width)
+        }
     })
 }

@@ -101,9 +101,10 @@ impl Name {
                 continue;
             }
             let part = self.part(word, pin, cut);
-            match follows_word && part.start == word.range.start {
-                true => out.push_str(self.text.get(end..part.start).unwrap_or_default()),
-                false => out.push('…'),
+            if follows_word && part.start == word.range.start {
+                out.push_str(self.text.get(end..part.start).unwrap_or_default())
+            } else {
+                out.push('…')
             }
             (end, follows_word) = (part.end, part.end == word.range.end);
             out.push_str(self.text.get(part).unwrap_or_default());

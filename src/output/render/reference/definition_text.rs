@@ -47,10 +47,7 @@ fn field(object: &Map<String, Json>, indent: usize) -> String {
         if !first {
             line.push(',');
             let breaks = key == "about";
-            line.push_str(&match breaks {
-                true => format!("\n{:indent$}  ", ""),
-                false => " ".to_owned(),
-            });
+            line.push_str(&if breaks { format!("\n{:indent$}  ", "") } else { " ".to_owned() });
         }
         line.push_str(&format!("\"{key}\": {text}"));
         first = false;

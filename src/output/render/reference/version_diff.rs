@@ -162,9 +162,10 @@ impl VersionDiff {
         if facts.is_empty() {
             return Ok(());
         }
-        let heading = match self.from <= self.to {
-            true => "Changes in these versions",
-            false => "Changes lost by downgrading",
+        let heading = if self.from <= self.to {
+            "Changes in these versions"
+        } else {
+            "Changes lost by downgrading"
         };
         let bold = palette.title();
         writeln!(out, "\n{bold}{heading}{bold:#}")?;

@@ -169,11 +169,13 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
 
 /// Lists the first periods, e.g. `08:13:24.102 to 08:13:30.311, 08:13:41.007 to 08:13:47.120`.
 fn periods_text(periods: &[Period]) -> Option<String> {
-    let listed =
-        periods.iter().take(LISTED_PERIODS).map(|&Period { start, end }| match start == end {
-            true => time_of_day(start),
-            false => format!("{} to {}", time_of_day(start), time_of_day(end)),
-        });
+    let listed = periods.iter().take(LISTED_PERIODS).map(|&Period { start, end }| {
+        if start == end {
+            time_of_day(start)
+        } else {
+            format!("{} to {}", time_of_day(start), time_of_day(end))
+        }
+    });
     let listed = Vec::from_iter(listed).join(", ");
     let end = periods.last()?.end;
     Some(match periods.len().saturating_sub(LISTED_PERIODS) {

@@ -25,9 +25,8 @@ pub(crate) fn fit_columns(
 ) -> Vec<(usize, usize)> {
     let mut shown = Vec::from_iter(columns.iter().enumerate());
     let total = |shown: &[(usize, &ColumnWidth)], is_preferred| {
-        let widths = shown.iter().map(|(_, column)| match is_preferred {
-            true => column.preferred.max(column.min) + gap,
-            false => column.min + gap,
+        let widths = shown.iter().map(|(_, column)| {
+            if is_preferred { column.preferred.max(column.min) + gap } else { column.min + gap }
         });
         widths.sum::<usize>().saturating_sub(gap)
     };

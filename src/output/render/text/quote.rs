@@ -52,10 +52,7 @@ pub(in crate::output::render) fn markdown_code(text: &str) -> String {
     }
     let ticks = "`".repeat(longest_run(&text, '`') + 1);
     // Pad, or a backtick at either end would join the delimiter and a space would be stripped.
-    let space = match text.starts_with(['`', ' ']) || text.ends_with(['`', ' ']) {
-        true => " ",
-        false => "",
-    };
+    let space = if text.starts_with(['`', ' ']) || text.ends_with(['`', ' ']) { " " } else { "" };
     format!("{ticks}{space}{text}{space}{ticks}")
 }
 
@@ -78,18 +75,17 @@ pub fn csv_text(text: &str) -> String {
             0 => cell,
             _ => cell.trim_start_matches(['"', ' ']),
         };
-        match start.starts_with(signs) {
-            true => format!("'{cell}"),
-            false => cell.to_owned(),
-        }
+        if start.starts_with(signs) { format!("'{cell}") } else { cell.to_owned() }
     });
-    let text = match text.contains(';') || text.starts_with(signs) {
-        true => cells.collect::<Vec<_>>().join(";"),
-        false => text,
+    let text = if text.contains(';') || text.starts_with(signs) {
+        cells.collect::<Vec<_>>().join(";")
+    } else {
+        text
     };
-    match text.contains(['"', ',', ';']) || text.starts_with(' ') || text.ends_with(' ') {
-        true => format!("\"{}\"", text.replace('"', "\"\"")),
-        false => text,
+    if text.contains(['"', ',', ';']) || text.starts_with(' ') || text.ends_with(' ') {
+        format!("\"{}\"", text.replace('"', "\"\""))
+    } else {
+        text
     }
 }
 

@@ -53,9 +53,10 @@ pub(crate) fn cut_between_facts(text: &str, width: usize) -> String {
     let is_in_word = after.starts_with(char::is_lowercase)
         || number.matches('-').count() > 1
         || before.ends_with(char::is_alphabetic) && number.starts_with(char::is_numeric);
-    match lost.contains(char::is_numeric) && !is_in_word && number.len() <= MAX_FACT_LEN {
-        true => format!("{before}…"),
-        false => cut,
+    if lost.contains(char::is_numeric) && !is_in_word && number.len() <= MAX_FACT_LEN {
+        format!("{before}…")
+    } else {
+        cut
     }
 }
 
@@ -76,9 +77,10 @@ pub(crate) fn split_to_width(mut text: &str, width: usize) -> impl Iterator<Item
 /// The display width of UTF-8 text.
 #[inline]
 pub fn width_of(text: &[u8]) -> usize {
-    match text.is_ascii() {
-        true => text.len(),
-        false => std::str::from_utf8(text).map_or(text.len(), UnicodeWidthStr::width),
+    if text.is_ascii() {
+        text.len()
+    } else {
+        std::str::from_utf8(text).map_or(text.len(), UnicodeWidthStr::width)
     }
 }
 

@@ -91,10 +91,8 @@ impl Batch<'_> {
             return Some(wrong_size(SizeField::Batch, self.header.batch_length(), input_end));
         }
         let records = self.bytes.get(BATCH_HEADER_LEN..end?)?;
-        let evidence = match is_thorough && self.crc_matches(end?) {
-            true => Evidence::Checksum,
-            false => Evidence::None,
-        };
+        let evidence =
+            if is_thorough && self.crc_matches(end?) { Evidence::Checksum } else { Evidence::None };
         let is_uncompressed = self.header.attributes().codec_number() == 0;
         let mistake =
             is_uncompressed.then(|| record_layout::diagnose(self.header, records, evidence));
@@ -160,9 +158,10 @@ fn wrong_size(field: SizeField, stored: i32, len: usize) -> Mistake {
         _ if stored == 0 => "it was never filled in",
         _ => "the rest of the entry matches that length",
     };
-    let message = match i64::from(stored.swap_bytes()) == actual as i64 {
-        true => format!("{name} is little-endian, expected {actual} in big-endian"),
-        false => format!("{name} is {stored}, expected {actual}: {cause}"),
+    let message = if i64::from(stored.swap_bytes()) == actual as i64 {
+        format!("{name} is little-endian, expected {actual} in big-endian")
+    } else {
+        format!("{name} is {stored}, expected {actual}: {cause}")
     };
     Mistake::replacing(size_edit(LENGTH_AT..LOG_OVERHEAD, actual), message)
 }

@@ -184,9 +184,10 @@ impl Flexibility {
         let is_both = self.has_no_correct_lengths
             && self.has_no_correct_tags
             && self.n_wrong_lengths.min(self.n_wrong_tags) > 0;
-        let is_all = match is_tags {
-            true => self.has_no_correct_tags && self.n_wrong_tags > 1,
-            false => self.has_no_correct_lengths && self.n_wrong_lengths > 1,
+        let is_all = if is_tags {
+            self.has_no_correct_tags && self.n_wrong_tags > 1
+        } else {
+            self.has_no_correct_lengths && self.n_wrong_lengths > 1
         };
         Some(match (is_tags, is_flexible) {
             (_, true) if is_both => {

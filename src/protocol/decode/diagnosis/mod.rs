@@ -55,9 +55,10 @@ pub fn diagnose(catalogue: &'static Catalogue, subject: Subject, bytes: &[u8]) -
 /// Returns the repair for standalone batches or messages. Unlike in a `records` field, bytes before
 /// the first batch are no mistake: they are the end of whatever it was copied from.
 pub(crate) fn diagnose_records(bytes: &[u8]) -> Option<Repair> {
-    match displaced_magic(bytes).is_some_and(|at| at > MAGIC_AT) {
-        true => text_mode::diagnose_records(bytes),
-        false => diagnose_records_field(bytes),
+    if displaced_magic(bytes).is_some_and(|at| at > MAGIC_AT) {
+        text_mode::diagnose_records(bytes)
+    } else {
+        diagnose_records_field(bytes)
     }
 }
 

@@ -172,9 +172,10 @@ pub(crate) fn differences(repairs: &[Repair]) -> (Vec<String>, Vec<String>) {
             continue;
         };
         let is_worded_alike = |it: &Fault| it.brief == first.brief && !it.is_same(first);
-        let mut summary = match repairs.iter().flat_map(|it| &it.faults).any(is_worded_alike) {
-            true => format!("at 0x{:04x}, {}", first.span.at, first.message),
-            false => first.brief.clone(),
+        let mut summary = if repairs.iter().flat_map(|it| &it.faults).any(is_worded_alike) {
+            format!("at 0x{:04x}, {}", first.span.at, first.message)
+        } else {
+            first.brief.clone()
         };
         more.iter().for_each(|fault| summary += &format!("; {}", fault.brief));
         summaries.push(summary);

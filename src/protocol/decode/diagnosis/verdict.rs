@@ -99,11 +99,10 @@ impl Case<'_> {
         is_budget_spent: bool,
     ) -> Option<Repair> {
         let end = reading.end();
-        let conclusion = match is_budget_spent {
-            true => {
-                format!("the search reached its limit, so the bytes from 0x{end:04x} on are unread")
-            }
-            false => format!("no reading explains the bytes from 0x{end:04x} on"),
+        let conclusion = if is_budget_spent {
+            format!("the search reached its limit, so the bytes from 0x{end:04x} on are unread")
+        } else {
+            format!("no reading explains the bytes from 0x{end:04x} on")
         };
         let repair =
             match reading.has_deviations().then(|| self.repair(reading, opening, &[])).flatten() {
@@ -197,10 +196,11 @@ impl Case<'_> {
     fn fix_of(&self, reading: &Parse<'_>, opening: &Opening, changes: Vec<Change>) -> Fix {
         let (len, size) = (self.bytes.len(), self.size_prefix(reading, opening, &changes));
         let loss = self.loss(reading, size, &changes);
-        let doubt = match reading.lacks_identity() {
-            true => Some(Doubt::InventsValue),
-            false => (!changes.is_empty() && reading.contradicts_request())
-                .then_some(Doubt::ContradictsRequest),
+        let doubt = if reading.lacks_identity() {
+            Some(Doubt::InventsValue)
+        } else {
+            (!changes.is_empty() && reading.contradicts_request())
+                .then_some(Doubt::ContradictsRequest)
         };
         let key = opening.key_fault.iter().map(|(_, edit)| edit.clone());
         let mut edits = Vec::from_iter(key.chain(changes.into_iter().map(|change| change.edit)));

@@ -331,9 +331,10 @@ fn zero_count(plan: &FieldPlan) -> String {
 }
 
 fn correct_length(plan: &FieldPlan, len: i64) -> String {
-    match plan.compact {
-        true => format!("an unsigned varint of n+1 ({})", len + 1),
-        false => format!("an int{} ({len})", 8 * plan.width()),
+    if plan.compact {
+        format!("an unsigned varint of n+1 ({})", len + 1)
+    } else {
+        format!("an int{} ({len})", 8 * plan.width())
     }
 }
 

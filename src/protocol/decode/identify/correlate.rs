@@ -203,9 +203,10 @@ impl PasteCorrelator {
 
     /// Records `content` as a request if it is a valid one or, when truncated, starts like one.
     fn record_request(&mut self, content: &[u8], is_truncated: bool) -> bool {
-        let is_request = match is_truncated {
-            true => request_body(self.catalogue, content).is_some(),
-            false => self.is_request(content),
+        let is_request = if is_truncated {
+            request_body(self.catalogue, content).is_some()
+        } else {
+            self.is_request(content)
         };
         if is_request {
             self.expect_response(content);

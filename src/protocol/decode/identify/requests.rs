@@ -126,9 +126,10 @@ impl SeenRequest {
     /// The values of this request that decoding its response needs, such as a group's protocol type.
     pub(crate) fn context(&self) -> Context {
         let (framing, bytes) = self.message();
-        match has_response_context(self.api) {
-            true => response_context(Catalogue::current(), framing, bytes),
-            false => Context::default(),
+        if has_response_context(self.api) {
+            response_context(Catalogue::current(), framing, bytes)
+        } else {
+            Context::default()
         }
     }
 

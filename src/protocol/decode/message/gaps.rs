@@ -41,9 +41,10 @@ impl<S: Sink> Walker<'_, S> {
             let _ = cursor.take(window.at() - cursor.at());
             read?;
         }
-        match plan.flexible {
-            true => self.until_gap(cursor, |walker, front| walker.tagged_fields(Some(plan), front)),
-            false => Ok(()),
+        if plan.flexible {
+            self.until_gap(cursor, |walker, front| walker.tagged_fields(Some(plan), front))
+        } else {
+            Ok(())
         }
     }
 }
@@ -51,10 +52,7 @@ impl<S: Sink> Walker<'_, S> {
 /// Whether the field handles gaps itself. Records and arrays of structs do, provided that their
 /// length is in `front`.
 fn handles_gaps(field: &FieldPlan, mut front: Cursor<'_>) -> bool {
-    let has_length = match field.compact {
-        true => front.uvarint().is_ok(),
-        false => front.i32().is_ok(),
-    };
+    let has_length = if field.compact { front.uvarint().is_ok() } else { front.i32().is_ok() };
     has_length
         && match &field.ty {
             TypePlan::Records => true,

@@ -134,9 +134,10 @@ pub(super) fn offers(slot: &Slot) -> Vec<Offer> {
         SlotKind::End => Vec::new(),
     };
     if slot.is_member() {
-        offers.push(match slot.is_versioned {
-            true => Missing.at(versioned, Version),
-            false => Missing.at(UNUSUAL, Alone),
+        offers.push(if slot.is_versioned {
+            Missing.at(versioned, Version)
+        } else {
+            Missing.at(UNUSUAL, Alone)
         });
     }
     if matches!(slot.kind, SlotKind::Field(_) | SlotKind::Tags) {
@@ -238,9 +239,10 @@ pub(super) fn reorderings(layout: &Layout, members: &[SlotId], idx: usize) -> Ve
         } else {
             RARE
         };
-        match other_idx == idx {
-            true => Deviation::Elsewhere.at(price, Family::Alone),
-            false => Deviation::Displaced(id).at(price + costs::OTHER_PLACE, Family::Alone),
+        if other_idx == idx {
+            Deviation::Elsewhere.at(price, Family::Alone)
+        } else {
+            Deviation::Displaced(id).at(price + costs::OTHER_PLACE, Family::Alone)
         }
     };
     // Of two swapped neighbours, the first is the one that moves.

@@ -198,9 +198,10 @@ impl<'a> History<'a> {
         let Displacement { slot, is_read } = self.step.displaced?;
         let ends_struct = matches!(self.slot.kind, SlotKind::Tags)
             && std::ptr::eq(self.slot.owner, self.layout.slot(slot).owner);
-        match is_read {
-            true => (slot == self.step.made.next).then_some(Deviation::Elsewhere),
-            false => ends_struct.then_some(Deviation::Displaced(slot)),
+        if is_read {
+            (slot == self.step.made.next).then_some(Deviation::Elsewhere)
+        } else {
+            ends_struct.then_some(Deviation::Displaced(slot))
         }
     }
 

@@ -110,9 +110,10 @@ impl<'a> Parse<'a> {
     pub(in crate::protocol::decode) fn n_mistakes(&self) -> usize {
         let habits = self.moves.iter().filter(|made| made.is_new);
         let is_mistake = |made: &&Move| made.class != Class::Consequence;
-        match self.is_other_version {
-            true => usize::from(self.has_deviations()),
-            false => habits.filter(is_mistake).count(),
+        if self.is_other_version {
+            usize::from(self.has_deviations())
+        } else {
+            habits.filter(is_mistake).count()
         }
     }
 
@@ -401,9 +402,10 @@ fn has_other_flexibility(layout: &Layout, moves: &[Move]) -> bool {
             SlotKind::Field(plan) => plan.has_length() && slot.is_expected,
             kind => matches!(kind, SlotKind::Tags),
         };
-        match slot.part == Part::Body && differs {
-            true => made.family == Family::Flexibility,
-            false => made.deviation.is_none() || slot.part == Part::Header,
+        if slot.part == Part::Body && differs {
+            made.family == Family::Flexibility
+        } else {
+            made.deviation.is_none() || slot.part == Part::Header
         }
     })
 }

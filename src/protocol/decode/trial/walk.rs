@@ -173,9 +173,10 @@ impl TrialWalker<'_> {
         let bytes = self.cursor.take(len)?;
         let is_records = matches!(plan.ty, TypePlan::Records);
         if is_records && len > 0 {
-            match looks_like_records(bytes) {
-                true => self.score(0, implausibility::records_end(&plan.node, bytes)),
-                false => self.score(IMPLAUSIBLE, 0),
+            if looks_like_records(bytes) {
+                self.score(0, implausibility::records_end(&plan.node, bytes))
+            } else {
+                self.score(IMPLAUSIBLE, 0)
             }
         }
         if let Some(inside) = plan.inside {

@@ -147,13 +147,14 @@ fn reject_truncated(path: &JsonPath, object: &Map<String, Json>) -> Result<(), E
     let is_truncated = object.contains_key("batch_length")
         && !object.contains_key("records_count")
         && !object.contains_key("records");
-    match is_truncated {
-        true => Err(path.wrong_member(
+    if is_truncated {
+        Err(path.wrong_member(
             "records",
             "an array of records (or no batch_length)",
             &"a truncated batch".into(),
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }
 

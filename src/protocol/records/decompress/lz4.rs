@@ -94,10 +94,7 @@ impl<'a> FrameReader<'a> {
         self.blocks(&descriptor, before, out)?;
         let content = out.bytes.get(before..).unwrap_or_default();
         let len = content.len();
-        let sum = match descriptor.has_content_checksum {
-            true => XxHash32::oneshot(0, content),
-            false => 0,
-        };
+        let sum = if descriptor.has_content_checksum { XxHash32::oneshot(0, content) } else { 0 };
         let at = self.input.at();
         if descriptor.content_size.is_some_and(|size| size != len as u64) {
             let message = format!(
@@ -131,10 +128,8 @@ impl<'a> FrameReader<'a> {
             return Err(out.invalid(from..from + 1, message));
         }
         let has = |bit: u8| flags & (1 << bit) != 0;
-        let content_size = match has(3) {
-            true => Some(u64::from_le_bytes(*self.array("content size", out)?)),
-            false => None,
-        };
+        let content_size =
+            if has(3) { Some(u64::from_le_bytes(*self.array("content size", out)?)) } else { None };
         if has(0) {
             let message = "lz4 frame requires a dictionary, which Kafka does not use".to_owned();
             return Err(out.invalid(from..from + 1, message));

@@ -204,10 +204,7 @@ impl<S: Sink> EntryReader<'_, S> {
             (Role::Offset { absolute }, Value::Int32(delta))
         })?;
         let last_offset_delta = (last_offset_delta, window.since(at));
-        let base = match attributes.has_delete_horizon() {
-            true => DELETE_HORIZON,
-            false => BASE_TIMESTAMP,
-        };
+        let base = if attributes.has_delete_horizon() { DELETE_HORIZON } else { BASE_TIMESTAMP };
         let at = window.at();
         let base_timestamp = base.read(walker, window, Cursor::i64, millis)?;
         let is_base_possible = check_timestamp(walker, base.name, base_timestamp, window.since(at));
@@ -349,9 +346,10 @@ impl<S: Sink> EntryReader<'_, S> {
             // An unset max_timestamp equals a delta of 0, which is too small to be a timestamp.
             let is_absolute = latest.checked_sub(batch.base_timestamp) == Some(stored)
                 && (1..=stored).contains(&batch.base_timestamp);
-            let cause = match is_absolute {
-                true => ": its timestamp_delta is a timestamp, not relative to base_timestamp",
-                false => "",
+            let cause = if is_absolute {
+                ": its timestamp_delta is a timestamp, not relative to base_timestamp"
+            } else {
+                ""
             };
             let message =
                 format!("max_timestamp is {stored}, but the latest record has {latest}{cause}");

@@ -105,9 +105,10 @@ impl StructPlan {
 /// The error for reading `len` bytes past the cursor's end: `Truncated` if the missing bytes could
 /// cover them, otherwise `Invalid`.
 fn overrun_error(cursor: &Cursor<'_>, len: usize, n_missing: usize) -> MeasureError {
-    match len > cursor.left().saturating_add(n_missing) {
-        true => MeasureError::Invalid,
-        false => MeasureError::Truncated,
+    if len > cursor.left().saturating_add(n_missing) {
+        MeasureError::Invalid
+    } else {
+        MeasureError::Truncated
     }
 }
 

@@ -66,9 +66,10 @@ impl Plan {
 
     fn other_fields_of(&self, owner: &'static StructPlan) -> Vec<OtherField> {
         let definition = self.definition;
-        let fields = match std::ptr::eq(owner, &self.body) {
-            true => definition.fields.as_slice(),
-            false => definition.struct_fields(owner.name).unwrap_or_default(),
+        let fields = if std::ptr::eq(owner, &self.body) {
+            definition.fields.as_slice()
+        } else {
+            definition.struct_fields(owner.name).unwrap_or_default()
         };
         let section = owner.fields.first().map_or(Section::Response, |first| first.node.section);
         let mut others = Vec::new();

@@ -13,10 +13,7 @@ pub(super) fn may_be_rounded(bytes: &[u8]) -> bool {
 
 /// Decoded JSON as a value, or as text if a value would print one of its numbers differently.
 pub(super) fn exact(content: Content) -> Json {
-    match keeps_digits(&content) {
-        true => content.into_json(),
-        false => text(content).into(),
-    }
+    if keeps_digits(&content) { content.into_json() } else { text(content).into() }
 }
 
 fn keeps_digits(content: &Content) -> bool {

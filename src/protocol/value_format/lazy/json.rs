@@ -23,10 +23,11 @@ impl<'a> LazyJson<'a> {
             Some(prefix) => prefix.data()?.rest(),
             None => bytes,
         };
-        let is_json = match prefix.is_some() || in_header.is_some() {
+        let is_json = if prefix.is_some() || in_header.is_some() {
             // Framed data with any other start may be guessed to be Protobuf.
-            true => data.starts_with(b"{\""),
-            false => json::starts_container(data),
+            data.starts_with(b"{\"")
+        } else {
+            json::starts_container(data)
         };
         (is_json && !Sources::current().has_binary_schema(subject))
             .then(|| LazyJson(data.trim_ascii_start()))

@@ -83,9 +83,10 @@ fn parse(name: &str, text: &str) -> Result<FileDescriptorProto, Error> {
         Ok(file) => file.file_descriptor_proto().syntax() == "editions",
         Err(_) => without_comments(text).trim_start().starts_with("edition"),
     };
-    match has_edition {
-        true => Err(failure(name, "Protobuf editions are not supported, only proto2 and proto3")),
-        false => file.map(FileDescriptorProto::from),
+    if has_edition {
+        Err(failure(name, "Protobuf editions are not supported, only proto2 and proto3"))
+    } else {
+        file.map(FileDescriptorProto::from)
     }
 }
 

@@ -132,9 +132,10 @@ impl ProtoSchema {
                 Some(_) => format!("{error:?}"),
                 None => error.to_string(),
             };
-            return Err(match missing.is_empty() {
-                true => why,
-                false => format!("{why} (imports not found: {})", missing.join(", ")),
+            return Err(if missing.is_empty() {
+                why
+            } else {
+                format!("{why} (imports not found: {})", missing.join(", "))
             });
         }
         let pool = compiler.descriptor_pool();
@@ -239,9 +240,10 @@ fn message(indices: &Indices<'_>, message: &MessageDescriptor) -> Message {
             ty,
             type_name,
             about: format!("extension field {}", extension.number()),
-            cardinality: match extension.is_list() {
-                true => Cardinality::Repeated,
-                false => Cardinality::Single,
+            cardinality: if extension.is_list() {
+                Cardinality::Repeated
+            } else {
+                Cardinality::Single
             },
         }
     });

@@ -114,9 +114,10 @@ impl ProtoWalker {
             let replaces = |field: &Field| field.slot == Slot::Member && field.name == *name;
             projection.member(name).is_some() && !fields.iter().any(replaces)
         };
-        let defaults = match projection.is_whole {
-            true => defaults.into(),
-            false => defaults.iter().filter(is_needed).cloned().collect(),
+        let defaults = if projection.is_whole {
+            defaults.into()
+        } else {
+            defaults.iter().filter(is_needed).cloned().collect()
         };
         Ok(Content::Message(defaults, fields))
     }

@@ -96,10 +96,7 @@ impl Client {
             thread::sleep(asked.min(self.timeout).max(delay));
             response = self.send(path)?;
         }
-        self.n_failed_retries = match is_transient(&response) {
-            true => self.n_failed_retries + 1,
-            false => 0,
-        };
+        self.n_failed_retries = if is_transient(&response) { self.n_failed_retries + 1 } else { 0 };
         let is_down = self.n_failed_retries >= limits::MAX_FAILED_RETRIES;
         let status = response.status();
         let body = response.body_mut().with_config();
@@ -151,9 +148,12 @@ fn is_loopback(host: &str) -> bool {
 
 /// Escapes a path segment (RFC 3986).
 pub(super) fn percent_encode(segment: &str) -> String {
-    let escape = |byte: u8| match byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
-        true => char::from(byte).to_string(),
-        false => format!("%{byte:02X}"),
+    let escape = |byte: u8| {
+        if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
+            char::from(byte).to_string()
+        } else {
+            format!("%{byte:02X}")
+        }
     };
     segment.bytes().map(escape).collect()
 }

@@ -183,10 +183,7 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
             server: self.connections.server_by_port(&ends),
         };
         // Clients use ephemeral ports, which are high.
-        let lower_port = match ends.a.port < ends.b.port {
-            true => Side::A,
-            false => Side::B,
-        };
+        let lower_port = if ends.a.port < ends.b.port { Side::A } else { Side::B };
         let likely_server = hints.server.unwrap_or(lower_port);
         let client = hints.initiator.unwrap_or(likely_server.other());
         let connection = Connection::new(ends, client, initiator.is_some());

@@ -147,10 +147,7 @@ pub struct FirstBytes {
 impl FirstBytes {
     /// The endpoint of `connection` that sent them.
     pub fn sender(self, connection: &Connection) -> Endpoint {
-        match self.is_clients {
-            true => connection.client,
-            false => connection.server,
-        }
+        if self.is_clients { connection.client } else { connection.server }
     }
 }
 

@@ -210,9 +210,10 @@ impl Message {
         extent.is_some().then(|| Message {
             source,
             destination,
-            ended: match extent.captured < extent.size {
-                true => connection.termination(direction),
-                false => None,
+            ended: if extent.captured < extent.size {
+                connection.termination(direction)
+            } else {
+                None
             },
             time: extent.time,
             last_time: extent.last_time,

@@ -404,17 +404,15 @@ impl Index {
 
     #[inline(always)]
     fn row(&self, idx: usize) -> Option<&IndexRow> {
-        match idx >= self.n_discarded {
-            true => self.rows.get(idx),
-            false => self.overdue_row(idx),
-        }
+        if idx >= self.n_discarded { self.rows.get(idx) } else { self.overdue_row(idx) }
     }
 
     #[inline(always)]
     pub(super) fn row_mut(&mut self, idx: u32) -> Option<&mut IndexRow> {
-        match idx as usize >= self.n_discarded {
-            true => self.rows.get_mut(idx as usize),
-            false => self.overdue.get_mut(&idx),
+        if idx as usize >= self.n_discarded {
+            self.rows.get_mut(idx as usize)
+        } else {
+            self.overdue.get_mut(&idx)
         }
     }
 
@@ -470,9 +468,6 @@ impl Index {
     /// The address of one side of the connection with the zero-based index `idx`.
     pub(super) fn endpoint(&self, idx: u32, side: Side) -> Option<Endpoint> {
         let connection = self.connections.get(idx as usize)?;
-        Some(match side == connection.client_side() {
-            true => connection.client,
-            false => connection.server,
-        })
+        Some(if side == connection.client_side() { connection.client } else { connection.server })
     }
 }

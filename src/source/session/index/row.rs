@@ -37,10 +37,7 @@ const _: () = assert!(size_of::<IndexRow>() <= 96);
 impl IndexRow {
     /// The timestamp of the first byte of the exchange.
     pub(super) fn time(&self) -> i64 {
-        match self.request.is_some() {
-            true => self.request.time(),
-            false => self.response.time(),
-        }
+        if self.request.is_some() { self.request.time() } else { self.response.time() }
     }
 
     /// Merges the summary of one of its messages, except for the topics.

@@ -148,9 +148,10 @@ impl OrderedPackets {
 
     /// The order in which the packets must be read, once that is certain.
     pub(super) fn required_order(&self, capture: &Capture) -> Option<PacketOrder> {
-        match self.detector.requires_sorting {
-            true => Some(PacketOrder::Timestamp),
-            false => (self.done(capture) > DETECTION_BYTES).then_some(PacketOrder::File),
+        if self.detector.requires_sorting {
+            Some(PacketOrder::Timestamp)
+        } else {
+            (self.done(capture) > DETECTION_BYTES).then_some(PacketOrder::File)
         }
     }
 
@@ -274,10 +275,7 @@ impl SortedPackets {
         match PacketReader::at(capture, header, number, time).next(capture) {
             Step::Packet(packet) => Step::Packet(Packet {
                 time,
-                record: match capture.is_merged() {
-                    true => FileOffset::numbered(number),
-                    false => header,
-                },
+                record: if capture.is_merged() { FileOffset::numbered(number) } else { header },
                 ..packet
             }),
             other => other,

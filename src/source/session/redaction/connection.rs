@@ -153,14 +153,13 @@ impl Connection {
         let Original { packet, segment, is_nat_copy } = original;
         let (is_decrypted, keeps_acks) =
             (self.is_decrypted, !self.is_decrypted && !self.has_unselected);
-        let (stream, peer) = self.streams(match segment.ends() == self.ends {
-            true => Direction::Request,
-            false => Direction::Response,
+        let (stream, peer) = self.streams(if segment.ends() == self.ends {
+            Direction::Request
+        } else {
+            Direction::Response
         });
-        let placement = match is_decrypted {
-            true => stream.place_plaintext(segment),
-            false => stream.place(segment),
-        };
+        let placement =
+            if is_decrypted { stream.place_plaintext(segment) } else { stream.place(segment) };
         let mut tcp = tcp_header(packet, segment)?;
         if tcp.ack {
             let acknowledged = if is_decrypted {

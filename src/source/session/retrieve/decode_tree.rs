@@ -53,9 +53,10 @@ impl Session {
         exchange: &Exchange,
         direction: Direction,
     ) -> Option<DecodedMessage> {
-        match self.is_redacting {
-            true => self.redacted_message(exchange, direction, &mut RedactionReport::default()),
-            false => self.decode_original(catalogue, exchange, direction),
+        if self.is_redacting {
+            self.redacted_message(exchange, direction, &mut RedactionReport::default())
+        } else {
+            self.decode_original(catalogue, exchange, direction)
         }
     }
 
@@ -99,9 +100,10 @@ impl Session {
             }
             (_, None, _) => {
                 let (mut tree, decoded) = decode_orphan(catalogue, framing, bytes, builder);
-                tree.mask_as_guess(match exchange.response.is_some_and(|it| it.may_be_secret) {
-                    true => Awaited::Secret,
-                    false => Awaited::NoSecret,
+                tree.mask_as_guess(if exchange.response.is_some_and(|it| it.may_be_secret) {
+                    Awaited::Secret
+                } else {
+                    Awaited::NoSecret
                 });
                 (tree, decoded)
             }

@@ -80,12 +80,11 @@ impl RecordBounds {
         if record.number().is_some() {
             return;
         }
-        match message.packet < packet {
-            true => self.before = self.before.max(Some(record)),
-            false => {
-                let nearest = self.after.map_or(record, |after| after.min(record));
-                self.after = Some(nearest);
-            }
+        if message.packet < packet {
+            self.before = self.before.max(Some(record))
+        } else {
+            let nearest = self.after.map_or(record, |after| after.min(record));
+            self.after = Some(nearest);
         }
     }
 

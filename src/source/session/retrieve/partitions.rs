@@ -352,10 +352,7 @@ impl Sink for PartitionReader<'_> {
             (_, Shape::Frame | Shape::Header { .. } | Shape::Content { .. }) => false,
             _ => true,
         };
-        match is_wanted {
-            true => Descend::Into,
-            false => Descend::Skip,
-        }
+        if is_wanted { Descend::Into } else { Descend::Skip }
     }
 
     fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {

@@ -64,10 +64,7 @@ impl Projection {
 
     /// The projection of a value that turns out to be a struct rather than an array.
     pub(crate) fn of_struct(&self) -> &Projection {
-        match self.is_enumerated {
-            true => &WHOLE,
-            false => self,
-        }
+        if self.is_enumerated { &WHOLE } else { self }
     }
 }
 

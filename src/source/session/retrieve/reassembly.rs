@@ -230,10 +230,8 @@ impl ReassembledMessage {
         if segment.flags.has(Flags::RST) {
             return 0;
         }
-        let seq = match segment.flags.has(Flags::SYN) {
-            true => segment.seq.wrapping_add(1),
-            false => segment.seq,
-        };
+        let seq =
+            if segment.flags.has(Flags::SYN) { segment.seq.wrapping_add(1) } else { segment.seq };
         let at = i64::from(seq.wrapping_sub(message.seq) as i32);
         let payload = segment.payload;
         let mut n_filled = 0;
@@ -241,9 +239,10 @@ impl ReassembledMessage {
         let mut from = at.max(0) as usize;
         // Origins are sorted and disjoint, and most segments belong after all of them.
         let last = self.origins.last();
-        let mut idx = match last.is_none_or(|last| last.range.end <= from) {
-            true => self.origins.len(),
-            false => self.origins.partition_point(|origin| origin.range.end <= from),
+        let mut idx = if last.is_none_or(|last| last.range.end <= from) {
+            self.origins.len()
+        } else {
+            self.origins.partition_point(|origin| origin.range.end <= from)
         };
         while from < end {
             // Fill the space before the next range that is already present.

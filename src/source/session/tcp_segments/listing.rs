@@ -242,10 +242,7 @@ impl Lister {
             connection: self.connection,
             packet: None,
             alert: None,
-            direction: match from == self.client {
-                true => Direction::Request,
-                false => Direction::Response,
-            },
+            direction: if from == self.client { Direction::Request } else { Direction::Response },
             analysis,
             carried: Vec::from_iter(carried.map(|(exchange, range)| Carried { exchange, range })),
         }

@@ -62,10 +62,7 @@ impl TlsConnection {
     }
 
     pub(super) fn peer(&self, end: End) -> Peer {
-        match end == self.client {
-            true => Peer::Client,
-            false => Peer::Server,
-        }
+        if end == self.client { Peer::Client } else { Peer::Server }
     }
 
     pub(super) fn end(&self, peer: Peer) -> End {

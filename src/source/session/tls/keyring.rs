@@ -146,9 +146,10 @@ impl Keyring {
             let Content { file: source, text } = &*file.content();
             keyring.log.extend(text.as_bytes());
             let grows = capture.is_live() && (source.path().is_file() || !source.path().exists());
-            match grows {
-                true => keyring.log.try_partial_line(),
-                false => keyring.log.end(),
+            if grows {
+                keyring.log.try_partial_line()
+            } else {
+                keyring.log.end()
             }
             keyring.file =
                 Some(FollowedFile { log: file.clone(), n_parsed: text.len(), grows, error: None });

@@ -22,9 +22,10 @@ const MAX_BYTES: u64 = 1 << 20;
 
 /// Reads a log directory, or one partition directory.
 pub(super) fn read(dir: &Path, cluster: &mut Cluster) -> Result<(), TopicIdsError> {
-    let partitions = match dir.join(PARTITION_METADATA).exists() {
-        true => dir.canonicalize().map(|dir| vec![dir]),
-        false => entries(dir),
+    let partitions = if dir.join(PARTITION_METADATA).exists() {
+        dir.canonicalize().map(|dir| vec![dir])
+    } else {
+        entries(dir)
     };
     let mut has_ids = false;
     for partition in partitions.map_err(|error| TopicIdsError::new(dir, error))? {
@@ -44,12 +45,13 @@ pub(super) fn read(dir: &Path, cluster: &mut Cluster) -> Result<(), TopicIdsErro
             has_ids |= read_metadata_log(&partition, cluster)?;
         }
     }
-    match has_ids {
-        true => Ok(()),
-        false => Err(TopicIdsError::new(
+    if has_ids {
+        Ok(())
+    } else {
+        Err(TopicIdsError::new(
             dir,
             "no TOPIC-PARTITION/partition.metadata files found; expected one of a broker's log.dirs",
-        )),
+        ))
     }
 }
 

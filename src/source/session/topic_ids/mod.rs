@@ -61,10 +61,8 @@ pub(crate) fn unresolved_note(index: &Index) -> Option<String> {
         Some(name) => format!("{id} is inferred to be {}", name.escape_debug()),
         None => id.to_owned(),
     };
-    let purpose = match index.n_inferred_names() == n {
-        true => "to be certain",
-        false => "to show and filter by name",
-    };
+    let purpose =
+        if index.n_inferred_names() == n { "to be certain" } else { "to show and filter by name" };
     let mut examples: Vec<String> = ids.take(EXAMPLE_IDS).map(describe).collect();
     if n > EXAMPLE_IDS {
         examples.push("...".to_owned());

@@ -186,10 +186,7 @@ fn rows(
         if may_be_titled && !is_titled {
             continue;
         }
-        let side = match len < text.len() {
-            true => Side::Remote,
-            false => Side::Local,
-        };
+        let side = if len < text.len() { Side::Remote } else { Side::Local };
         segments.push(Segment { side, part, stream, offset, time: None });
     }
     let of_side = |side: Side| segments.iter().filter(move |segment| segment.side == side);

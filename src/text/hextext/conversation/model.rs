@@ -175,13 +175,15 @@ impl Connection {
                 Side::Remote => self.remote,
             };
             let ports = PLACEHOLDER_CLIENT_PORTS;
-            let (host, port) = match side == self.client() {
-                true => (1, (ports.start + idx % ports.len()) as u16),
-                false => (2, PLACEHOLDER_BROKER_PORT),
+            let (host, port) = if side == self.client() {
+                (1, (ports.start + idx % ports.len()) as u16)
+            } else {
+                (2, PLACEHOLDER_BROKER_PORT)
             };
-            let ip: IpAddr = match is_ipv6 {
-                true => Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, host.into()).into(),
-                false => Ipv4Addr::new(192, 0, 2, host).into(),
+            let ip: IpAddr = if is_ipv6 {
+                Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, host.into()).into()
+            } else {
+                Ipv4Addr::new(192, 0, 2, host).into()
             };
             stated.unwrap_or(SocketAddr::new(ip, port))
         };

@@ -43,10 +43,7 @@ pub(super) fn find(code: &[u8], found: &mut Findings) {
     for skip in 0..MAX_SKIPPED {
         let mut rows = DumpRows::of(code, skip);
         if !rows.has_data {
-            match rows.has_offset_candidate {
-                true => continue,
-                false => break,
-            }
+            if rows.has_offset_candidate { continue } else { break }
         }
         rows.drop_false_rows(code);
         let layout = rows.layout(code);

@@ -171,9 +171,10 @@ fn between_rules(code: &[u8], at: usize) -> Option<(usize, Option<u64>)> {
         return None;
     }
     let scissors: [&[u8]; 4] = [b"8<", b"8>", b"%<", b">8"];
-    let after = match scissors.iter().any(|mark| slice(code, start..start + 2) == *mark) {
-        true => start + 2,
-        false => word(code, start)?,
+    let after = if scissors.iter().any(|mark| slice(code, start..start + 2) == *mark) {
+        start + 2
+    } else {
+        word(code, start)?
     };
     let end = run(skip_blanks(code, after));
     (end > after).then_some((end, None))

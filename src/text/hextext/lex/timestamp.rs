@@ -115,10 +115,7 @@ fn logcat(line: &[u8], at: usize) -> usize {
     let level = blanks(number(thread));
     let is_level = matches!(byte(line, level), b'V' | b'D' | b'I' | b'W' | b'E' | b'F');
     let has_ids = number(process) > process && number(thread) > thread;
-    match has_ids && is_level && byte(line, level + 1) == b' ' {
-        true => level + 1,
-        false => at,
-    }
+    if has_ids && is_level && byte(line, level + 1) == b' ' { level + 1 } else { at }
 }
 
 /// `2026-11-29`, `2026/11/29`.

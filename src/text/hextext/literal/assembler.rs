@@ -155,9 +155,10 @@ impl DirectiveParser<'_, '_> {
                 let count = self.number(operands.start)?.0;
                 let count = usize::try_from(count).ok()?;
                 self.n_zeros = self.n_zeros.saturating_add(count);
-                match self.n_zeros <= gdb_repeats::MAX_REPEATED_BYTES {
-                    true => (0..count).for_each(|_| read.push(0, operands.start)),
-                    false => read.push_gap(Some(count as u64), operands.start),
+                if self.n_zeros <= gdb_repeats::MAX_REPEATED_BYTES {
+                    (0..count).for_each(|_| read.push(0, operands.start))
+                } else {
+                    read.push_gap(Some(count as u64), operands.start)
                 }
             }
             Operand::Numbers(size) => self.numbers(size, operands, &mut read)?,

@@ -107,10 +107,8 @@ fn normalise_line_ends(source: String) -> String {
     let mut ended = String::with_capacity(source.len());
     for line in source.split_inclusive('\n') {
         let content = line.strip_suffix('\n').unwrap_or(line);
-        let inner = match content.len() < line.len() {
-            true => content.trim_end_matches('\r'),
-            false => content,
-        };
+        let inner =
+            if content.len() < line.len() { content.trim_end_matches('\r') } else { content };
         ended.extend(inner.chars().map(|c| if c == '\r' { '\n' } else { c }));
         ended.push_str(line.get(inner.len()..).unwrap_or_default());
     }

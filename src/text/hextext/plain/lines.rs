@@ -277,9 +277,10 @@ impl HexLines {
         let mut from = line.start;
         for run in runs {
             let leads = run.words_before == 0;
-            let is_taken = match is_certain {
-                true => run.is_certain,
-                false => leads || (!taken && run.digits == longest),
+            let is_taken = if is_certain {
+                run.is_certain
+            } else {
+                leads || (!taken && run.digits == longest)
             };
             if !is_taken {
                 continue;

@@ -44,10 +44,7 @@ pub(super) fn find(scan: &Scan, endpoints: &Endpoints, found: &mut Findings) {
     // Notes next to bytes do not lower the confidence, but lines of prose do.
     let mostly_hex = lines.leading >= lines.words;
     let fields = lines.are_fields(&scan.code);
-    let layout = match fields {
-        true => LabelRole::Fields,
-        false => LabelRole::Parts,
-    };
+    let layout = if fields { LabelRole::Fields } else { LabelRole::Parts };
     let wanted =
         |entry: &Entry| only_hex || fields || entry.is_certain || (entry.leads && mostly_hex);
     let mut groups = group(&scan.code, &lines, layout, wanted);

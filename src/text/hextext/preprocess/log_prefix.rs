@@ -301,16 +301,17 @@ impl<'a> DigitRow<'a> {
             return None;
         }
         let is_hex = cells.iter().all(|cell| cell.len().is_multiple_of(2));
-        let size: Option<usize> = match is_hex {
-            true => digits.get(..8).map(|size| {
+        let size: Option<usize> = if is_hex {
+            digits.get(..8).map(|size| {
                 let value = |all: usize, digit: &u8| all << 4 | usize::from(hex_value(*digit));
                 size.iter().fold(0, value)
-            }),
-            false => cells.get(..4).and_then(|size| {
+            })
+        } else {
+            cells.get(..4).and_then(|size| {
                 let size: Option<Vec<u8>> = size.iter().map(|cell| decimal(cell)).collect();
                 let value = |all: usize, byte: u8| all << 8 | usize::from(byte);
                 size.map(|size| size.into_iter().fold(0, value))
-            }),
+            })
         };
         Some(DigitRow {
             n_digits: digits.len(),

@@ -351,9 +351,10 @@ fn is_wrapped(code: &[u8], block: &[LogRow]) -> bool {
 
 /// Decodes a word as hex or Base64.
 fn decoded(word: &[u8]) -> Option<Vec<u8>> {
-    match word.iter().all(u8::is_ascii_hexdigit) {
-        true => word.len().is_multiple_of(2).then(|| bytes(word)),
-        false => STANDARD.decode(word).ok(),
+    if word.iter().all(u8::is_ascii_hexdigit) {
+        word.len().is_multiple_of(2).then(|| bytes(word))
+    } else {
+        STANDARD.decode(word).ok()
     }
 }
 

@@ -27,9 +27,10 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) -> bool {
         let end = line_end(&scan.code, at);
         let line = slice(&scan.code, at..end);
         let len = line.strip_suffix(b"\r").unwrap_or(line).len();
-        match is_sed_line(slice(&scan.code, at..at + len)) {
-            true => block.push(at..at + len),
-            false => parts.extend(part(scan, &std::mem::take(&mut block))),
+        if is_sed_line(slice(&scan.code, at..at + len)) {
+            block.push(at..at + len)
+        } else {
+            parts.extend(part(scan, &std::mem::take(&mut block)))
         }
         at = end + 1;
     }

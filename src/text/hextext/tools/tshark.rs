@@ -80,26 +80,23 @@ impl Packet {
 fn packet(code: &[u8], at: usize, field: &[u8]) -> Option<Packet> {
     let from = at + field.len();
     let rest = code.get(from..)?;
-    let start = match field.starts_with(b"<") {
-        true => {
-            let end = memchr::memchr2(b'<', b'>', rest).unwrap_or(rest.len());
-            let attributes = rest.get(..end)?;
-            // `show` comes first and has the same digits, so use it if `value` is missing.
-            let after = |name: &[u8]| {
-                let found = memchr::memmem::find(attributes, name);
-                found.map(|len| from + len + name.len())
-            };
-            after(b" value=\"").or_else(|| after(b" show=\""))
-        }
+    let start = if field.starts_with(b"<") {
+        let end = memchr::memchr2(b'<', b'>', rest).unwrap_or(rest.len());
+        let attributes = rest.get(..end)?;
+        // `show` comes first and has the same digits, so use it if `value` is missing.
+        let after = |name: &[u8]| {
+            let found = memchr::memmem::find(attributes, name);
+            found.map(|len| from + len + name.len())
+        };
+        after(b" value=\"").or_else(|| after(b" show=\""))
+    } else {
         // `: "00:..."`, and `: ["00..."` of raw fields.
-        false => {
-            let is_value = |b: &&u8| b.is_ascii_whitespace() || b":[".contains(b);
-            let end = from + rest.iter().take_while(is_value).count();
-            match code.get(end) {
-                Some(b'"') => Some(end + 1),
-                Some(_) => return None,
-                None => None,
-            }
+        let is_value = |b: &&u8| b.is_ascii_whitespace() || b":[".contains(b);
+        let end = from + rest.iter().take_while(is_value).count();
+        match code.get(end) {
+            Some(b'"') => Some(end + 1),
+            Some(_) => return None,
+            None => None,
         }
     };
     Some(match start {

@@ -198,10 +198,7 @@ impl<'a> Evidence<'a> {
         }
         // A length that ends in the middle of a word was probably not a length.
         let next = self.bytes.get(span.at + span.len);
-        let weight = match next.is_some_and(u8::is_ascii_alphanumeric) {
-            true => 0.25,
-            false => 1.0,
-        };
+        let weight = if next.is_some_and(u8::is_ascii_alphanumeric) { 0.25 } else { 1.0 };
         // Many protocols send a JSON document behind its length, and no name is one.
         let weight = if matches!(text, [b'{', .., b'}']) { weight / 4.0 } else { weight };
         let bits = weight * string_bits(text, prefix);

@@ -132,8 +132,5 @@ pub(crate) struct Scored {
 }
 
 fn display_name(plan: &Plan) -> &'static str {
-    match plan.name == CONTROL_KEY.1 {
-        true => CONTROL_KEY.0,
-        false => plan.name,
-    }
+    if plan.name == CONTROL_KEY.1 { CONTROL_KEY.0 } else { plan.name }
 }

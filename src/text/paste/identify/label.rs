@@ -123,9 +123,10 @@ pub(crate) fn label_stated_types(catalogue: &'static Catalogue, input: &[u8], pa
                 content
                     .is_some_and(|content| is_exact(catalogue, (direction, api, version), content))
             };
-            match is_message(Direction::Response) && !is_message(direction) {
-                true => plan(Direction::Response),
-                false => plan(direction),
+            if is_message(Direction::Response) && !is_message(direction) {
+                plan(Direction::Response)
+            } else {
+                plan(direction)
             }
         });
         if let [plan] = Vec::from_iter(fitting)[..] {

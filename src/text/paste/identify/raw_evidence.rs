@@ -82,9 +82,10 @@ pub(crate) fn token_score(bytes: &[u8]) -> Option<Score> {
         }
         found => found.is_some(),
     };
-    match is_token {
-        true => Some(Score::of(SIGNATURE, "its syntax")),
-        false => Token::resembles(bytes).then(|| Score::of(CONVINCING + 2.0, "its syntax")),
+    if is_token {
+        Some(Score::of(SIGNATURE, "its syntax"))
+    } else {
+        Token::resembles(bytes).then(|| Score::of(CONVINCING + 2.0, "its syntax"))
     }
 }
 

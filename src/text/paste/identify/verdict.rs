@@ -163,10 +163,8 @@ impl Verdict {
             }
         };
         if let Some(next) = self.alternatives.first() {
-            let how = match next.score + 2 >= chosen.score {
-                true => "about as likely",
-                false => "also possible",
-            };
+            let how =
+                if next.score + 2 >= chosen.score { "about as likely" } else { "also possible" };
             hint += &format!("; {how}: {}", self.alternative_list());
         }
         [hint].into_iter().chain(self.strings_hint()).collect()

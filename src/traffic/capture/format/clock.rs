@@ -45,9 +45,10 @@ impl Clock {
                     resolution = *value.first().unwrap_or(&DEFAULT_RESOLUTION);
                 }
                 (OptionCode::IfTsoffset, Some(bytes)) => {
-                    offset = match big_endian {
-                        true => i64::from_be_bytes(*bytes),
-                        false => i64::from_le_bytes(*bytes),
+                    offset = if big_endian {
+                        i64::from_be_bytes(*bytes)
+                    } else {
+                        i64::from_le_bytes(*bytes)
                     };
                 }
                 _ => {}

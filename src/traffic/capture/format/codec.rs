@@ -115,9 +115,10 @@ impl Read for Decoder {
                 }
                 _ => false,
             };
-            match is_corrupt {
-                true => io::Error::other(format!("the {name} stream is corrupt ({error})")),
-                false => error,
+            if is_corrupt {
+                io::Error::other(format!("the {name} stream is corrupt ({error})"))
+            } else {
+                error
             }
         })
     }

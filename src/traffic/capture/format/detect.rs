@@ -57,9 +57,10 @@ impl Format {
 
     /// The format of an uncompressed input that starts with `prefix`.
     pub fn detect(prefix: &[u8]) -> Option<Format> {
-        match pcap::has_magic(prefix) {
-            true => Some(Format::Pcap),
-            false => pcapng::has_magic(prefix).then_some(Format::Pcapng),
+        if pcap::has_magic(prefix) {
+            Some(Format::Pcap)
+        } else {
+            pcapng::has_magic(prefix).then_some(Format::Pcapng)
         }
     }
 

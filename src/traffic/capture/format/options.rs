@@ -37,9 +37,10 @@ impl<'a> Options<'a> {
     pub(super) fn iter(self) -> impl Iterator<Item = (OptionCode, &'a [u8])> {
         let mut rest = self.bytes;
         std::iter::from_fn(move || {
-            let parsed = match self.big_endian {
-                true => parse_option_be::<PcapError<_>>(rest),
-                false => parse_option_le::<PcapError<_>>(rest),
+            let parsed = if self.big_endian {
+                parse_option_be::<PcapError<_>>(rest)
+            } else {
+                parse_option_le::<PcapError<_>>(rest)
             };
             let (after, option) = parsed.ok()?;
             let body = rest.get(OPTION_HEADER_LEN..rest.len() - TRAILER_LEN)?;
@@ -65,10 +66,8 @@ impl<'a> Options<'a> {
         let is_drop = |code| code == OptionCode::IsbIfDrop || code == OptionCode::IsbOsDrop;
         let values = self.iter().filter(|&(code, _)| is_drop(code));
         let counts = values.filter_map(|(_, value)| value.try_into().ok());
-        let counts = counts.map(match self.big_endian {
-            true => u64::from_be_bytes,
-            false => u64::from_le_bytes,
-        });
+        let counts =
+            counts.map(if self.big_endian { u64::from_be_bytes } else { u64::from_le_bytes });
         // Some writers store all ones for a count that they do not know.
         counts.filter(|&n| n != u64::MAX).fold(0, u64::saturating_add)
     }

@@ -87,10 +87,11 @@ impl PcapLayout {
         };
         let (_, frame) = parsed.ok()?;
         let header = self.header([frame.ts_sec, frame.ts_usec, frame.caplen, frame.origlen]);
-        let data = match self.big_endian && self.is_modified {
+        let data = if self.big_endian && self.is_modified {
             // The record was parsed as a standard one, whose data starts eight bytes earlier.
-            true => bytes.get(self.header_len()..self.record_len(&header))?,
-            false => frame.data,
+            bytes.get(self.header_len()..self.record_len(&header))?
+        } else {
+            frame.data
         };
         Some((header, data))
     }
@@ -110,10 +111,7 @@ impl PcapLayout {
     /// Length of a record header.
     #[inline]
     pub(crate) fn header_len(self) -> usize {
-        match self.is_modified {
-            true => MODIFIED_RECORD_HEADER_LEN,
-            false => RECORD_HEADER_LEN,
-        }
+        if self.is_modified { MODIFIED_RECORD_HEADER_LEN } else { RECORD_HEADER_LEN }
     }
 
     /// Length of a record, including its header.

@@ -140,10 +140,7 @@ impl Section {
     #[inline]
     pub(super) fn u32_at(&self, bytes: &[u8], at: usize) -> Option<u32> {
         let field = *bytes.get(at..)?.first_chunk()?;
-        Some(match self.big_endian {
-            true => u32::from_be_bytes(field),
-            false => u32::from_le_bytes(field),
-        })
+        Some(if self.big_endian { u32::from_be_bytes(field) } else { u32::from_le_bytes(field) })
     }
 
     /// The bytes of the block at the start of `bytes`, if it is complete and its length is valid.
@@ -158,10 +155,7 @@ impl Section {
         if block.len() > MAX_PARSED_BLOCK_LEN || self.header(block)?.block_type == OBSOLETE_PACKET {
             return None;
         }
-        let parsed = match self.big_endian {
-            true => parse_block_be(block),
-            false => parse_block_le(block),
-        };
+        let parsed = if self.big_endian { parse_block_be(block) } else { parse_block_le(block) };
         Some(match parsed.ok()?.1 {
             ParsedBlock::SectionHeader(_) => Block::SectionHeader,
             ParsedBlock::InterfaceDescription(idb) => {
@@ -192,9 +186,10 @@ impl Section {
         if block.len() > MAX_PARSED_BLOCK_LEN {
             return None;
         }
-        let parsed = match self.big_endian {
-            true => parse_enhancedpacketblock_be(block),
-            false => parse_enhancedpacketblock_le(block),
+        let parsed = if self.big_endian {
+            parse_enhancedpacketblock_be(block)
+        } else {
+            parse_enhancedpacketblock_le(block)
         };
         self.enhanced_packet(&parsed.as_ref().ok()?.1, block)
     }

@@ -20,9 +20,8 @@ use crate::traffic::capture::LinkType;
 /// Reads the pcap record header at the start of `bytes`, even if its data is missing.
 pub(crate) fn record_header(layout: PcapLayout, bytes: &[u8]) -> Option<RecordHeader> {
     let fields: [[u8; 4]; 4] = *bytes.as_chunks().0.first_chunk()?;
-    Some(layout.header(fields.map(|field| match layout.big_endian {
-        true => u32::from_be_bytes(field),
-        false => u32::from_le_bytes(field),
+    Some(layout.header(fields.map(|field| {
+        if layout.big_endian { u32::from_be_bytes(field) } else { u32::from_le_bytes(field) }
     })))
 }
 
@@ -70,11 +69,12 @@ pub(crate) fn starts_record(layout: PcapLayout, bytes: &[u8], last_time: i64) ->
 /// Whether `bytes` start with a pcapng block of a known type whose two length fields agree.
 #[inline]
 pub(crate) fn starts_block(section: &Section, bytes: &[u8]) -> Option<bool> {
-    let starts = |section: &Section| match starts_block_header(section, bytes)
-        && section.header(bytes)?.len <= MAX_BLOCK_LEN
-    {
-        true => lengths_match(section, bytes),
-        false => Some(false),
+    let starts = |section: &Section| {
+        if starts_block_header(section, bytes) && section.header(bytes)?.len <= MAX_BLOCK_LEN {
+            lengths_match(section, bytes)
+        } else {
+            Some(false)
+        }
     };
     bytes.get(..MIN_BLOCK_LEN as usize)?;
     // A new section may use the other byte order.
@@ -179,8 +179,5 @@ fn salvage_secrets(section: &Section, block: &[u8]) -> Option<Block<'static>> {
 
 /// The first of two 16-bit fields that were read as one word.
 fn first_u16(section: &Section, word: u32) -> u16 {
-    match section.big_endian {
-        true => (word >> 16) as u16,
-        false => word as u16,
-    }
+    if section.big_endian { (word >> 16) as u16 } else { word as u16 }
 }

@@ -104,14 +104,11 @@ impl Read for TailReader {
                 self.n_final_polls += 1;
             }
             if self.n_final_polls > MAX_FINAL_POLLS {
-                return match is_replaced {
-                    true => {
-                        Err(io::Error::other("the file was replaced by another of the same name"))
-                    }
-                    false => {
-                        self.followed.last_len.get_or_init(|| self.at);
-                        Ok(0)
-                    }
+                return if is_replaced {
+                    Err(io::Error::other("the file was replaced by another of the same name"))
+                } else {
+                    self.followed.last_len.get_or_init(|| self.at);
+                    Ok(0)
                 };
             }
             thread::sleep(POLL_INTERVAL);

@@ -161,8 +161,9 @@ impl MappedFile {
 /// Appends `bytes`, leaving a sparse region if they are all zero, as most of a preallocated segment
 /// is.
 fn append_sparse(file: &mut File, bytes: &[u8]) -> io::Result<()> {
-    match is_zero(bytes) {
-        true => file.seek(SeekFrom::Current(bytes.len() as i64)).map(drop),
-        false => file.write_all(bytes),
+    if is_zero(bytes) {
+        file.seek(SeekFrom::Current(bytes.len() as i64)).map(drop)
+    } else {
+        file.write_all(bytes)
     }
 }

@@ -147,12 +147,11 @@ impl Source {
         }
         let (is_live, followed) = (self.is_live, self.followed.take());
         let converter = new_converter(self)?;
-        let content = match is_live {
-            true => Content::live(name, converter, scheduler)?,
-            false => {
-                let scheduler = scheduler.without_window(1);
-                Content::spool(name, converter, &scheduler, SpoolMode::Immediate)?
-            }
+        let content = if is_live {
+            Content::live(name, converter, scheduler)?
+        } else {
+            let scheduler = scheduler.without_window(1);
+            Content::spool(name, converter, &scheduler, SpoolMode::Immediate)?
         };
         let mut converted = Source::new(content, scheduler)?;
         converted.followed = followed;
@@ -252,9 +251,10 @@ impl Source {
     /// Waits for more bytes or until the timeout.
     pub(crate) fn wait(&self, timeout: Duration) {
         // Only the reader's own thread may be able to make room.
-        self.progress.wait(match self.is_window_full() {
-            true => timeout.min(FULL_WINDOW_POLL_INTERVAL),
-            false => timeout,
+        self.progress.wait(if self.is_window_full() {
+            timeout.min(FULL_WINDOW_POLL_INTERVAL)
+        } else {
+            timeout
         });
     }
 

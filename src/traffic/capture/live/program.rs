@@ -135,9 +135,10 @@ impl Program {
         let path = self.path.canonicalize();
         let path = path.as_deref().unwrap_or(&self.path).display();
         let setcap = format!("sudo setcap cap_net_raw,cap_net_admin=eip {path}");
-        match is_root() {
-            true => format!("{CONTAINER_FIX}; elsewhere, run {setcap}"),
-            false => format!("run kafscope with sudo, or allow every user to capture: {setcap}"),
+        if is_root() {
+            format!("{CONTAINER_FIX}; elsewhere, run {setcap}")
+        } else {
+            format!("run kafscope with sudo, or allow every user to capture: {setcap}")
         }
     }
 }
@@ -161,10 +162,7 @@ fn interfaces() -> Vec<String> {
 /// only SSH, which would feed the screen's own updates back into the capture.
 pub(super) fn capture_filter(ports: &[u16]) -> String {
     let terms: Vec<String> = ports.iter().map(|it| format!("tcp port {it}")).collect();
-    match terms.is_empty() {
-        true => "tcp and not port 22".to_owned(),
-        false => terms.join(" or "),
-    }
+    if terms.is_empty() { "tcp and not port 22".to_owned() } else { terms.join(" or ") }
 }
 
 /// A line of a program's standard error.
@@ -194,9 +192,8 @@ impl LogLine<'_> {
         let prefixes = ["dumpcap: ", "tcpdump: "];
         let text = prefixes.iter().find_map(|it| line.strip_prefix(it));
         let text = text.unwrap_or(line);
-        let is_routine = |phrase: &&str| match phrase.starts_with(' ') {
-            true => text.ends_with(phrase),
-            false => text.starts_with(phrase),
+        let is_routine = |phrase: &&str| {
+            if phrase.starts_with(' ') { text.ends_with(phrase) } else { text.starts_with(phrase) }
         };
         match dropped(text) {
             Some(n_dropped) => LogLine::Dropped(n_dropped),

@@ -85,9 +85,10 @@ impl LiveStatus {
             1 => Some(format!("1 packet {fate}")),
             n => Some(format!("{n} packets {fate}")),
         };
-        let fate = match self.is_proxy() {
-            true => "only forwarded, as recording fell behind",
-            false => "dropped by the kernel",
+        let fate = if self.is_proxy() {
+            "only forwarded, as recording fell behind"
+        } else {
+            "dropped by the kernel"
         };
         let dropped = packets(self.n_dropped.unwrap_or(0), fate);
         let skipped = packets(self.n_skipped, "only written to the file, as analysis fell behind");

@@ -305,9 +305,10 @@ impl FileReader {
         if !layout.is_trusted(&header, last_time) {
             let is_oversized = header.captured_len > MAX_PACKET_LEN;
             // Real files contain implausible records, so one is garbage only if no record follows.
-            let is_followed = match is_oversized {
-                true => Some(false),
-                false => recovery::is_followed_by_record(layout, rest, &header, last_time),
+            let is_followed = if is_oversized {
+                Some(false)
+            } else {
+                recovery::is_followed_by_record(layout, rest, &header, last_time)
             };
             let is_start = |bytes: &[u8]| recovery::starts_record(layout, bytes, last_time);
             match (is_followed, complete) {

@@ -104,10 +104,7 @@ impl Merge {
                 .or_else(|| Some(self.others.pop()?.0))
                 .or_else(|| self.open(capture));
             let Some(mut open_file) = next else {
-                return match capture.is_following() {
-                    true => Step::Pending,
-                    false => Step::End,
-                };
+                return if capture.is_following() { Step::Pending } else { Step::End };
             };
             let file = open_file.reader.file();
             let Some(source) = capture.source(file) else {
@@ -147,10 +144,7 @@ impl Merge {
             if opens || self.others.peek().is_some_and(is_late) {
                 open_file.reader.rewind(&packet);
                 self.others.push(Reverse(open_file));
-                self.current = match opens {
-                    true => self.open(capture),
-                    false => None,
-                };
+                self.current = if opens { self.open(capture) } else { None };
                 continue;
             }
             return Step::Packet(self.emit(capture, open_file, packet));
@@ -208,9 +202,10 @@ impl Merge {
                     }
                 }
             }
-            match checkpoints.is_held(file, self.number) {
-                true => self.held.push(open_file),
-                false => self.others.push(Reverse(open_file)),
+            if checkpoints.is_held(file, self.number) {
+                self.held.push(open_file)
+            } else {
+                self.others.push(Reverse(open_file))
             }
         }
     }

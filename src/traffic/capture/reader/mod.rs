@@ -111,9 +111,10 @@ impl PacketReader {
             },
             Mode::Merged(merge) => merge.next(capture, &mut self.notes),
             Mode::Start => {
-                self.mode = match capture.is_merged() {
-                    false => Mode::Single(Box::new(FileReader::new(0))),
-                    true => Mode::Merged(Box::default()),
+                self.mode = if !capture.is_merged() {
+                    Mode::Single(Box::new(FileReader::new(0)))
+                } else {
+                    Mode::Merged(Box::default())
                 };
                 self.next(capture)
             }

@@ -80,9 +80,10 @@ pub(super) enum Numbers {
 impl Role {
     /// The sender of a connection's first segment. Without a SYN, the client has the higher port.
     pub(super) fn of_first(segment: &Segment) -> Role {
-        let is_client = match segment.flags.has(Flags::SYN) {
-            true => !segment.flags.has(Flags::ACK),
-            false => segment.source.port > segment.destination.port,
+        let is_client = if segment.flags.has(Flags::SYN) {
+            !segment.flags.has(Flags::ACK)
+        } else {
+            segment.source.port > segment.destination.port
         };
         if is_client { Role::Client } else { Role::Server }
     }

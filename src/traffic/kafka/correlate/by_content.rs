@@ -37,10 +37,7 @@ pub(super) fn take_match(
         // A skipped request needs positive evidence.
         Some(SchemaFit::Unknown) | None => !latest.skipped,
     };
-    match is_match {
-        true => pending.take_exchange(latest.exchange),
-        false => None,
-    }
+    if is_match { pending.take_exchange(latest.exchange) } else { None }
 }
 
 /// Validates `frame` as the response to `request`; `None` if the frame is incomplete or `request`

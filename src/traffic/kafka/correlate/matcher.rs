@@ -148,9 +148,10 @@ impl Correlator {
     ) -> Option<StreamEvent> {
         let request = self.pending.take(correlation_id, frame.at)?;
         let (api_key, request_version) = request.api?;
-        let version = match needs_version_check(api_key, classification) {
-            true => self.check_version(bytes, api_key, request_version, classification),
-            false => request_version,
+        let version = if needs_version_check(api_key, classification) {
+            self.check_version(bytes, api_key, request_version, classification)
+        } else {
+            request_version
         };
         self.record_response(correlation_id);
         Some(StreamEvent::Response {
@@ -175,9 +176,10 @@ impl Correlator {
         streams: &PerSide<Stream>,
         classification: &mut Classification,
     ) -> Option<StreamEvent> {
-        let correlation_id = match u64::from(frame.had) < RESPONSE_PREFIX_LEN {
-            true => None,
-            false => read_i32(window, frame.at + 4),
+        let correlation_id = if u64::from(frame.had) < RESPONSE_PREFIX_LEN {
+            None
+        } else {
+            read_i32(window, frame.at + 4)
         };
         if let Some(token) = self.match_token(frame, correlation_id, window) {
             return Some(token);

@@ -74,9 +74,10 @@ pub(super) fn find_end(
         stream_end < end + RESPONSE_PREFIX_LEN - 1 && !state.streams[side].is_closed();
     let mut tail = end.saturating_sub(RESPONSE_PREFIX_LEN - 1)..end;
     let ends_body = |offset| fits(window.bytes(frame.start, (offset - frame.start) as usize));
-    match may_straddle && frame.start + RESPONSE_PREFIX_LEN <= tail.start && tail.any(ends_body) {
-        true => FrameEnd::NeedMore,
-        false => FrameEnd::AsDeclared,
+    if may_straddle && frame.start + RESPONSE_PREFIX_LEN <= tail.start && tail.any(ends_body) {
+        FrameEnd::NeedMore
+    } else {
+        FrameEnd::AsDeclared
     }
 }
 

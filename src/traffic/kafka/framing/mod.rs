@@ -230,9 +230,10 @@ fn consume(
     let stream_end = window.end();
     let has_gap = window.lost(at..end.min(stream_end)).is_some();
     // A gap that starts in this frame and extends past its end also hides the next boundary.
-    let overlapping_gap = match has_gap {
-        true => window.lost(end.saturating_sub(1)..end).filter(|gap| gap.end > end),
-        false => None,
+    let overlapping_gap = if has_gap {
+        window.lost(end.saturating_sub(1)..end).filter(|gap| gap.end > end)
+    } else {
+        None
     };
     let present = match &overlapping_gap {
         Some(gap) => gap.start - at,

@@ -41,9 +41,10 @@ fn is_little_endian(size: u32, len: u64) -> bool {
 /// Whether `side` has not sent a message yet.
 #[inline]
 pub(super) fn is_first_message(state: &ConnectionState, side: Side) -> bool {
-    match state.client() == Some(side) {
-        true => state.correlator.last_request_id().is_none(),
-        false => state.correlator.last_response_id().is_none(),
+    if state.client() == Some(side) {
+        state.correlator.last_request_id().is_none()
+    } else {
+        state.correlator.last_response_id().is_none()
     }
 }
 
@@ -178,21 +179,19 @@ impl Message<'_> {
         }
         let may_be_followed =
             n_following < u64::from(FIXED_HEADER_LEN + 2) && ends_segment(end, window);
-        match may_be_followed && !is_final {
-            true => Length::Undecided,
-            false => Length::AsDeclared,
-        }
+        if may_be_followed && !is_final { Length::Undecided } else { Length::AsDeclared }
     }
 
     /// Measures the message; `None` if it does not start with an acceptable header.
     fn measure(&self, window: &mut impl Window) -> Option<Measurement> {
         let catalogue = self.state.catalogue;
-        let api = match self.is_request {
-            true => None,
-            false => match read_i32(window, self.at + 4) {
+        let api = if self.is_request {
+            None
+        } else {
+            match read_i32(window, self.at + 4) {
                 Some(id) => Some(self.state.correlator.pending().find(id, self.at)?.api?),
                 None => return Some(Measurement::Truncated),
-            },
+            }
         };
         // Most messages are short, and reading more than a segment requires a copy.
         let limits = [limits::MAX_SHORT_MESSAGE_LEN, limits::MAX_MALFORMED_LEN.into()];
@@ -226,10 +225,7 @@ impl Message<'_> {
     /// if the size is a wrong encoding of it or cannot be a size at all.
     fn length_of_segment(&self, window: &mut impl Window) -> Length {
         let len = window.segment(self.at).len() as u64;
-        let min_len = match self.is_request {
-            true => FIXED_HEADER_LEN.into(),
-            false => RESPONSE_PREFIX_LEN,
-        };
+        let min_len = if self.is_request { FIXED_HEADER_LEN.into() } else { RESPONSE_PREFIX_LEN };
         let is_alone = self.n_available == len;
         let is_wrong = !self.is_size_valid
             || is_little_endian(self.size, len)
@@ -238,9 +234,10 @@ impl Message<'_> {
                 && self.is_closed
                 && self.measure(window) == Some(Measurement::Undefined);
         let is_credible = self.is_suspect && len >= min_len && window.starts_segment(self.at);
-        match is_wrong && is_credible && self.at + len != self.declared_end() {
-            true => Length::Measured(len as u32),
-            false => Length::AsDeclared,
+        if is_wrong && is_credible && self.at + len != self.declared_end() {
+            Length::Measured(len as u32)
+        } else {
+            Length::AsDeclared
         }
     }
 
@@ -294,13 +291,12 @@ impl Message<'_> {
         };
         let continues_ids = is_successor(Some(own.correlation_id), next.correlation_id);
         fit == HeaderFit::Known
-            && match next.client_id == own.client_id {
-                true => own.has_client_id() || continues_ids,
+            && if next.client_id == own.client_id {
+                own.has_client_id() || continues_ids
+            } else {
                 // The client id of this request may be what is malformed.
-                false => {
-                    let bytes = captured_prefix(window, end, MAX_HEADER_LEN);
-                    continues_ids && next.client_id(bytes).is_some_and(|id| !id.is_empty())
-                }
+                let bytes = captured_prefix(window, end, MAX_HEADER_LEN);
+                continues_ids && next.client_id(bytes).is_some_and(|id| !id.is_empty())
             }
     }
 }

@@ -217,17 +217,14 @@ fn count_responses(
             break;
         };
         let step = next.wrapping_sub(id);
-        let max_step = match crosses_gap {
-            true => limits::MAX_ORPHAN_STEP as i32,
-            false => limits::MAX_SUCCESSOR_STEP,
-        };
+        let max_step =
+            if crosses_gap { limits::MAX_ORPHAN_STEP as i32 } else { limits::MAX_SUCCESSOR_STEP };
         let is_complete = window.lost(at..end).is_none();
-        let evidence = match is_complete && n_following < limits::MAX_BACKFILL_VALIDATED {
-            true => {
-                let bytes = window.bytes(at, (end - at) as usize);
-                Some(validate::response_evidence(state.catalogue, bytes))
-            }
-            false => None,
+        let evidence = if is_complete && n_following < limits::MAX_BACKFILL_VALIDATED {
+            let bytes = window.bytes(at, (end - at) as usize);
+            Some(validate::response_evidence(state.catalogue, bytes))
+        } else {
+            None
         };
         let is_valid = id >= 0
             && match evidence {

@@ -45,10 +45,8 @@ impl Scanner {
         let is_kafka = state.client().is_some();
         let is_client = state.classification.may_be_client(side);
         let ids = state.correlator.pending().id_range();
-        let prefix_len = match is_client {
-            true => FIXED_HEADER_LEN as usize,
-            false => RESPONSE_PREFIX_LEN as usize,
-        };
+        let prefix_len =
+            if is_client { FIXED_HEADER_LEN as usize } else { RESPONSE_PREFIX_LEN as usize };
         loop {
             if !is_kafka && self.n_scanned > limits::MAX_EXHAUSTIVE_SCAN_BYTES {
                 // Probably not Kafka: skip ahead to the next segment start.

@@ -102,9 +102,10 @@ impl Search {
     ) -> Progress {
         if state.client().is_none() {
             if state.classification.may_be_client(side.other()) {
-                let context = match state.streams[side.other()].has_data() {
-                    true => ChainContext::PeerUnrecognised,
-                    false => ChainContext::PeerSilent,
+                let context = if state.streams[side.other()].has_data() {
+                    ChainContext::PeerUnrecognised
+                } else {
+                    ChainContext::PeerSilent
                 };
                 if let Break(found) = self.orphans.step(state, side, context, window) {
                     return Progress::Classified(found.accept(state, side, window));

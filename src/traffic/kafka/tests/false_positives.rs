@@ -9,10 +9,7 @@ fn is_classified_as_kafka(bytes: &[u8]) -> bool {
         [true, false].into_iter().any(|from_client| {
             let mut conn = TestConnection::midstream();
             for segment in bytes.chunks(len) {
-                match from_client {
-                    true => conn.client_sends(segment),
-                    false => conn.broker_sends(segment),
-                }
+                if from_client { conn.client_sends(segment) } else { conn.broker_sends(segment) }
             }
             conn.finish().iter().any(|name| name.starts_with("client"))
         })

@@ -27,17 +27,19 @@ fn pairs(apis: &[usize], lost_requests: &[usize], lost_responses: &[usize]) -> V
     for idx in 0..=apis.len() {
         if let Some(&api) = apis.get(idx) {
             let (request, _) = exchange(api);
-            match lost_requests.contains(&idx) {
-                true => conn.a.lose(request.len()),
-                false => conn.a.push(&request),
+            if lost_requests.contains(&idx) {
+                conn.a.lose(request.len())
+            } else {
+                conn.a.push(&request)
             }
             conn.drive();
         }
         if let Some(idx) = idx.checked_sub(1) {
             let (_, response) = exchange(apis[idx]);
-            match lost_responses.contains(&idx) {
-                true => conn.b.lose(response.len()),
-                false => conn.b.push(&response),
+            if lost_responses.contains(&idx) {
+                conn.b.lose(response.len())
+            } else {
+                conn.b.push(&response)
             }
             conn.drive();
         }

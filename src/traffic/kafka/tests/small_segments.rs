@@ -24,10 +24,7 @@ fn produce(n: usize) -> Vec<u8> {
 fn reads_per_segment(bytes: &[u8], len: usize, from_client: bool) -> (usize, usize) {
     let mut conn = TestConnection::midstream();
     for segment in bytes.chunks(len) {
-        match from_client {
-            true => conn.client_sends(segment),
-            false => conn.broker_sends(segment),
-        }
+        if from_client { conn.client_sends(segment) } else { conn.broker_sends(segment) }
     }
     let n_segments = bytes.len().div_ceil(len);
     (

@@ -166,9 +166,10 @@ pub(in crate::traffic::kafka) fn response_evidence(
 ) -> ResponseEvidence {
     if frame.iter().skip(8).all(|&byte| byte == 0) {
         let fits = |api| any_version_fits(catalogue, frame, api);
-        return match fits(ApiKey::HEARTBEAT) || fits(ApiKey::SYNC_GROUP) {
-            true => ResponseEvidence::Weak,
-            false => ResponseEvidence::NoFit,
+        return if fits(ApiKey::HEARTBEAT) || fits(ApiKey::SYNC_GROUP) {
+            ResponseEvidence::Weak
+        } else {
+            ResponseEvidence::NoFit
         };
     }
     let mut evidence = ResponseEvidence::NoFit;

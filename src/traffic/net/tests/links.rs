@@ -4,10 +4,7 @@ use super::*;
 
 /// An NFLOG message with these attributes, each padded.
 fn nflog(attributes: &[(u16, &[u8])], big_endian: bool) -> Vec<u8> {
-    let number = |number: u16| match big_endian {
-        true => number.to_be_bytes(),
-        false => number.to_le_bytes(),
-    };
+    let number = |number: u16| if big_endian { number.to_be_bytes() } else { number.to_le_bytes() };
     let mut bytes = vec![2, 0, 0, 5];
     for (kind, value) in attributes {
         bytes.extend(number(value.len() as u16 + 4));

@@ -30,10 +30,9 @@ pub(super) fn read(bytes: &[u8], password: &str, key_password: &str) -> Result<C
             }
         }
     }
-    let keys = keys.iter().map(|key| match is_verified {
-        true => decrypt(key, key_password),
-        false => Err(Fault::Password),
-    });
+    let keys = keys
+        .iter()
+        .map(|key| if is_verified { decrypt(key, key_password) } else { Err(Fault::Password) });
     Ok(Contents {
         certificates: Vec::from_iter(
             certificates.into_iter().map(|certificate| certificate.content.into()),

@@ -109,9 +109,12 @@ impl ResolvesClientCert for Resolver {
                 || chain.any(|certificate| names.contains(&canonical_name(certificate.issuer())))
         });
         if chosen.is_none() {
-            self.missing.get_or_init(|| match self.identities.is_empty() {
-                true => MissingCertificate::NotConfigured,
-                false => MissingCertificate::OtherIssuer,
+            self.missing.get_or_init(|| {
+                if self.identities.is_empty() {
+                    MissingCertificate::NotConfigured
+                } else {
+                    MissingCertificate::OtherIssuer
+                }
             });
         }
         chosen.cloned()
@@ -154,10 +157,7 @@ fn identities(
             None => problem = format!("{name} has no certificate for the key in {key_name}"),
         }
     }
-    match identities.is_empty() {
-        true => Err(problem),
-        false => Ok(identities),
-    }
+    if identities.is_empty() { Err(problem) } else { Ok(identities) }
 }
 
 /// The certificate of `key`, followed by its issuers. A store may hold unrelated ones too.

@@ -119,10 +119,11 @@ fn read_hashed_directory(directory: &Path) -> io::Result<Vec<u8>> {
             bytes.extend(read_file(&path)?);
         }
     }
-    match bytes.is_empty() {
-        true => Err(io::Error::other(
+    if bytes.is_empty() {
+        Err(io::Error::other(
             "it is a directory without hashed certificates; run openssl rehash on it",
-        )),
-        false => Ok(bytes),
+        ))
+    } else {
+        Ok(bytes)
     }
 }

@@ -88,9 +88,10 @@ fn trusted_certificates(stores: &[Store]) -> Result<Vec<CertificateDer<'static>>
         let distrusted: HashSet<&[u8]> = distrusted.iter().map(|der| der.as_ref()).collect();
         certificates.retain(|der| parse(der).is_ok() && !distrusted.contains(der.as_ref()));
         if certificates.is_empty() {
-            return Err(match distrusted.is_empty() {
-                true => format!("{} has no CA certificate", store.name),
-                false => format!("the trust settings in {} exclude serverAuth", store.name),
+            return Err(if distrusted.is_empty() {
+                format!("{} has no CA certificate", store.name)
+            } else {
+                format!("the trust settings in {} exclude serverAuth", store.name)
             });
         }
         trusted.extend(certificates);
@@ -244,9 +245,10 @@ impl ServerCertVerifier for Verifier {
             *scheme == signed.scheme
                 && has_signed(&certificate, message, signed.signature(), algorithms)
         });
-        match is_valid {
-            true => Ok(HandshakeSignatureValid::assertion()),
-            false => Err(CertificateError::BadSignature.into()),
+        if is_valid {
+            Ok(HandshakeSignatureValid::assertion())
+        } else {
+            Err(CertificateError::BadSignature.into())
         }
     }
 

@@ -180,9 +180,10 @@ impl<'p> Race<'p, '_> {
     fn open(&mut self, idx: usize, upstream: Box<Upstream>) -> Option<()> {
         let attempt = self.attempts.get_mut(idx)?;
         // The addresses of a packet have one family.
-        let source = match self.peer.ip().to_canonical().is_ipv4() == upstream.address.is_ipv4() {
-            true => self.peer,
-            false => upstream.socket.local_addr().unwrap_or(self.peer),
+        let source = if self.peer.ip().to_canonical().is_ipv4() == upstream.address.is_ipv4() {
+            self.peer
+        } else {
+            upstream.socket.local_addr().unwrap_or(self.peer)
         };
         let recording = self.recorder.open(source, upstream.address, &attempt.broker.host);
         if !self.greeting.is_empty() {

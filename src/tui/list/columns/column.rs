@@ -226,9 +226,10 @@ impl ListColumn {
     pub(crate) fn natural_width(&self) -> usize {
         let max_auto_width =
             self.as_default().map_or(COMPUTED_MAX_AUTO_WIDTH, |default| default.max_auto_width);
-        let wanted = match self.name == INFO {
-            true => INFO_WIDTHS.1,
-            false => self.widest_cell.max(self.title().width()).min(max_auto_width),
+        let wanted = if self.name == INFO {
+            INFO_WIDTHS.1
+        } else {
+            self.widest_cell.max(self.title().width()).min(max_auto_width)
         };
         self.width.map_or(wanted, |width| width.max(self.width_floor))
     }

@@ -64,9 +64,10 @@ impl Columns {
     /// A name is invalid or repeated, or no column remains.
     pub(crate) fn parse(names: &[String], before: &Columns) -> Result<Columns, String> {
         let is_signed = |name: &String| name.starts_with(['+', '-']);
-        let mut all = match !names.is_empty() && names.iter().all(is_signed) {
-            true => before.all.clone(),
-            false => Vec::new(),
+        let mut all = if !names.is_empty() && names.iter().all(is_signed) {
+            before.all.clone()
+        } else {
+            Vec::new()
         };
         for name in names {
             let mut column = ListColumn::parse(name.trim_start_matches(['+', '-']))?;
@@ -88,9 +89,10 @@ impl Columns {
                 (false, None) => all.push(column),
             }
         }
-        match all.is_empty() {
-            true => Err("at least one column is required".to_owned()),
-            false => Ok(Columns::new(all)),
+        if all.is_empty() {
+            Err("at least one column is required".to_owned())
+        } else {
+            Ok(Columns::new(all))
         }
     }
 

@@ -99,9 +99,10 @@ impl<'a> Content<'a> {
 
 /// The writer of `records --csv`, or else of `records --json`.
 pub(crate) fn record_format(is_csv: bool) -> RecordText {
-    match is_csv {
-        true => RecordText::csv(default_columns(false, true)),
-        false => RecordText::json(default_columns(false, false)),
+    if is_csv {
+        RecordText::csv(default_columns(false, true))
+    } else {
+        RecordText::json(default_columns(false, false))
     }
 }
 

@@ -222,10 +222,7 @@ struct Adapter<F> {
 
 impl<F: FnMut(&Record<'_>) -> bool> Visitor for Adapter<F> {
     fn record(&mut self, record: &Record<'_>) -> ControlFlow<()> {
-        match (self.on_record)(record) {
-            true => ControlFlow::Continue(()),
-            false => ControlFlow::Break(()),
-        }
+        if (self.on_record)(record) { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
     }
 
     fn loss(&mut self, _: Loss) {

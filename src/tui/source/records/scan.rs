@@ -165,9 +165,10 @@ pub(crate) fn scan(
             }
             true
         });
-        match has_loss {
-            true => state.damaged.insert(idx),
-            false => state.damaged.remove(&idx),
+        if has_loss {
+            state.damaged.insert(idx)
+        } else {
+            state.damaged.remove(&idx)
         };
         part.replaced.extend((idx < n_seen).then_some(idx));
         if last_report.elapsed() > PROGRESS_INTERVAL {

@@ -76,9 +76,10 @@ pub(super) fn table(entries: &[Entry], index: Option<&Index>) -> TableData {
     let rows = notable.map(|entry| row(entry, index));
     let clients = if index.is_some() { "; tab 4 has the clients" } else { "" };
     TableData {
-        title: match entries.is_empty() {
-            true => format!("findings{clients}"),
-            false => format!("findings: {}{clients}", entries_summary(entries)),
+        title: if entries.is_empty() {
+            format!("findings{clients}")
+        } else {
+            format!("findings: {}{clients}", entries_summary(entries))
         },
         columns: COLUMNS.into(),
         rows: rows.chain(routine_row(entries, index)).collect(),
@@ -158,9 +159,10 @@ fn details(entry: &Entry, headline: Detail) -> Vec<Detail> {
     if let Root::Finding(finding) = &entry.root {
         let code = entry.about.error_code;
         lines.extend(code.and_then(ErrorCode::advice).map(|it| (DetailLabel::Fix, it.into())));
-        lines.extend(period(entry).map(|(start, end)| match start == end {
-            true => (DetailLabel::When, time_of_day(start)),
-            false => {
+        lines.extend(period(entry).map(|(start, end)| {
+            if start == end {
+                (DetailLabel::When, time_of_day(start))
+            } else {
                 let (start, end) = (time_of_day(start), time_of_day(end));
                 (DetailLabel::When, format!("{start} to {end}"))
             }

@@ -28,9 +28,10 @@ fn api_row(api: ApiKey) -> Option<TableRow> {
     let definition = Catalogue::current().api(api, Direction::Request)?;
     let purpose = api_facts(api).map_or("", |facts| facts.summary.as_str());
     let (ever, valid) = (definition.ever.to_string(), definition.valid.to_string());
-    let versions = match ever == valid {
-        true => ever.clone(),
-        false => format!("{ever}; current Kafka supports {valid}"),
+    let versions = if ever == valid {
+        ever.clone()
+    } else {
+        format!("{ever}; current Kafka supports {valid}")
     };
     Some(TableRow {
         id: api.to_string(),

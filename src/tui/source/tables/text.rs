@@ -44,9 +44,10 @@ pub(crate) fn to_text(data: &TableData) -> ViewText {
         cells.collect::<Vec<_>>().join("  ").trim_end().to_owned()
     };
     let mut lines: Vec<TextLine> = data.note.iter().map(|note| TextLine::of(note)).collect();
-    lines.push(TextLine::of(&match data.rows.is_empty() {
-        true => data.placeholder.clone(),
-        false => aligned(&mut data.columns.iter().map(|column| column.title)),
+    lines.push(TextLine::of(&if data.rows.is_empty() {
+        data.placeholder.clone()
+    } else {
+        aligned(&mut data.columns.iter().map(|column| column.title))
     }));
     for row in &data.rows {
         lines.push(TextLine {

@@ -333,9 +333,10 @@ fn summarise_faults(entries: &[Entry<'_>]) -> (u64, TableCell, Vec<Detail>) {
     let n_faults = entries.iter().map(Entry::n_faults).sum();
     let first = entries.iter().find(|entry| entry.n_faults() > 0);
     let first = first.map(|entry| Detail::new("fault", entry.text()).toned(entry.tone()));
-    let tone = match entries.iter().any(|entry| entry.tone() == Tone::Error) {
-        true => Tone::Error,
-        false => Tone::Warning,
+    let tone = if entries.iter().any(|entry| entry.tone() == Tone::Error) {
+        Tone::Error
+    } else {
+        Tone::Warning
     };
     (n_faults, count(n_faults).toned(tone), Vec::from_iter(first))
 }

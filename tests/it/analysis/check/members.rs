@@ -157,10 +157,7 @@ fn a_rebalance_waits_for_a_killed_member_whenever_the_capture_starts() {
     for has_first_join in [true, false].repeat(3) {
         let timeout = 15 + random.below(45) as u64;
         let restart = random.below(4) as u64;
-        let mut traffic = match has_first_join {
-            true => joined(&[1], timeout),
-            false => Traffic::new(),
-        };
+        let mut traffic = if has_first_join { joined(&[1], timeout) } else { Traffic::new() };
         traffic.commit(1, 7);
         traffic.kill(1);
         traffic.idle(restart);

@@ -141,9 +141,10 @@ fn a_port_number_alone_is_a_note_if_the_brokers_are_elsewhere() {
             net.refuse(host, 9093, 1);
             net.wait(1_000);
         }
-        match is_warning {
-            true => assert_eq!(net.only("no-progress")["figures"]["connections"], 7),
-            false => assert!(notes(&net)[0].contains("Only its port")),
+        if is_warning {
+            assert_eq!(net.only("no-progress")["figures"]["connections"], 7)
+        } else {
+            assert!(notes(&net)[0].contains("Only its port"))
         }
     }
 }

@@ -147,9 +147,10 @@ fn silence_counts_only_until_another_connection_shows_a_drop() {
         net.ask(&mut waiting, METADATA, &json!({}));
         net.packet(&mut waiting, SERVER, ".", &[]);
         for now in 0..20 {
-            match now == second {
-                true => uncaptured(&mut net, |net| ask_metadata(net, &mut busy)),
-                false => ask_metadata(&mut net, &mut busy),
+            if now == second {
+                uncaptured(&mut net, |net| ask_metadata(net, &mut busy))
+            } else {
+                ask_metadata(&mut net, &mut busy)
             }
             net.wait(1_000);
         }
@@ -191,9 +192,10 @@ fn lose_responses(net: &mut Network, lost: &Json, is_at_broker: bool) {
         let response = net.ask(&mut socket, METADATA, lost);
         let (body, end) = response.split_at(response.len() - 3);
         let mut broker = socket;
-        match is_at_broker {
-            true => net.packet(&mut broker, SERVER, ".", body),
-            false => uncaptured(net, |net| net.packet(&mut broker, SERVER, ".", body)),
+        if is_at_broker {
+            net.packet(&mut broker, SERVER, ".", body)
+        } else {
+            uncaptured(net, |net| net.packet(&mut broker, SERVER, ".", body))
         }
         net.packet(&mut broker, SERVER, ".", end);
         for timeout in [200, 400, 800, 1_600] {
@@ -332,10 +334,7 @@ fn a_brief_connection_without_its_handshake_shows_that_packets_were_dropped() {
         net.ask(&mut waiting, METADATA, &json!({}));
         net.packet(&mut waiting, SERVER, ".", &[]);
         net.wait(200);
-        let mut brief = match has_handshake {
-            true => net.connect(1, 9092),
-            false => net.socket(1, 9092),
-        };
+        let mut brief = if has_handshake { net.connect(1, 9092) } else { net.socket(1, 9092) };
         for _ in 0..2 {
             net.exchange(&mut brief, METADATA, &metadata(&[1, 2], 2));
         }

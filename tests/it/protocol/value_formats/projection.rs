@@ -77,9 +77,10 @@ fn select_and_count_skipped(
     let (early, n_skipped) = run(filter.replace('$', "~_fields"));
     assert_eq!(early, full, "{filter}");
     // In an array, a missing member can reject a record before a comparison fails.
-    match [".all(", ".exists("].iter().any(|it| filter.contains(it)) {
-        true => assert!(n_skipped <= max_skipped, "{filter}"),
-        false => assert_eq!(n_skipped, max_skipped, "{filter}"),
+    if [".all(", ".exists("].iter().any(|it| filter.contains(it)) {
+        assert!(n_skipped <= max_skipped, "{filter}")
+    } else {
+        assert_eq!(n_skipped, max_skipped, "{filter}")
     }
     (full.0, n_skipped.unwrap_or(0))
 }
@@ -468,9 +469,10 @@ fn any_part_of_any_decoded_text_finds_its_record() {
             let part: String =
                 text.chars().skip(random.below(text.chars().count().max(1))).collect();
             let (text, part) = (json!(text), json!(part));
-            let filter = match is_name {
-                true => format!("{text} in {path} && {path}.exists(k, k.contains({part}))"),
-                false => format!("{path} == {text} && {path}.endsWith({part})"),
+            let filter = if is_name {
+                format!("{text} in {path} && {path}.exists(k, k.contains({part}))")
+            } else {
+                format!("{path} == {text} && {path}.endsWith({part})")
             };
             assert_eq!(select(&filter, &[]), "0\n", "{filter}");
         }

@@ -103,9 +103,10 @@ fn cluster(it: Sides<'_>) -> String {
     };
     let (brokers, partitions) =
         (count("Brokers", "broker"), count("Topics.Partitions", "partition"));
-    match it.request.topics.is_empty() {
-        true => joined(", ", [brokers, count("Topics", "topic"), it.optional(partitions)]),
-        false => joined(", ", [it.optional(brokers), partitions]),
+    if it.request.topics.is_empty() {
+        joined(", ", [brokers, count("Topics", "topic"), it.optional(partitions)])
+    } else {
+        joined(", ", [it.optional(brokers), partitions])
     }
 }
 

@@ -142,10 +142,7 @@ fn assignment(it: Sides<'_>) -> String {
         labelled("revoked task", workload.revoked_tasks),
     ];
     let tasks = or(joined(", ", tasks), "no tasks");
-    match partitions.is_empty() {
-        true => tasks,
-        false => joined(", ", [partitions, it.optional(tasks)]),
-    }
+    if partitions.is_empty() { tasks } else { joined(", ", [partitions, it.optional(tasks)]) }
 }
 
 /// The partitions in the array at `path`; empty if that is null or absent.

@@ -49,9 +49,10 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
             .answers(&["Topics.Partitions.EndOffset"], |it| it.answered_offsets("end offset")),
         ApiKey::DELETE_RECORDS => asks(&["Topics.Partitions.Offset"], |it| {
             // -1 stands for the high watermark.
-            match it.request.partitions.iter().all(|partition| partition.number >= Some(0)) {
-                true => it.offsets(&it.request.partitions, "before"),
-                false => it.asked(),
+            if it.request.partitions.iter().all(|partition| partition.number >= Some(0)) {
+                it.offsets(&it.request.partitions, "before")
+            } else {
+                it.asked()
             }
         }),
         _ => return None,

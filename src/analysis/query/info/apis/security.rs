@@ -116,9 +116,8 @@ fn acls(rows: Vec<&Fields>, paths: &[&str]) -> String {
                         .unwrap_or_default()
                 },
             );
-        let after = |word: &str, text: String| match text.is_empty() {
-            true => text,
-            false => format!("{word} {text}"),
+        let after = |word: &str, text: String| {
+            if text.is_empty() { text } else { format!("{word} {text}") }
         };
         let who = joined(" ", [permission, principal, after("from", host), operation]);
         joined(" ", [or(who, "any ACL"), after("on", joined(" ", [pattern, resource, name]))])

@@ -59,9 +59,10 @@ fn tokens(line: &str) -> Vec<(TokenKind, &str)> {
             '"' => {
                 let len = string_len(rest);
                 let after = rest.get(len..).unwrap_or_default();
-                let kind = match after.trim_start().starts_with(':') {
-                    true => TokenKind::Key,
-                    false => TokenKind::String,
+                let kind = if after.trim_start().starts_with(':') {
+                    TokenKind::Key
+                } else {
+                    TokenKind::String
                 };
                 (kind, len)
             }

@@ -104,10 +104,7 @@ pub(crate) enum Fold {
 
 impl Fold {
     pub(crate) fn for_exchanges(n_exchanges: usize) -> Fold {
-        match n_exchanges > MAX_UNFOLDED_EXCHANGES {
-            true => Fold::Folded,
-            false => Fold::Unfolded,
-        }
+        if n_exchanges > MAX_UNFOLDED_EXCHANGES { Fold::Folded } else { Fold::Unfolded }
     }
 
     /// Opens the section of exchange `n`, up to its messages.

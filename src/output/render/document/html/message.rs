@@ -32,10 +32,7 @@ pub fn message(
         Truncation::Wide => (message_section.tree.len(), usize::MAX, usize::MAX),
     };
     // A lone message has no title of its own; the page title names it.
-    let tag = match message_section.title.is_empty() {
-        true => "div",
-        false => "article",
-    };
+    let tag = if message_section.title.is_empty() { "div" } else { "article" };
     write!(out, "<{tag} class=\"message\"")?;
     if !message_section.anchor.is_empty() {
         write!(out, " id=\"{0}\" data-prefix=\"{0}-\"", Markup(&message_section.anchor))?;

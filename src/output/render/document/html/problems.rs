@@ -100,10 +100,9 @@ fn range_link(
     n_rows: usize,
     ids: &Ids<'_>,
 ) -> fmt::Result {
-    match node.idx() < n_rows {
-        true => {
-            write!(out, "<a class=\"range\" href=\"#{}\">{}</a> ", ids.node(node), Markup(range))
-        }
-        false => write!(out, "<span class=\"range\">{}</span> ", Markup(range)),
+    if node.idx() < n_rows {
+        write!(out, "<a class=\"range\" href=\"#{}\">{}</a> ", ids.node(node), Markup(range))
+    } else {
+        write!(out, "<span class=\"range\">{}</span> ", Markup(range))
     }
 }

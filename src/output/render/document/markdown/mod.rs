@@ -78,21 +78,21 @@ pub fn message(
 
 /// A title as plain text if it cannot be mistaken for markup, otherwise as code.
 fn title_text(title: &str) -> String {
-    match title.chars().all(|c| c.is_alphanumeric() || " .:-/()".contains(c))
-        && !may_be_linked(title)
+    if title.chars().all(|c| c.is_alphanumeric() || " .:-/()".contains(c)) && !may_be_linked(title)
     {
-        true => title.to_owned(),
-        false => markdown_code(title),
+        title.to_owned()
+    } else {
+        markdown_code(title)
     }
 }
 
 /// Numbers, times and simple names as plain text; everything else as code.
 fn cell_text(cell: &str) -> String {
-    match cell.chars().all(|c| c.is_ascii_alphanumeric() || " .:/".contains(c))
-        && !may_be_linked(cell)
+    if cell.chars().all(|c| c.is_ascii_alphanumeric() || " .:/".contains(c)) && !may_be_linked(cell)
     {
-        true => cell.to_owned(),
-        false => markdown_cell(cell),
+        cell.to_owned()
+    } else {
+        markdown_cell(cell)
     }
 }
 

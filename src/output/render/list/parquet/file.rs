@@ -92,10 +92,7 @@ impl<W: Write + Send> ParquetFile<W> {
             let is_full = group.n_rows >= MAX_ROW_GROUP_ROWS || group.size() >= MAX_ROW_GROUP_BYTES;
             self.n_full += usize::from(is_full);
         }
-        match self.n_full == self.groups.len() {
-            true => self.flush(),
-            false => Ok(()),
-        }
+        if self.n_full == self.groups.len() { self.flush() } else { Ok(()) }
     }
 
     /// Writes the remaining rows and the footer.

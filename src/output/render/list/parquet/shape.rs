@@ -62,10 +62,7 @@ impl Shape {
             Ty::Text => Shape::Text,
             _ => Shape::Json,
         };
-        match path.is_list || path.is_in_both {
-            true => list(one),
-            false => one,
-        }
+        if path.is_list || path.is_in_both { list(one) } else { one }
     }
 
     /// The number of Parquet leaf columns.

@@ -57,10 +57,7 @@ impl RecordJson {
         }
         let start = out.len();
         out.extend_from_slice(text);
-        let end = match row.is_internal() {
-            true => self.members.len(),
-            false => self.n_ordinary,
-        };
+        let end = if row.is_internal() { self.members.len() } else { self.n_ordinary };
         let own = self.members.get(self.n_shared..end).unwrap_or_default();
         push_members(out, &mut self.times, own, row);
         match out.get_mut(start) {

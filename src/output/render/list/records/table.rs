@@ -222,9 +222,10 @@ fn push_date_and_time(out: &mut Vec<u8>, nanos: i64) {
 fn push_text(out: &mut Vec<u8>, text: &str) {
     // No early exit, so that the loop is vectorised.
     let is_printable = |all: bool, byte: u8| all & matches!(byte, b' '..=b'~') & (byte != b'\\');
-    match is_plain(text) || text.bytes().fold(true, is_printable) {
-        true => out.extend_from_slice(text.as_bytes()),
-        false => out.extend_from_slice(escape_unquoted(text).as_bytes()),
+    if is_plain(text) || text.bytes().fold(true, is_printable) {
+        out.extend_from_slice(text.as_bytes())
+    } else {
+        out.extend_from_slice(escape_unquoted(text).as_bytes())
     }
 }
 

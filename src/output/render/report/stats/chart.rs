@@ -116,10 +116,7 @@ fn labels(table: &Table) -> Vec<String> {
     let label = |start: &i64| {
         let mut time = time_of_day(*start);
         time.truncate(len);
-        match is_one_day {
-            true => time,
-            false => format!("{} {time}", date(*start)),
-        }
+        if is_one_day { time } else { format!("{} {time}", date(*start)) }
     };
     starts.iter().map(label).collect()
 }

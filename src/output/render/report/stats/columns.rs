@@ -132,10 +132,7 @@ const FIGURES: [(TableColumn, Figure); 16] = [
     // In the table of errors, this would repeat the number of exchanges.
     (number_column("errors", "errors", 2), |it| errors(if it.is_of_error { 0 } else { it.tally.errors })),
     (number_column("malformed", "malf.", 7), |it| errors(it.tally.malformed)),
-    (number_column("first", "first", 8), |it| match it.is_of_error {
-        true => number(it.tally.first),
-        false => TableCell::missing(),
-    }),
+    (number_column("first", "first", 8), |it| if it.is_of_error { number(it.tally.first) } else { TableCell::missing() }),
 ];
 
 impl<'a> Figures<'a> {

@@ -57,10 +57,7 @@ pub(super) fn timeline_text(
     let (group, bold) = (analysis.group, style.palette.title());
     let id = escape_str(&group.id);
     writeln!(out, "{bold}group {id}{bold:#}: {}", summary(group))?;
-    let folds = match style.folds_loops {
-        true => folds(analysis),
-        false => Vec::new(),
-    };
+    let folds = if style.folds_loops { folds(analysis) } else { Vec::new() };
     let n_listed = if folds.is_empty() { usize::MAX } else { MAX_FOLDED_MEMBERS };
     for (at, member) in group.members.iter().enumerate().take(n_listed) {
         let text = member_text(member, style.truncation);
@@ -363,10 +360,7 @@ pub(crate) fn assigned(assignment: &[Assigned]) -> String {
             format!("subtopology {}{task} {}", escape_str(id), ranges(partitions.iter().copied()))
         }
     }));
-    match parts.is_empty() {
-        true => "no partitions".to_owned(),
-        false => parts.join("; "),
-    }
+    if parts.is_empty() { "no partitions".to_owned() } else { parts.join("; ") }
 }
 
 #[cfg(test)]

@@ -68,10 +68,7 @@ pub(crate) fn table_text(
         writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
     }
     let is_shared = visible.filter_map(|(_, of)| of).any(|of| of.shared_exchanges > 0);
-    match is_shared {
-        true => shared_note(out, title(table.by), palette, fit.width),
-        false => Ok(()),
-    }
+    if is_shared { shared_note(out, title(table.by), palette, fit.width) } else { Ok(()) }
 }
 
 /// Writes the table of groups or transactional ids.
@@ -98,9 +95,10 @@ pub(crate) fn entity_table_text(
     if shown < table.rows.len() {
         writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
     }
-    match visible.map(|row| row.shared_exchanges).any(|n| n > 0) {
-        true => shared_note(out, &title, palette, fit.width),
-        false => Ok(()),
+    if visible.map(|row| row.shared_exchanges).any(|n| n > 0) {
+        shared_note(out, &title, palette, fit.width)
+    } else {
+        Ok(())
     }
 }
 

@@ -198,9 +198,10 @@ fn partition_text(topic: &str, index: i32) -> String {
 
 /// Formats partitions, e.g. `orders 0-2; payments-1`.
 pub(crate) fn partitions(found: &Partitions) -> String {
-    match found.is_empty() {
-        true => "no partitions".to_owned(),
-        false => escape_str(&partition_list(found.iter().map(|(topic, idx)| (&**topic, *idx)))),
+    if found.is_empty() {
+        "no partitions".to_owned()
+    } else {
+        escape_str(&partition_list(found.iter().map(|(topic, idx)| (&**topic, *idx))))
     }
 }
 

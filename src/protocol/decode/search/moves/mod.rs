@@ -90,9 +90,10 @@ impl Reader<'_> {
             return self.add_if(at == end, self.base);
         }
         let ends_with_size = self.start.declared_end == Some(at);
-        let (price, class) = match ends_with_size {
-            true => (costs::BEYOND_SIZE, Class::Consequence),
-            false => (costs::TRAILING_BYTES, Class::Cause),
+        let (price, class) = if ends_with_size {
+            (costs::BEYOND_SIZE, Class::Consequence)
+        } else {
+            (costs::TRAILING_BYTES, Class::Cause)
         };
         let bits = self.input.surplus(at, end);
         self.add_if(at < end, Move { next: DONE, end, price, class, bits, ..self.base })

@@ -34,12 +34,13 @@ fn read_entries(
     for entry in reader.entries_with_seek()? {
         let entry = entry?;
         let entry_type = entry.header().entry_type();
-        let (method, len) = match entry_type.is_gnu_sparse() {
-            true => (
+        let (method, len) = if entry_type.is_gnu_sparse() {
+            (
                 Method::Unsupported("stored as a sparse file; unpack the archive first"),
                 entry.header().entry_size()?,
-            ),
-            false => (Method::Stored, entry.size()),
+            )
+        } else {
+            (Method::Stored, entry.size())
         };
         let at = usize::try_from(entry.raw_file_position()).unwrap_or(usize::MAX);
         let len = usize::try_from(len).unwrap_or(usize::MAX);

@@ -61,11 +61,11 @@ impl FileReader {
         }
         let Some(block) = rest.get(..header.len as usize) else {
             // A corrupt length may point past the end of the file although more blocks follow.
-            return match complete {
-                true => self
-                    .skip_to_block(section, source, rest, complete)
-                    .unwrap_or_else(|| self.truncated_block(section, source, header, rest)),
-                false => Item::Needs(header.len.into()),
+            return if complete {
+                self.skip_to_block(section, source, rest, complete)
+                    .unwrap_or_else(|| self.truncated_block(section, source, header, rest))
+            } else {
+                Item::Needs(header.len.into())
             };
         };
         if let Err(item) = self.check_trailer(section, source, header, rest, complete) {

@@ -49,15 +49,14 @@ pub(super) fn is_likely(
     at: u64,
     window: &mut impl Window,
 ) -> bool {
-    match state.classification.may_be_client(side) {
-        true => request::is_likely(state, side, at, window),
-        false => {
-            window.starts_segment(at)
-                || validate::is_fetch_response_prefix(
-                    state.catalogue,
-                    window.bytes(at, limits::MAX_PREFIX_LEN),
-                )
-        }
+    if state.classification.may_be_client(side) {
+        request::is_likely(state, side, at, window)
+    } else {
+        window.starts_segment(at)
+            || validate::is_fetch_response_prefix(
+                state.catalogue,
+                window.bytes(at, limits::MAX_PREFIX_LEN),
+            )
     }
 }
 
@@ -121,8 +120,5 @@ pub(super) fn probe_response(
         let fit = validate::response_fit(state.catalogue, frame, header.api_key, header.version);
         matches!(fit, SchemaFit::Exact(_))
     };
-    match is_match {
-        true => ResponseProbe::Match,
-        false => ResponseProbe::NoMatch,
-    }
+    if is_match { ResponseProbe::Match } else { ResponseProbe::NoMatch }
 }

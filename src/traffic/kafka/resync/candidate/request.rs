@@ -34,9 +34,10 @@ pub(in crate::traffic::kafka) fn assess_request(
         }
         Missing::NotYetArrived => Assessment::Defer,
         Missing::Lost if !request.is_kafka && !request.prefix_fits(state, window) => {
-            match request.has_readable_client_id && request.starts_segment {
-                true => Assessment::AcceptIfAnswered(request.header),
-                false => Assessment::Reject,
+            if request.has_readable_client_id && request.starts_segment {
+                Assessment::AcceptIfAnswered(request.header)
+            } else {
+                Assessment::Reject
             }
         }
         Missing::Lost => request.assess_partial(state, window),
@@ -253,9 +254,10 @@ impl RequestCandidate {
         if !(fits || self.same_client_id && starts_segment) {
             return Assessment::Reject;
         }
-        let if_unconfirmed = match starts_segment && fits && !is_kafka {
-            true => Assessment::AcceptIfAnswered(header),
-            false => Assessment::Reject,
+        let if_unconfirmed = if starts_segment && fits && !is_kafka {
+            Assessment::AcceptIfAnswered(header)
+        } else {
+            Assessment::Reject
         };
         let next = match is_request_header_at(state, header.correlation_id, end, window) {
             // In an unclassified connection without client ids, a second header may be a

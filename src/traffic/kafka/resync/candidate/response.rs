@@ -51,9 +51,10 @@ pub(super) fn assess_response(
             }
         };
     };
-    match response.is_complete {
-        true => response.assess_complete(state, pending, window),
-        false => response.assess_partial(state, pending, window),
+    if response.is_complete {
+        response.assess_complete(state, pending, window)
+    } else {
+        response.assess_partial(state, pending, window)
     }
 }
 
@@ -214,9 +215,10 @@ impl ResponseCandidate {
             return true;
         }
         let bytes = window.bytes(self.at, self.size as usize + 4);
-        match next == self.correlation_id.checked_add(1) {
-            true => validate::response_evidence(state.catalogue, bytes) != ResponseEvidence::NoFit,
-            false => validate::any_response_is_distinctive(state.catalogue, bytes),
+        if next == self.correlation_id.checked_add(1) {
+            validate::response_evidence(state.catalogue, bytes) != ResponseEvidence::NoFit
+        } else {
+            validate::any_response_is_distinctive(state.catalogue, bytes)
         }
     }
 }
@@ -276,9 +278,10 @@ fn is_followed_by_response(
 ) -> Option<bool> {
     let (next, _) = ResponsePrefix::read(end, window)?;
     // A small frame is weak evidence, so the next id must be consecutive.
-    let max_step = match end - at >= u64::from(limits::MIN_DISTINCTIVE_SIZE) {
-        true => limits::MAX_SUCCESSOR_STEP,
-        false => 1,
+    let max_step = if end - at >= u64::from(limits::MIN_DISTINCTIVE_SIZE) {
+        limits::MAX_SUCCESSOR_STEP
+    } else {
+        1
     };
     let is_in_sequence = (1..=max_step).contains(&next.id.wrapping_sub(correlation_id));
     Some(

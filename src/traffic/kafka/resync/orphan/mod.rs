@@ -180,9 +180,10 @@ impl OrphanSearch {
         window: &mut impl Window,
     ) -> ControlFlow<OrphanBoundary> {
         let closed = state.streams[side].is_closed();
-        let run = match self.status_only_refuted {
-            true => RunOutcome::Ended(status_only.end()),
-            false => status_only.advance(state, side, window),
+        let run = if self.status_only_refuted {
+            RunOutcome::Ended(status_only.end())
+        } else {
+            status_only.advance(state, side, window)
         };
         let run_end = match run {
             RunOutcome::Responses(at) => {

@@ -108,9 +108,10 @@ impl StatusOnlyRun {
             if self.is_long_enough() {
                 let from = state.streams[side].position().unwrap_or(self.end);
                 let first = backfill::first_response(state, from..self.end, window);
-                return match small_frames_are_status_only(first..self.end, window) {
-                    true => RunOutcome::Responses(self.end),
-                    false => RunOutcome::Refuted(end),
+                return if small_frames_are_status_only(first..self.end, window) {
+                    RunOutcome::Responses(self.end)
+                } else {
+                    RunOutcome::Refuted(end)
                 };
             }
             (self.end, self.last) = (end, next);

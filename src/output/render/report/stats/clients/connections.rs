@@ -80,9 +80,10 @@ fn protocols(activity: &Activity, length: Length) -> impl Iterator<Item = Fact> 
 fn ending(activity: &Activity, end: ConnectionEnd, ends: &EndCount) -> Option<Fact> {
     use {ConnectionEnd::*, Stage::*};
     let connections = counted(ends.count, "connection");
-    let servers = match end.never_connected() {
-        true => list(&ends.servers),
-        false => names(ends.servers.iter(), "broker"),
+    let servers = if end.never_connected() {
+        list(&ends.servers)
+    } else {
+        names(ends.servers.iter(), "broker")
     };
     let rank = rank_of_failures(ends);
     let is_frequent = ends.count >= MIN_CLOSES_PER_BROKER * ends.servers.len() as u64

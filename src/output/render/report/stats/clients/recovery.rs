@@ -25,9 +25,10 @@ pub(super) fn statement(recovery: &Recovery) -> Option<String> {
         n => format!(", {n} of them"),
     };
     let errors = format!("{}{share} {}", counted(total, "error"), ErrorCode(code));
-    let outcome = match recovery.is_complete {
-        true => format!("every retry succeeded ({errors})"),
-        false => format!("retries succeeded after {errors}"),
+    let outcome = if recovery.is_complete {
+        format!("every retry succeeded ({errors})")
+    } else {
+        format!("retries succeeded after {errors}")
     };
     let mut causes: Vec<_> = recovery.causes.iter().map(|&cause| describe(cause)).collect();
     let brokers = recovery.causes.iter().filter(|cause| matches!(cause, Cause::Broker { .. }));

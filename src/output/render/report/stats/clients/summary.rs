@@ -335,9 +335,10 @@ fn pauses(activity: &Activity) -> impl Iterator<Item = Fact> {
         }
         let start = clock(pause.period.start, SECOND);
         let length = duration(pause.period.length());
-        let mut text = match pause.is_final {
-            true => format!("{verb} none after {start}"),
-            false => format!("{verb} none in the {length} after {start}"),
+        let mut text = if pause.is_final {
+            format!("{verb} none after {start}")
+        } else {
+            format!("{verb} none in the {length} after {start}")
         };
         if !pause.requests.is_empty() {
             text += &format!(" (meanwhile {})", commonest(&pause.requests, 2));
