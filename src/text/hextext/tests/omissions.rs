@@ -65,13 +65,15 @@ fn markers_at_the_end_of_strings_become_gaps() {
     }
     // strace puts its truncation marker after the closing quote.
     assert_gap(r#"write(5, "\0\0\0\160\0\3\0\1"..., 26) = 26"#, 8, Some(18));
-    // Dots that complete the frame are data.
-    assert_eq!(parts(r"b'\x00\x00\x00\x05ab...'"), [b"\0\0\0\x05ab...".to_vec()]);
-    let ParseOutcome::Bytes(both) = read(br"b'\x00\x00\x00\x50ab...'") else {
-        panic!("expected bytes");
-    };
-    assert_eq!(both[0].bytes(), b"\0\0\0\x50ab");
-    assert_eq!(both[1].bytes(), b"\0\0\0\x50ab...");
+    // Only decoding can show that the dots are data, even if they complete the frame.
+    for size in [0x05, 0x50] {
+        let paste = format!(r"b'\x00\x00\x00\x{size:02x}ab...'");
+        let ParseOutcome::Bytes(both) = read(paste.as_bytes()) else {
+            panic!("expected bytes");
+        };
+        assert_eq!(both[0].bytes(), [0, 0, 0, size, b'a', b'b']);
+        assert_eq!(both[1].bytes(), [&both[0].bytes()[..], b"..."].concat());
+    }
 }
 
 #[test]
