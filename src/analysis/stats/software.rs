@@ -15,8 +15,11 @@ pub struct Software {
 
 impl Software {
     /// The release of librdkafka, which a binding appends to its own as in `2.3.1-rdkafka-2.3.0`.
+    /// Those for Go and .NET send it as their own.
     pub(crate) fn librdkafka_release(&self) -> Option<[u32; 3]> {
-        let own = (&*self.name == "librdkafka").then_some(&*self.version);
+        let is_own =
+            matches!(&*self.name, "librdkafka" | "confluent-kafka-go" | "confluent-kafka-dotnet");
+        let own = is_own.then_some(&*self.version);
         let release = self.version.split_once("rdkafka-").map(|(_, release)| release).or(own)?;
         let mut numbers = release.split(['.', '-']).map(|number| number.parse().ok());
         Some([numbers.next()??, numbers.next()??, numbers.next()??])
@@ -71,7 +74,9 @@ mod tests {
             ("librdkafka", "2.0.2", Some([2, 0, 2])),
             ("librdkafka", "2.10.0-RC1", Some([2, 10, 0])),
             ("confluent-kafka-python", "2.16.2-rdkafka-2.6.0", Some([2, 6, 0])),
-            ("confluent-kafka-go", "2.3.0", None),
+            ("confluent-kafka-go", "2.3.0", Some([2, 3, 0])),
+            ("confluent-kafka-dotnet", "1.9.2", Some([1, 9, 2])),
+            ("confluent-kafka-python", "2.3.0", None),
             ("apache-kafka-java", "2.4.1", None),
         ] {
             let software = Software { name: name.into(), version: version.into() };
