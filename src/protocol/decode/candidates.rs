@@ -81,6 +81,12 @@ pub fn only_response(
     is_only.then_some((first.api, first.version))
 }
 
+/// Whether no response of another API consumes the frame `bytes` exactly, however unusual its values.
+pub(crate) fn fits_only(catalogue: &'static Catalogue, bytes: &[u8], api: ApiKey) -> bool {
+    content(Framing::Sized, bytes)
+        .is_some_and(|content| fitting(catalogue, content).all(|candidate| candidate.api == api))
+}
+
 /// The bytes after any size prefix; `None` if the prefix is wrong.
 fn content<'b>(framing: Framing<'_>, bytes: &'b [u8]) -> Option<&'b [u8]> {
     let content = strip_size_prefix(framing, bytes)?;

@@ -20,6 +20,7 @@ mod trial;
 
 pub use crate::protocol::payload::StructurePrefix;
 pub(crate) use crate::protocol::payload::group_type_of;
+pub(crate) use candidates::fits_only;
 pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans, version_list};
 pub use candidates::{CONTROL_KEY, Candidate, VERSIONED, only_response, response_candidates};
 pub use compat::*;

@@ -10,7 +10,7 @@ use super::{
     visitor::{Loss, Visitor},
 };
 use crate::message::tree::Secrecy;
-use crate::protocol::decode::{self, Framing, response_candidates};
+use crate::protocol::decode::{self, Framing};
 use crate::protocol::event::n_bytes;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::source::log_segment::Batch;
@@ -152,7 +152,7 @@ fn api_with_records(session: &Session, exchange: &Exchange) -> Option<(ApiKey, i
         return None;
     }
     let frame = session.frame(response);
-    let candidates = response_candidates(Catalogue::current(), Framing::Sized, &frame.bytes);
+    let candidates = response.candidates(Catalogue::current(), Framing::Sized, &frame.bytes);
     let best = candidates.first().filter(|best| is_fetch(best.api))?;
     Some((best.api, best.version))
 }

@@ -8,6 +8,22 @@ use crate::traffic::flow::{Both, Close, End, Endpoint, StreamStats, Translation}
 use crate::traffic::kafka::{Protocol, Side};
 use crate::traffic::tls::{DecryptionFailure, Suite, Version};
 
+/// The APIs that were requested on a connection. It has a bit for each key below 128.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ApiSet([u32; 4]);
+
+impl ApiSet {
+    pub(super) fn insert(&mut self, key: i16) {
+        if let Some(word) = self.0.get_mut(key as usize / 32) {
+            *word |= 1 << (key % 32);
+        }
+    }
+
+    pub(crate) fn contains(self, key: i16) -> bool {
+        self.0.get(key as usize / 32).is_some_and(|word| word & (1 << (key % 32)) != 0)
+    }
+}
+
 /// A TCP connection, Kafka or not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Connection {
@@ -29,6 +45,7 @@ pub struct Connection {
     pub n_exchanges: u32,
     /// Bytes, losses and retransmissions of the client (`a`) and the server (`b`).
     pub counts: Both<StreamStats>,
+    pub(super) apis: ApiSet,
     client_side: Side,
     /// The side that closed first.
     closed_by: Option<Side>,
@@ -47,6 +64,7 @@ impl Connection {
             from_start,
             n_exchanges: 0,
             counts: Both::default(),
+            apis: ApiSet::default(),
             client_side: Side::A,
             closed_by: None,
         };

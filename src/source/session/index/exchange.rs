@@ -3,6 +3,8 @@
 use super::connection::{Connection, Termination};
 use super::extent::Extent;
 use super::names::{ListId, NameId};
+use crate::protocol::decode::{Candidate, Framing, response_candidates};
+use crate::protocol::schema::Catalogue;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::traffic::capture::FileOffset;
 use crate::traffic::flow::Endpoint;
@@ -193,6 +195,8 @@ pub struct Message {
     pub(crate) seq: u32,
     /// Whether it is an unmatched response that arrived while a request for a secret was pending.
     pub(crate) may_be_secret: bool,
+    /// For a response without its request, the APIs of the other requests on its connection.
+    pub(crate) likely_apis: super::connection::ApiSet,
 }
 
 impl Message {
@@ -224,7 +228,23 @@ impl Message {
             last: extent.last,
             seq: extent.seq,
             may_be_secret: false,
+            likely_apis: Default::default(),
         })
+    }
+
+    /// What this response, which has no request, can be, most likely first. Unless its text settles
+    /// that, the APIs of its connection come first.
+    pub(crate) fn candidates(
+        &self,
+        catalogue: &'static Catalogue,
+        framing: Framing<'_>,
+        bytes: &[u8],
+    ) -> Vec<Candidate> {
+        let mut candidates = response_candidates(catalogue, framing, bytes);
+        if !candidates.first().is_some_and(|best| best.is_likely()) {
+            candidates.sort_by_key(|candidate| !self.likely_apis.contains(candidate.api.0));
+        }
+        candidates
     }
 
     /// Whether the message is in a single packet, in which case `place` is its first byte.

@@ -139,7 +139,15 @@ impl Index {
                 connection,
                 Direction::Response,
             )
-            .map(|response| Message { may_be_secret: has(RowFlags::MAY_BE_SECRET), ..response }),
+            .map(|response| Message {
+                may_be_secret: has(RowFlags::MAY_BE_SECRET),
+                likely_apis: if has(RowFlags::API) {
+                    response.likely_apis
+                } else {
+                    connection.apis
+                },
+                ..response
+            }),
             answered: !has(RowFlags::NO_RESPONSE_EXPECTED),
             is_looked_into: !row.flags.has_pending_summary(),
             status: row.status(connection),
@@ -388,6 +396,9 @@ impl Index {
     pub(super) fn push(&mut self, row: IndexRow) -> u32 {
         if let Some(connection) = self.connections.get_mut(row.connection as usize) {
             connection.n_exchanges += 1;
+            if row.flags.has(RowFlags::API) {
+                connection.apis.insert(row.api_key);
+            }
             if connection.n_exchanges == 1 {
                 let Endpoint { addr, port } = connection.server;
                 let sole = self.servers.entry(port).or_insert(Some(addr));

@@ -7,8 +7,8 @@ use crate::message::annotate::is_suspect;
 use crate::message::redact::RedactionReport;
 use crate::message::tree::{Awaited, Builder, Tree};
 use crate::protocol::decode::{
-    Decoded, Framing, has_response_context, request, response, response_candidates,
-    response_context, response_given, sasl_token,
+    Decoded, Framing, has_response_context, request, response, response_context, response_given,
+    sasl_token,
 };
 use crate::protocol::event::{Code, Context, FieldRef, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
@@ -99,7 +99,8 @@ impl Session {
                 (tree, None)
             }
             (_, None, _) => {
-                let (mut tree, decoded) = decode_orphan(catalogue, framing, bytes, builder);
+                let (mut tree, decoded) =
+                    decode_orphan(catalogue, exchange, framing, bytes, builder);
                 tree.mask_as_guess(if exchange.response.is_some_and(|it| it.may_be_secret) {
                     Awaited::Secret
                 } else {
@@ -140,13 +141,14 @@ impl Session {
 /// bytes, and lists the alternatives in a note. No guess is made if bytes are missing.
 fn decode_orphan(
     catalogue: &'static Catalogue,
+    exchange: &Exchange,
     framing: Framing<'_>,
     bytes: Vec<u8>,
     builder: Builder,
 ) -> (Tree, Option<Decoded>) {
-    let candidates = match framing {
-        Framing::Cut { .. } => Vec::new(),
-        _ => response_candidates(catalogue, framing, &bytes),
+    let candidates = match (framing, exchange.response) {
+        (Framing::Cut { .. }, _) | (_, None) => Vec::new(),
+        (_, Some(orphan)) => orphan.candidates(catalogue, framing, &bytes),
     };
     let (api, version) = candidates
         .first()

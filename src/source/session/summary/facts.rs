@@ -203,6 +203,10 @@ impl Facts {
         &self.errors
     }
 
+    pub(super) fn clear_errors(&mut self) {
+        self.errors.clear();
+    }
+
     /// Clears everything except the topics and error codes.
     #[inline(always)]
     pub(super) fn keep_topics_and_errors(&mut self) {

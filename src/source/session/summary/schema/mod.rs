@@ -14,7 +14,9 @@ use std::{
 };
 
 use super::{Facts, Summariser};
-use crate::protocol::decode::{Framing, only_response, request, response, response_given};
+use crate::protocol::decode::{
+    Framing, fits_only, only_response, request, response, response_given,
+};
 use crate::protocol::event::{DynSink, Sink};
 use crate::protocol::explain::{Cluster, ClusterFact, ErrorCode, FactCollector};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
@@ -37,9 +39,10 @@ pub struct SchemaSummariser {
     cluster: Cluster,
     listener: FactCollector,
     group_types: GroupTypes,
-    /// For responses without a request, the API and version if exactly one fits. The key is a hash
-    /// of the bytes after the correlation id, since most such responses repeat.
-    orphans: HashMap<u64, Option<(ApiKey, i16)>>,
+    /// For responses without a request, the API and version if exactly one is plausible, and whether
+    /// any other fits at all. The key is a hash of the bytes after the correlation id, since most
+    /// such responses repeat.
+    orphans: HashMap<u64, Option<(ApiKey, i16, bool)>>,
     /// The remaining part of [`ORPHAN_BUDGET_BYTES`].
     orphan_budget: usize,
 }
@@ -244,18 +247,26 @@ impl Summariser for SchemaSummariser {
         }
         let hash = self.orphans.hasher().hash_one(frame.get(CORRELATION_ID_END..));
         let left = self.orphan_budget.checked_sub(frame.len().max(MIN_ORPHAN_COST));
-        let only = match (self.orphans.entry(hash), left) {
-            (Entry::Occupied(known), _) => *known.get(),
-            (Entry::Vacant(_), None) => None,
-            (Entry::Vacant(new), Some(left)) => {
-                self.orphan_budget = left;
-                *new.insert(only_response(self.catalogue, Framing::Sized, frame))
-            }
-        };
-        if let Some((api, version)) = only {
+        let only =
+            match (self.orphans.entry(hash), left) {
+                (Entry::Occupied(known), _) => *known.get(),
+                (Entry::Vacant(_), None) => None,
+                (Entry::Vacant(new), Some(left)) => {
+                    self.orphan_budget = left;
+                    let only = only_response(self.catalogue, Framing::Sized, frame);
+                    *new.insert(only.map(|(api, version)| {
+                        (api, version, !fits_only(self.catalogue, frame, api))
+                    }))
+                }
+            };
+        if let Some((api, version, is_guess)) = only {
             self.read_response(api, version, frame, facts);
-            // The API is only a guess, so report no more than topics and errors.
+            // The version is a guess, so report no more than topics and errors. Under a wrong API,
+            // any two bytes pass for an error code.
             facts.keep_topics_and_errors();
+            if is_guess {
+                facts.clear_errors();
+            }
         }
     }
 }
