@@ -12,7 +12,7 @@ use super::{
 use crate::analysis::history::{
     ExchangeFilter, FetchAttribution,
     offsets::{Consumer, ConsumerProgress, Detail, Duplicate, Jump, Offsets, Position, Progress},
-    topology::Topology,
+    topology::{TopicPartition, Topology},
 };
 use crate::analysis::model::escape_unquoted;
 use crate::output::render::text::time_of_day;
@@ -43,7 +43,7 @@ pub(crate) fn offsets_table(
     topic_offsets_table(session, index, keep, None)
 }
 
-/// The rows of the topics with this name, or of all.
+/// The rows of the topics with this name, or of all. A filter selects rows, and changes no figure.
 pub(crate) fn topic_offsets_table(
     session: &Session,
     index: &Index,
@@ -51,8 +51,10 @@ pub(crate) fn topic_offsets_table(
     topic: Option<&str>,
 ) -> AccountTable {
     let topology = Topology::of(session, index);
-    let offsets = Offsets::collect(session, index, &topology, keep, Detail::Writes);
+    let offsets = Offsets::collect(session, index, &topology, &|_| true, Detail::Writes);
     let by_consumer = FetchAttribution::new(&topology, &offsets).progress;
+    let is_filtered = !index.exchanges().all(|exchange| keep(&exchange));
+    let selected = is_filtered.then(|| selected_rows(session, index, &topology, keep));
     let growth = offsets.growth();
     let mut duplicates: BTreeMap<Partition, Vec<&Duplicate>> = BTreeMap::new();
     for duplicate in &offsets.duplicates {
@@ -70,10 +72,16 @@ pub(crate) fn topic_offsets_table(
             && !duplicates.contains_key(&at);
         (is_sound, offsets.identity(at), consumer)
     });
-    let rows = entries.into_iter().map(|(at, consumer, positions)| {
+    let is_kept = |&n: &u32| index.exchange(n as usize).is_some_and(|exchange| keep(&exchange));
+    let rows = entries.into_iter().filter_map(|(at, consumer, positions)| {
         let end = growth.get(&at).map(|(_, high)| high.offset);
         let duplicates = duplicates.get(&at).map_or(&[][..], Vec::as_slice);
-        row((&offsets, &topology), (at, end, duplicates), consumer, positions)
+        let row = row((&offsets, &topology), (at, end, duplicates), consumer, positions);
+        let is_selected = selected.as_ref().is_none_or(|selected| {
+            selected.contains(&(offsets.identity(at), consumer.cloned()))
+                || row.exchanges.iter().any(is_kept)
+        });
+        is_selected.then_some(row)
     });
     AccountTable {
         noun: "partition",
@@ -87,6 +95,19 @@ pub(crate) fn topic_offsets_table(
                 .to_owned(),
         ),
     }
+}
+
+/// The partitions and consumers that the exchanges of a filter show by themselves.
+fn selected_rows<'a>(
+    session: &'a Session,
+    index: &'a Index,
+    topology: &Topology,
+    keep: ExchangeFilter<'_>,
+) -> BTreeSet<(TopicPartition, Option<Consumer<'a>>)> {
+    let offsets = Offsets::collect(session, index, topology, keep, Detail::Writes);
+    let read = FetchAttribution::new(topology, &offsets).progress.into_keys();
+    let read = read.map(|(consumer, at)| (offsets.identity(at), Some(consumer)));
+    read.chain(offsets.writes.keys().map(|&at| (offsets.identity(at), None))).collect()
 }
 
 fn row(
