@@ -209,7 +209,7 @@ impl Findings {
     ) {
         let FindingKey { severity, kind, .. } = key;
         let Occurrence { n, connection, .. } = cited.occurrence;
-        let cause = self.cause(severity, kind, &cited.occurrence);
+        let cause = self.cause(&key, &cited.occurrence);
         // A warning about a TLS alert would only repeat the incident that explains the alert.
         if kind == Kind::Tls && severity == Severity::Warning && cause.is_some() {
             return;
@@ -240,7 +240,8 @@ impl Findings {
         }
     }
 
-    fn cause(&self, severity: Severity, kind: Kind, occurrence: &Occurrence) -> Option<Cause> {
+    fn cause(&self, key: &FindingKey, occurrence: &Occurrence) -> Option<Cause> {
+        let FindingKey { severity, kind, .. } = *key;
         let incidents = self.incidents.as_ref()?;
         let defect = match kind {
             Kind::LostFraming if severity == Severity::Error => {
@@ -255,9 +256,10 @@ impl Findings {
             // Defects of messages and captures are never the result of an incident.
             _ => return None,
         };
+        let code = self.by_subject.get(&key.subject).and_then(|about| about.error_code);
         defect
             .map(|&idx| Cause::Finding(idx))
-            .or_else(|| incidents.cause(occurrence, severity).map(Cause::Incident))
+            .or_else(|| incidents.cause(occurrence, severity, code).map(Cause::Incident))
     }
 
     fn nearby_bad_request(&self, occurrence: &Occurrence) -> Option<&usize> {

@@ -20,6 +20,7 @@ use crate::analysis::history::{
     endings::{Outcome, Reason, TcpConnection},
     fields::fields,
     usable::usable_exchange,
+    waits::MIN_OVERDUE,
 };
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, error_codes::INVALID_TOPIC_EXCEPTION};
@@ -282,7 +283,9 @@ fn report_unanswered(
         let detail =
             "no response yet: the capture ends while the broker may still be holding the request";
         (Severity::Note, detail)
-    } else if watched_until().saturating_sub(due) < GRACE_NANOS {
+    } else if activity.end.saturating_sub(due) < MIN_OVERDUE {
+        (Severity::Note, "no response yet: the capture ends before any timeout of the request")
+    } else if watched_until().saturating_sub(due) < MIN_OVERDUE {
         let detail = "no response in the capture, which may have missed the rest of the connection";
         (Severity::Note, detail)
     } else {

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::analysis::history::ExchangeFilter;
 use crate::parallel::map_in_order;
-use crate::protocol::event::Code;
+use crate::protocol::event::{Code, Value};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::source::session::{Exchange, Index, Session};
 
@@ -80,7 +80,12 @@ pub(super) fn check(
                 let is_new = !findings.has(severity, kind, &subject);
                 let mut detail = format!("[{}] {}", problem.code, problem.message);
                 let field = FieldRef::problem(direction, problem.code, Some(problem.span));
+                let batch =
+                    (is_new && kind == Kind::Checksum).then(|| batch_of(session, exchange, &field));
                 let evidence = Evidence::field(exchange, field, detail.clone());
+                if let Some(batch) = batch.flatten() {
+                    detail = format!("{detail}, first in {batch}");
+                }
                 if is_new
                     && is_accepted
                     && let Some(how) = tolerated::explanation(session, exchange, &problem)
@@ -105,6 +110,31 @@ pub(super) fn check(
     };
     // The result is ignored because the callback that reports findings never fails.
     let _ = map_in_order(messages, |message| message.size as usize, decode, report);
+}
+
+/// Names the batch that has `field`, as in `orders-0 at offset 10`. The batch of a request has no
+/// offset yet.
+fn batch_of(session: &Session, exchange: &Exchange, field: &FieldRef) -> Option<String> {
+    let tree = session.decode_message(Catalogue::current(), exchange, field.side())?.tree;
+    let cited = field.find(&tree)?;
+    let enclosing = |names: &[&str]| {
+        let mut ancestors = tree.ancestors(cited);
+        tree.value(ancestors.find_map(|id| names.iter().find_map(|name| tree.field(id, name)))?)
+    };
+    let topic = match enclosing(&["Topic", "Name", "TopicId"])? {
+        Value::String(name, _) => String::from_utf8_lossy(name).into_owned(),
+        Value::Uuid(id) => tree.cluster().topic(id).map_or_else(|| id.to_string(), str::to_owned),
+        _ => return None,
+    };
+    let Value::Int32(partition) = enclosing(&["PartitionIndex", "Index"])? else {
+        return None;
+    };
+    Some(match (field.side(), enclosing(&["base_offset", "offset"])) {
+        (Direction::Response, Some(Value::Int64(offset))) => {
+            format!("{topic}-{partition} at offset {offset}")
+        }
+        _ => format!("{topic}-{partition}"),
+    })
 }
 
 /// Whether a message has records, or is a request that a broker may reject for its values.

@@ -123,7 +123,7 @@ pub(crate) fn check_beside<'a>(
     });
     let incidents = incidents::rank(detected, session, index, keep, window);
     findings.set_incidents(incidents::Causes::of(&incidents));
-    findings.set_routine(routine::by_exchange(index, endings));
+    findings.set_routine(routine::by_exchange(&history));
     collect(&history, keep, options.slow, &mut findings);
     let mut entries = report::merge(incidents, findings.finish_with_causes());
     capture_loss::merge(&mut entries, options.extent);

@@ -2,15 +2,15 @@
 
 use foldhash::HashMap;
 
-use crate::analysis::history::endings::Endings;
+use crate::analysis::history::{ErrorFate, History};
 use crate::protocol::schema::error_codes::is_start_up;
-use crate::source::session::{Exchange, Index, Message};
+use crate::source::session::{Exchange, Message};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Routine {
     /// The request was sent before the capture started, or the response after it ended.
     CaptureEdge,
-    /// An error that a client gets when it connects or first finds its coordinator.
+    /// An error that a client gets when it connects or first finds its coordinator, unless it lasts.
     StartUp,
     /// A request that a broker's controlled restart made fail.
     Restart,
@@ -24,7 +24,8 @@ impl Routine {
 }
 
 /// By exchange number, the harmless reason for each error or missing message that has one.
-pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, Routine> {
+pub(super) fn by_exchange(history: &History<'_>) -> HashMap<u32, Routine> {
+    let History { index, endings, .. } = *history;
     let reason = |exchange: &Exchange| {
         let codes = index.sent_errors(exchange);
         let connection = index.connection(exchange.connection)?;
@@ -35,15 +36,17 @@ pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, 
             (_, None) => from_server.close.or(from_client.close).is_none() && from_server.lost == 0,
             _ => false,
         };
+        let is_brief_start = |&code: &i16| {
+            is_start_up(exchange.api_key(), code)
+                && history.error_fates().get(exchange.n, code) != ErrorFate::Lasting
+        };
         match codes {
             _ if endings.is_restart(exchange) => Some(Routine::Restart),
             [] if is_edge && from_client.packets > 0 && from_server.packets > 0 => {
                 Some(Routine::CaptureEdge)
             }
             [] if from_client.lost + from_server.lost > 0 => Some(Routine::CaptureLoss),
-            [_, ..] if codes.iter().all(|&code| is_start_up(exchange.api_key(), code)) => {
-                Some(Routine::StartUp)
-            }
+            [_, ..] if codes.iter().all(is_brief_start) => Some(Routine::StartUp),
             _ => None,
         }
     };

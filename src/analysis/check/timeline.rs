@@ -41,9 +41,14 @@ pub(crate) fn spans(entries: &[Entry]) -> Vec<Span> {
             kind: entry.kind(),
             subject: entry.subject().to_owned(),
             periods: periods.within(Period::ALWAYS).collect(),
+            clients: scope
+                .client_ids()
+                .into_iter()
+                .take(MAX_CLIENT_LANES)
+                .map(Into::into)
+                .collect(),
             groups: scope.groups,
             brokers: scope.brokers,
-            clients: scope.client_ids.into_iter().take(MAX_CLIENT_LANES).collect(),
             evidence: cited
                 .iter()
                 .filter_map(|piece| Some((piece.n?, piece.time?, piece.detail.clone())))
@@ -58,17 +63,17 @@ pub(crate) fn spans(entries: &[Entry]) -> Vec<Span> {
 fn subjects(incident: &Incident) -> Scope {
     use IncidentKind::*;
     let mut scope = incident.scope.clone();
-    let has_one_client = scope.client_ids.len() == 1;
+    let has_one_client = scope.client_ids().len() == 1;
     match incident.kind {
         BrokerUnavailable | SlowBroker | SlowReplication | LongWait | AdvertisedListener
-        | NotForwarded => scope.client_ids.clear(),
-        NetworkStall if !has_one_client => scope.client_ids.clear(),
-        _ if scope.groups.is_empty() && scope.client_ids.is_empty() => {}
+        | NotForwarded => scope.clients.clear(),
+        NetworkStall if !has_one_client => scope.clients.clear(),
+        _ if scope.groups.is_empty() && scope.client_ids().is_empty() => {}
         _ => scope.brokers.clear(),
     }
     // A group's lane stands for its members, but not for a producer that holds them back.
     if !scope.groups.is_empty() && !has_one_client && scope.transactional_ids.is_empty() {
-        scope.client_ids.clear();
+        scope.clients.clear();
     }
     scope
 }

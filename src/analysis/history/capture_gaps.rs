@@ -15,13 +15,9 @@ use super::{
     topology::canonical,
     waits::allowed_wait,
 };
-use crate::protocol::event::SECOND;
+use crate::analysis::history::endings::MAX_REACTION;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange, Handshake, Index, Session};
-
-/// Within this time a running peer responds, and TCP acknowledges or retransmits: the initial
-/// retransmission timeout (RFC 6298 section 2.1).
-const MAX_REACTION: i64 = SECOND;
 
 /// Traffic that a conclusion assumes did not occur.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,6 +7,7 @@ mod changes;
 mod declarations;
 pub(crate) mod defaults;
 pub(crate) mod endings;
+mod error_fates;
 pub(crate) mod failure;
 mod fetch_attribution;
 pub(crate) mod fields;
@@ -27,6 +28,7 @@ use std::sync::OnceLock;
 pub(crate) use capture_gaps::*;
 pub(crate) use changes::{Change, ChangeKind, Changes, Subject};
 pub(crate) use declarations::*;
+pub(crate) use error_fates::{ErrorFate, ErrorFates};
 pub(crate) use fetch_attribution::FetchAttribution;
 pub(crate) use inferred_names::{infer_broker, infer_topic_names};
 pub(crate) use partition_owners::{OwnershipPeriod, OwnershipState, PartitionOwners};
@@ -58,6 +60,7 @@ pub(crate) struct History<'a> {
     capture_gaps: OnceLock<CaptureGaps>,
     changes: OnceLock<Changes>,
     reach: OnceLock<Reach<'a>>,
+    error_fates: OnceLock<ErrorFates>,
 }
 
 impl<'a> History<'a> {
@@ -75,6 +78,7 @@ impl<'a> History<'a> {
             capture_gaps: OnceLock::new(),
             changes: OnceLock::new(),
             reach: OnceLock::new(),
+            error_fates: OnceLock::new(),
         }
     }
 
@@ -111,6 +115,10 @@ impl<'a> History<'a> {
     /// Which brokers the clients reached.
     pub(crate) fn reach(&self) -> &Reach<'a> {
         self.reach.get_or_init(|| Reach::of(self))
+    }
+
+    pub(crate) fn error_fates(&self) -> &ErrorFates {
+        self.error_fates.get_or_init(|| ErrorFates::of(self))
     }
 
     pub(crate) fn changes(&self) -> &Changes {

@@ -131,7 +131,7 @@ fn link_findings(clients: &mut Clients<'_>, entries: &[Entry], index: &Index) {
     for (entry_idx, entry) in failures.enumerate() {
         // The evidence of an incident may be another client's.
         let ids: Vec<&str> = match &entry.root {
-            Root::Incident(incident) => incident.scope.client_ids.iter().map(|id| &**id).collect(),
+            Root::Incident(incident) => Vec::from_iter(incident.scope.client_ids()),
             Root::Finding(finding) => {
                 let cited = finding.evidence.iter().filter_map(|it| index.exchange(it.n? as usize));
                 cited.filter_map(|exchange| Some(index.name(exchange.client_id?))).collect()

@@ -1,6 +1,8 @@
 //! `check`: findings, false positives and exit status.
 
 mod advice;
+mod causes;
+mod cuts;
 mod failed_attempts;
 mod healthy;
 mod incidents_groups;

@@ -12,10 +12,12 @@ const SECOND: u64 = 1_000_000;
 const UNCLEAN_ELECTION: &str = "java-4.4.0-broker-unavailable-unclean-election.pcap.zst";
 
 /// `client` gets `code` for `group`. After `seconds`, client `app` of group `g` starts to fail.
+/// `other app` has the same id on another host.
 fn error_then_warning(client: &str, group: &str, code: i16, seconds: u64) -> Traffic {
     let mut traffic = Traffic::new();
     let response = json!({"ErrorCode": code});
-    traffic.exchange(2, client, ("OffsetDelete", 0), &json!({"GroupId": group}), &response);
+    let (host, client) = client.strip_prefix("other ").map_or((1, client), |id| (2, id));
+    traffic.exchange(host, client, ("OffsetDelete", 0), &json!({"GroupId": group}), &response);
     traffic.wait(seconds * SECOND);
     for _ in 0..5 {
         let refusal = json!({"ErrorCode": 26});
@@ -31,6 +33,7 @@ fn a_recent_error_of_the_same_client_or_group_is_shown_with_a_warning() {
     const COORDINATOR_LOAD_IN_PROGRESS: i16 = 14;
     for (client, group, code, seconds, is_shown) in [
         ("app", "other", NOT_COORDINATOR, 2, true),
+        ("other app", "other", NOT_COORDINATOR, 2, false),
         ("admin", "g", NOT_COORDINATOR, 29, true),
         ("admin", "g", NOT_COORDINATOR, 31, false),
         ("admin", "other", NOT_COORDINATOR, 2, false),
@@ -41,6 +44,7 @@ fn a_recent_error_of_the_same_client_or_group_is_shown_with_a_warning() {
         let text = traffic.run(&["check"]).stdout;
         assert!(text.starts_with("warning [persistent-error]"), "{text}");
         assert_eq!(text.contains(&format!("context:  {fact}")), is_shown, "{text}");
+        assert_eq!(text.contains("before it began"), is_shown, "{text}");
         let findings = traffic.json(&["check"]);
         assert_eq!(findings[0]["message"].as_str().unwrap().contains(&fact), is_shown);
     }

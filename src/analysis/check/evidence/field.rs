@@ -153,6 +153,14 @@ impl FieldRef {
         self.within.iter().any(|within| matches!(within, Within::Topic(_)))
     }
 
+    /// The topic and index of the partition that the field is described as part of.
+    pub(super) fn partition(&self) -> Option<(&str, i32)> {
+        self.within.windows(2).find_map(|pair| match pair {
+            [Within::Topic(topic), Within::Partition(index)] => Some((&**topic, *index)),
+            _ => None,
+        })
+    }
+
     /// The error code that this describes in a response with `codes`; `None` for any other field.
     pub(super) fn error_code(&self, codes: &[i16]) -> Option<i16> {
         match self.target {

@@ -97,6 +97,14 @@ impl Evidence {
         Evidence { pointer, ..self }
     }
 
+    /// The topic and index of the partition whose field is cited.
+    pub(super) fn partition(&self) -> Option<(&str, i32)> {
+        match &self.pointer {
+            Pointer::Field(field) => field.partition(),
+            Pointer::Segment(_) => None,
+        }
+    }
+
     /// Finds the fields of many pieces of evidence in one decoded message. The topics and groups of
     /// the message are indexed once for all pieces. Evidence that is a TCP segment gets `None`.
     pub(crate) fn find_fields(pieces: &[&Evidence], tree: &Tree) -> Vec<Option<NodeId>> {

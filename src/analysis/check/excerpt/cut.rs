@@ -105,7 +105,7 @@ impl<'a> Cutter<'a> {
         let mut topics: HashSet<&str> =
             self.exchanges.iter().flat_map(|exchange| index.topics(exchange)).collect();
         if let Root::Incident(incident) = &self.entry.root {
-            client_ids.extend(incident.scope.client_ids.iter().map(String::as_str));
+            client_ids.extend(incident.scope.client_ids());
             topics.extend(incident.scope.topics.iter().map(String::as_str));
         }
         let mut of_clients = BTreeSet::new();

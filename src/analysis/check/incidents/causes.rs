@@ -1,16 +1,17 @@
 //! Lists each incident under the incident that caused it.
 //!
-//! The table of kinds must allow the pair, and both must be in one cluster. The cause must then
-//! cite most of the effect's exchanges or connections, or affect the same client, topic, group or
-//! transactional id at the same time. For example, if a broker is down from 10 s to 40 s, the
-//! failed writes of its producers from 11 s to 41 s are a symptom of the outage.
+//! The table of kinds must allow the pair, and the cause must be able to produce the effect's error
+//! code. It must then cite most of the effect's exchanges or connections, or share a [`Place`] with
+//! it while it lasts. For example, if a broker is down from 10 s to 40 s, the failed writes of its
+//! producers from 11 s to 41 s are a symptom of the outage. When in doubt, both remain findings.
 
 use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
 };
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::{
     incident::{Incident, RecordHarm},
@@ -19,9 +20,9 @@ use super::{
 use crate::analysis::check::findings::Occurrence;
 use crate::analysis::history::{
     defaults::{AUTO_COMMIT_INTERVAL, REQUEST_TIMEOUT, RETRY_BACKOFF_MAX},
-    periods::Period,
+    periods::{Period, Periods},
 };
-use crate::protocol::event::Severity;
+use crate::protocol::{event::Severity, explain::ErrorCode};
 
 /// How far outside the period of its cause a symptom may lie. Clients notice a recovery only at
 /// their next retry, at most `retry.backoff.max.ms` or `reconnect.backoff.max.ms` later.
@@ -34,6 +35,9 @@ const MAX_LEAD: i64 = AUTO_COMMIT_INTERVAL;
 /// How long after its cause a jump in offsets may show, because a client may first wait
 /// `request.timeout.ms` for a failed broker.
 const MAX_NOTICE: i64 = REQUEST_TIMEOUT;
+
+/// After this long without evidence, an incident that consists of events is taken to have paused.
+const MAX_PAUSE: i64 = REQUEST_TIMEOUT;
 
 /// Moves each incident into the symptoms of its root cause, and returns the root causes. The
 /// evidence of each incident must be in time order.
@@ -71,6 +75,39 @@ impl Incident {
         !self.clusters.is_empty()
             && !other.clusters.is_empty()
             && self.clusters.is_disjoint(&other.clusters)
+    }
+
+    /// When the incident was under way. That is not all the time from its first event to its last.
+    fn active_periods(&self) -> Vec<Period> {
+        use IncidentKind::{BrokerUnavailable, ConsumerLag, HotPartition};
+        if !self.periods.is_empty() {
+            return self.periods();
+        }
+        let is_continuous = self.kind.has(Property::Lasting)
+            || self.kind.has(Property::Discontinuity)
+            || matches!(self.kind, BrokerUnavailable | ConsumerLag | HotPartition);
+        let times = Vec::from_iter(self.evidence.iter().filter_map(|piece| piece.time));
+        let runs = times.chunk_by(|&a, &b| is_continuous || b.saturating_sub(a) <= MAX_PAUSE);
+        runs.filter_map(|run| Some(Period::new(*run.first()?, *run.last()?))).collect()
+    }
+
+    /// The clients, groups, transactional ids and partitions that the incident affects.
+    fn places(&self) -> HashSet<Place<'_>> {
+        let scope = &self.scope;
+        let cited = self.evidence.iter().filter_map(|piece| piece.partition());
+        let others = scope.partitions.iter().map(|(topic, index)| (topic.as_str(), *index));
+        let partitions = cited.chain(others).map(|(topic, index)| Place::Partition(topic, index));
+        partitions
+            .chain(scope.clients.iter().map(|(id, host)| Place::Client(id, *host)))
+            .chain(scope.groups.iter().map(|id| Place::Group(id)))
+            .chain(scope.transactional_ids.iter().map(|id| Place::TransactionalId(id)))
+            .collect()
+    }
+
+    /// The exchanges and connections that the incident cites or explains.
+    fn citations<'p>(&self) -> impl Iterator<Item = Place<'p>> {
+        let connections = self.explained_connections.iter().copied().map(Place::Connection);
+        self.exchanges().map(Place::Exchange).chain(connections)
     }
 
     /// Makes `effect` a symptom of this incident. Returns `effect` instead if it matters more than
@@ -118,24 +155,35 @@ impl Incident {
     }
 }
 
-/// The incidents that may be causes, indexed so that an effect is compared only with incidents that
-/// share an exchange, a connection or a name with it.
-#[derive(Default)]
-struct Candidates<'i> {
-    all: Vec<(&'i Incident, Option<Period>)>,
-    /// The incidents of each kind that concern each subject, as ascending indices into `all`.
-    by_subject: HashMap<(IncidentKind, SharedSubject<'i>), Vec<usize>>,
-}
-
-/// What a cause and its effect can have in common.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum SharedSubject<'i> {
+/// What a cause and its effect can have in common. A client id, a topic or a broker is not enough,
+/// since unrelated applications share those.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Place<'i> {
     Exchange(u32),
     Connection(u32),
-    Client(&'i str),
-    Topic(&'i str),
+    Client(&'i str, Option<IpAddr>),
+    Partition(&'i str, i32),
     Group(&'i str),
     TransactionalId(&'i str),
+}
+
+/// The incidents that may be causes, indexed so that an effect is compared only with incidents that
+/// share a place with it.
+#[derive(Default)]
+struct Candidates<'i> {
+    /// Each with its active periods, widened by [`PERIOD_MARGIN`].
+    all: Vec<(&'i Incident, Periods)>,
+    /// The incidents of each kind at each place, as ascending indices into `all`.
+    by_place: HashMap<(IncidentKind, Place<'i>), Vec<usize>>,
+}
+
+/// What a possible cause has in common with an effect.
+#[derive(Default)]
+struct Overlap {
+    /// The indices of the effect's evidence whose exchange or connection the cause cites.
+    cited: BTreeSet<usize>,
+    /// Whether both affect a client, partition, group or transactional id.
+    has_place: bool,
 }
 
 impl<'i> Candidates<'i> {
@@ -143,149 +191,143 @@ impl<'i> Candidates<'i> {
     /// incidents that the capture has.
     fn push(&mut self, cause: &'i Incident, kinds: &BTreeSet<IncidentKind>) {
         if kinds.iter().any(|&effect| cause.kind.can_cause(effect)) {
-            let connections = cause.explained_connections.iter().copied();
-            let subjects = cause
-                .exchanges()
-                .map(SharedSubject::Exchange)
-                .chain(connections.map(SharedSubject::Connection));
-            for subject in subjects.chain(affected_names(cause)) {
-                let related = self.by_subject.entry((cause.kind, subject)).or_default();
+            let mut places = cause.places();
+            if !cause.kind.has(Property::AffectsPartitions) {
+                places.retain(|place| !matches!(place, Place::Partition(..)));
+            }
+            for place in cause.citations().chain(places) {
+                let related = self.by_place.entry((cause.kind, place)).or_default();
                 if related.last() != Some(&self.all.len()) {
                     related.push(self.all.len());
                 }
             }
         }
-        self.all.push((cause, cause.period()));
+        let widened = cause.active_periods().into_iter().map(|Period { start, end }| {
+            Period::new(start.saturating_sub(PERIOD_MARGIN), end.saturating_add(PERIOD_MARGIN))
+        });
+        self.all.push((cause, widened.collect()));
     }
 
     /// The index of the first incident that qualifies as the cause of `effect`.
     fn cause_of(&self, effect: &'i Incident, kinds: &BTreeSet<IncidentKind>) -> Option<usize> {
+        let places = effect.places();
         // Incidents are sorted by kind, so the first kind with a match has the first cause.
         let mut kinds = kinds.iter().filter(|kind| kind.can_cause(effect.kind));
         kinds.find_map(|&kind| {
-            let related =
-                |subject| self.by_subject.get(&(kind, subject)).into_iter().flatten().copied();
-            let mut explained: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
+            let related = |place| self.by_place.get(&(kind, place)).into_iter().flatten().copied();
+            let mut overlaps: BTreeMap<usize, Overlap> = BTreeMap::new();
             for (evidence_idx, piece) in effect.evidence.iter().enumerate() {
-                let subjects = [
-                    piece.n.map(SharedSubject::Exchange),
-                    piece.connection.map(SharedSubject::Connection),
-                ];
-                for cause_idx in subjects.into_iter().flatten().flat_map(related) {
-                    explained.entry(cause_idx).or_default().insert(evidence_idx);
+                let cited = [piece.n.map(Place::Exchange), piece.connection.map(Place::Connection)];
+                for cause_idx in cited.into_iter().flatten().flat_map(related) {
+                    overlaps.entry(cause_idx).or_default().cited.insert(evidence_idx);
                 }
             }
-            let is_cause = |idx: &usize| self.is_cause(*idx, effect, explained.get(idx));
-            let explicit = explained.keys().copied().find(is_cause);
-            let concurrent = affected_names(effect).filter_map(|name| related(name).find(is_cause));
-            concurrent.chain(explicit).min()
+            for cause_idx in places.iter().copied().flat_map(related) {
+                overlaps.entry(cause_idx).or_default().has_place = true;
+            }
+            let cause = overlaps.into_iter().find(|(idx, overlap)| {
+                let candidate = self.all.get(*idx);
+                candidate.is_some_and(|(cause, periods)| is_cause(cause, periods, effect, overlap))
+            });
+            cause.map(|(idx, _)| idx)
         })
     }
+}
 
-    /// Whether an incident explains more than half of the evidence of `effect`. It explains the
-    /// pieces whose exchange or connection it cites (their indices are in `explained`). If it began
-    /// first and affects the same client, topic, group or transactional id, it also explains all
-    /// pieces during its period.
-    fn is_cause(
-        &self,
-        cause_idx: usize,
-        effect: &Incident,
-        explained: Option<&BTreeSet<usize>>,
-    ) -> bool {
-        let Some(&(cause, period)) = self.all.get(cause_idx) else {
-            return false;
-        };
-        let is_milder = cause.impact > effect.impact;
-        if is_milder || cause.is_in_other_cluster_than(effect) {
-            return false;
-        }
-        let evidence = &effect.evidence;
-        let kind = effect.kind;
-        // The first tenth of an effect's evidence is ignored when dating its start, because healthy
-        // traffic also has a few such events, such as Metadata requests.
-        let onset_idx = evidence.len() / 10;
-        let onset = evidence.get(onset_idx).and_then(|piece| piece.time);
-        let precedes = |period: &Period| {
-            onset >= Some(period.start.saturating_sub(MAX_LEAD))
-                || cause.kind.has(Property::ShowsLate)
-                || kind.has(Property::Discontinuity)
-        };
-        let after = if kind.has(Property::Discontinuity) { MAX_NOTICE } else { PERIOD_MARGIN };
-        let concurrent = period
-            .filter(precedes)
-            .map(|Period { start, end }| {
-                let start = Some(start.saturating_sub(PERIOD_MARGIN));
-                let end = Some(end.saturating_add(after));
-                evidence.partition_point(|piece| piece.time < start)
-                    ..evidence.partition_point(|piece| piece.time <= end)
-            })
-            .filter(|range| !range.is_empty() && cause.scope.overlaps(&effect.scope))
-            .unwrap_or_default();
-        let is_onset_explained = explained.is_some_and(|indices| indices.contains(&onset_idx));
-        if !is_onset_explained && period.is_some_and(|period| !precedes(&period)) {
-            return false;
-        }
-        let others = explained.into_iter().flatten().filter(|idx| !concurrent.contains(idx));
-        // Lag, lasting states and jumps in offsets can outlast their cause, so one piece of
-        // evidence during the cause is enough.
-        let is_aftermath = kind.has(Property::Discontinuity)
-            || kind.has(Property::Lasting)
-            || kind == IncidentKind::ConsumerLag;
-        is_aftermath && !concurrent.is_empty()
-            || (concurrent.len() + others.count()) * 2 > evidence.len()
+/// Whether `cause`, which is active in `periods`, explains `effect`.
+fn is_cause(cause: &Incident, periods: &Periods, effect: &Incident, overlap: &Overlap) -> bool {
+    let Overlap { cited, has_place } = overlap;
+    let (kind, evidence) = (effect.kind, &effect.evidence);
+    let is_cited = cited.len() * 2 > evidence.len();
+    let code = effect.figure("error_code");
+    let is_claimed = is_cited || cause.figure("error_code") == code;
+    if cause.impact > effect.impact
+        || cause.is_in_other_cluster_than(effect)
+        || code.is_some_and(|code| !cause.kind.can_produce(code as i16, is_claimed))
+    {
+        return false;
     }
-}
-
-fn affected_names(incident: &Incident) -> impl Iterator<Item = SharedSubject<'_>> {
-    let scope = &incident.scope;
-    scope
-        .client_ids
+    let is_active = |from: i64, to: i64| periods.within(Period::new(from, to)).next().is_some();
+    let mut times = evidence.iter().filter_map(|piece| piece.time);
+    if kind.has(Property::Discontinuity) {
+        let is_noticed =
+            |time: i64| is_active(time.saturating_sub(MAX_NOTICE - PERIOD_MARGIN), time);
+        return is_cited || *has_place && times.any(is_noticed);
+    }
+    // The first tenth of an effect's evidence is ignored when dating its start, because healthy
+    // traffic also has a few such events, such as Metadata requests.
+    let onset_idx = evidence.len() / 10;
+    let onset = evidence.get(onset_idx).and_then(|piece| piece.time);
+    let starts_in_time = cause.kind.has(Property::ShowsLate)
+        || onset.is_some_and(|time| is_active(time, time.saturating_add(MAX_LEAD - PERIOD_MARGIN)));
+    if !starts_in_time && !cited.contains(&onset_idx) {
+        return false;
+    }
+    let is_concurrent = |time| *has_place && starts_in_time && periods.contains(time);
+    if kind.has(Property::Lasting)
+        && !cause.kind.has(Property::OnlyDelays)
+        && times.any(is_concurrent)
+    {
+        return true;
+    }
+    // Their evidence is a few samples, which may be another client's exchanges.
+    if matches!(kind, IncidentKind::ConsumerLag | IncidentKind::UnreadRecords) {
+        return *has_place && covers_half(periods, effect);
+    }
+    // A long wait names no cause of its own, and is dated by its start.
+    if kind == IncidentKind::LongWait && *has_place {
+        let waits = effect.active_periods();
+        let is_explained = |wait: &&Period| is_active(wait.start, wait.end);
+        return is_cited || waits.iter().filter(is_explained).count() * 2 > waits.len();
+    }
+    let explained = evidence
         .iter()
-        .map(|id| SharedSubject::Client(id))
-        .chain(scope.topics.iter().map(|name| SharedSubject::Topic(name)))
-        .chain(scope.groups.iter().map(|id| SharedSubject::Group(id)))
-        .chain(scope.transactional_ids.iter().map(|id| SharedSubject::TransactionalId(id)))
+        .enumerate()
+        .filter(|(idx, piece)| cited.contains(idx) || piece.time.is_some_and(is_concurrent));
+    explained.count() * 2 > evidence.len()
 }
 
-/// For each exchange and connection, the index and severity of the incident that explains its
-/// errors and missing responses.
-#[derive(Debug, Default)]
-pub(in crate::analysis::check) struct Causes {
-    by_exchange: HashMap<u32, (usize, Severity)>,
-    by_connection: HashMap<u32, (usize, Severity)>,
+fn covers_half(periods: &Periods, effect: &Incident) -> bool {
+    let own = effect.active_periods();
+    let covered = own.iter().flat_map(|&period| periods.within(period));
+    let covered = covered.map(Period::length).fold(0, i64::saturating_add);
+    covered >= own.into_iter().map(Period::length).fold(0, i64::saturating_add) / 2
 }
+
+/// The incidents that can explain the errors and missing responses of each exchange and connection.
+#[derive(Debug, Default)]
+pub(in crate::analysis::check) struct Causes(HashMap<Place<'static>, Vec<Explanation>>);
+
+/// The index and severity of a root cause, and the kind of its part that cites the place.
+type Explanation = (usize, Severity, IncidentKind);
 
 impl Causes {
-    /// If several incidents explain the same exchange or connection, the first incident wins.
     pub(in crate::analysis::check) fn of(incidents: &[Incident]) -> Causes {
         let mut causes = Causes::default();
         for (idx, root) in incidents.iter().enumerate() {
-            let cause = (idx, root.severity());
             for incident in root.with_symptoms() {
-                for n in incident.exchanges() {
-                    causes.by_exchange.entry(n).or_insert(cause);
-                }
-                for &connection in &incident.explained_connections {
-                    causes.by_connection.entry(connection).or_insert(cause);
+                for place in incident.citations() {
+                    causes.0.entry(place).or_default().push((idx, root.severity(), incident.kind));
                 }
             }
         }
         causes
     }
 
-    /// The index of the incident that explains an occurrence of a finding. A symptom is never
-    /// listed under a less severe incident.
+    /// The index of the first incident that explains an occurrence of a finding, which may be about
+    /// an error `code`. A symptom is never listed under a less severe incident.
     pub(in crate::analysis::check) fn cause(
         &self,
         occurrence: &Occurrence,
         severity: Severity,
+        code: Option<ErrorCode>,
     ) -> Option<usize> {
-        let causes = [
-            occurrence.n.and_then(|n| self.by_exchange.get(&n)),
-            occurrence.connection.and_then(|n| self.by_connection.get(&n)),
-        ];
-        let eligible =
-            causes.into_iter().flatten().filter(|(_, cause_severity)| *cause_severity >= severity);
-        eligible.map(|&(idx, _)| idx).min()
+        let places =
+            [occurrence.n.map(Place::Exchange), occurrence.connection.map(Place::Connection)];
+        let causes = places.into_iter().flatten().filter_map(|place| self.0.get(&place)).flatten();
+        let eligible = causes.filter(|(_, cause_severity, kind)| {
+            *cause_severity >= severity && code.is_none_or(|code| kind.can_produce(code.0, true))
+        });
+        eligible.map(|&(idx, ..)| idx).min()
     }
 }

@@ -11,12 +11,12 @@ use crate::analysis::history::endings::TcpConnection;
 use crate::protocol::schema::Direction;
 use crate::source::session::{End, Endpoint, Exchange, Handshake};
 
-/// The client ids, topics and brokers of some connections.
+/// The clients, topics and brokers of some connections.
 pub(super) fn scope_of(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]) -> Scope {
     let mut distinct_keys = HashSet::new();
     let exchanges = connections.iter().flat_map(|connection| connection.exchanges());
     let distinct: Vec<Exchange> = exchanges
-        .filter(|exchange| distinct_keys.insert((exchange.client_id, exchange.topics)))
+        .filter(|exchange| distinct_keys.insert((traffic.client(exchange), exchange.topics)))
         .collect();
     let servers: HashSet<Endpoint> =
         connections.iter().map(|connection| connection.info.server).collect();

@@ -72,11 +72,14 @@ fn client_harm(incident: &Incident) -> Option<String> {
         NonMemberCommits | NoCommits => format!("progress was not saved in {subject}"),
         RebalanceLoop => format!("{subject} kept being interrupted"),
         RebalanceWait => format!("{subject} was held up"),
-        PersistentError => match incident.scope.client_ids.iter().collect::<Vec<_>>().as_slice() {
+        PersistentError => match Vec::from_iter(incident.scope.client_ids()).as_slice() {
             [] => "requests failed".to_owned(),
             [only] => format!("requests of client {only} failed"),
             several => format!("requests of {} clients failed", several.len()),
         },
+        NoProgress if incident.figure("replaced").is_some() => {
+            format!("{subject} had to connect again")
+        }
         NoProgress if incident.impact == Impact::Waste => {
             format!("{subject} may have got nothing done")
         }

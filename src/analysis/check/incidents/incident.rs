@@ -1,6 +1,6 @@
 //! An incident: the failure or wasteful pattern that a detector reports.
 
-use std::{collections::BTreeSet, fmt};
+use std::{collections::BTreeSet, fmt, net::IpAddr};
 
 use super::kind::{Impact, IncidentKind, Property};
 use crate::analysis::check::{
@@ -10,6 +10,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     Absence,
+    offsets::ClientKey,
     periods::{Period, Periods},
 };
 
@@ -78,8 +79,11 @@ pub(super) enum RecordHarm {
 /// The clients, topics, groups, transactional ids and brokers that an incident affects.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Scope {
-    pub(crate) client_ids: BTreeSet<String>,
+    /// Each client id with its host, since many unrelated clients have a library's default id.
+    pub(crate) clients: BTreeSet<(String, Option<IpAddr>)>,
     pub(crate) topics: BTreeSet<String>,
+    /// The partitions that are affected without being cited, by topic and index.
+    pub(super) partitions: BTreeSet<(String, i32)>,
     pub(crate) groups: BTreeSet<String>,
     pub(crate) transactional_ids: BTreeSet<String>,
     /// Broker addresses as `host:port`.
@@ -140,6 +144,19 @@ impl Incident {
     pub(super) fn naming_exchange(self, n: u32) -> Incident {
         let primary = self.evidence.iter().position(|piece| piece.n == Some(n));
         Incident { primary, ..self }
+    }
+
+    /// Makes the incident a note if `is_note`.
+    pub(super) fn note_if(self, is_note: bool) -> Incident {
+        Incident { impact: if is_note { Impact::Waste } else { self.impact }, ..self }
+    }
+
+    /// Makes the incident a note that says so, if the client soon succeeded.
+    pub(super) fn resolved_if(mut self, is_resolved: bool) -> Incident {
+        if is_resolved {
+            self.summary += "; a later attempt succeeded";
+        }
+        self.note_if(is_resolved)
     }
 
     pub(super) fn sort_evidence(&mut self) {
@@ -260,11 +277,22 @@ impl fmt::Display for Circumstance {
 }
 
 impl Scope {
-    /// Whether two scopes have a client id, topic, group or transactional id in common.
-    pub(super) fn overlaps(&self, other: &Scope) -> bool {
-        !(self.client_ids.is_disjoint(&other.client_ids)
-            && self.topics.is_disjoint(&other.topics)
-            && self.groups.is_disjoint(&other.groups)
-            && self.transactional_ids.is_disjoint(&other.transactional_ids))
+    pub(crate) fn client_ids(&self) -> BTreeSet<&str> {
+        self.clients.iter().map(|(id, _)| id.as_str()).filter(|id| !id.is_empty()).collect()
     }
+
+    pub(super) fn add_client(&mut self, client: ClientKey<'_>) {
+        self.clients.insert((client.id.to_owned(), client.address));
+    }
+
+    pub(super) fn has_client(&self, client: ClientKey<'_>) -> bool {
+        self.clients.contains(&(client.id.to_owned(), client.address))
+    }
+}
+
+/// Drops the minor parts of an incident, unless it has no others. Returns whether all are minor.
+pub(super) fn retain_worst<T>(parts: &mut Vec<T>, is_minor: impl Fn(&T) -> bool) -> bool {
+    let are_all_minor = parts.iter().all(&is_minor);
+    parts.retain(|part| are_all_minor || !is_minor(part));
+    are_all_minor
 }

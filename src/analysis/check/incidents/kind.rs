@@ -47,6 +47,7 @@ incident_kinds! {
         .causes(&[IdleTimeout])
         .shares(DISCONNECT_EFFECTS),
     BrokerUnavailable => row("broker-unavailable", Outage)
+        .with(&[AffectsPartitions])
         .causes(&[
             SlowBroker,
             SlowReplication,
@@ -59,36 +60,40 @@ incident_kinds! {
     NotForwarded => row("not-forwarded", Outage)
         .shares(NO_ACCESS_EFFECTS),
     SlowBroker => row("slow-broker", Outage)
+        .with(&[OnlyDelays])
         .causes(&[SlowReplication, IdleTimeout, NetworkStall])
         .shares(LATE_RESPONSE_EFFECTS),
     SlowReplication => row("slow-replication", Outage)
+        .with(&[OnlyDelays])
         .causes(&[IdleTimeout, NetworkStall])
         .shares(LATE_RESPONSE_EFFECTS),
     RequestTooLarge => row("request-too-large", Outage)
         .causes(&[IdleTimeout])
         .shares(DISCONNECT_EFFECTS),
     IdleTimeout => row("idle-timeout", Outage)
-        .with(&[Recurring])
+        .with(&[Recurring, OnlyDelays])
         .shares(DISCONNECT_EFFECTS),
     Throttled => row("throttled", Delay)
+        .with(&[OnlyDelays])
         .causes(&[NetworkStall, UnreadRecords, ConsumerLag]),
     // A consumer whose Fetch response never arrives looks stuck, or misses its poll interval.
     NetworkStall => row("network-stall", Delay)
+        .with(&[OnlyDelays])
         .causes(&[StuckConsumer, PollTimeout])
         .shares(LATE_RESPONSE_EFFECTS),
     OfflinePartition => row("offline-partition", Failure)
-        .with(&[Lasting])
+        .with(&[Lasting, AffectsPartitions])
         .causes(&[LostRecords, StaleLeader, ConsumerLag])
         .shares(NO_LEADER_EFFECTS),
     LostRecords => row("lost-records", Failure)
-        .with(&[Discontinuity, LosesRecords])
+        .with(&[Discontinuity, LosesRecords, AffectsPartitions])
         .causes(&[BrokenGuarantee])
         .shares(DAMAGED_LOG_EFFECTS),
     BrokenGuarantee => row("broken-guarantee", Failure)
-        .with(&[Discontinuity])
+        .with(&[Discontinuity, AffectsPartitions])
         .shares(DAMAGED_LOG_EFFECTS),
     TransactionTimeout => row("transaction-timeout", Failure)
-        .with(&[ShowsLate])
+        .with(&[ShowsLate, AffectsPartitions])
         .causes(&[ProducerFenced, ProduceFailures, HangingTransaction, ConsumerLag, ProducerLeak]),
     ProducerFenced => row("producer-fenced", Failure)
         .causes(&[ProduceFailures, ConnectionChurn]),
@@ -101,7 +106,7 @@ incident_kinds! {
     DuplicateWrites => row("duplicate-writes", Failure)
         .with(&[Recurring, DuplicatesRecords]),
     HangingTransaction => row("hanging-transaction", Failure)
-        .with(&[Lasting])
+        .with(&[Lasting, AffectsPartitions])
         .causes(&[SkippedRecords, UnreadRecords, ConsumerLag, BusyPolling]),
     OffsetOutOfRange => row("offset-out-of-range", Failure)
         .with(&[Discontinuity])
@@ -147,7 +152,7 @@ incident_kinds! {
         .causes(&[ConsumerLag]),
     ConsumerLag => row("consumer-lag", Delay),
     LongWait => row("long-wait", UnexplainedDelay)
-        .with(&[Unspecific]),
+        .with(&[Unspecific, OnlyDelays]),
     ConnectionChurn => row("connection-churn", Waste)
         .causes(&[ProducerLeak, MetadataStorm, TinyBatches, CommitPerRecord]),
     SkippedBroker => row("skipped-broker", Waste),
@@ -266,6 +271,10 @@ pub(super) enum Property {
     /// The incident describes harm without a cause, so it can be an effect of every kind that
     /// precedes it in the table.
     Unspecific,
+    /// The incident harms every client of its partitions, unlike the fault of one consumer.
+    AffectsPartitions,
+    /// The incident holds up messages. It refuses no request, and leaves no lasting state behind.
+    OnlyDelays,
     LosesRecords,
     DuplicatesRecords,
     /// The detector compares record keys, so redaction can hide the incident by masking them.

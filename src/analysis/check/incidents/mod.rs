@@ -16,6 +16,7 @@ mod headline;
 mod incident;
 mod kind;
 mod libraries;
+mod mechanism;
 mod nearby_errors;
 mod network;
 mod partitions;

@@ -1,13 +1,18 @@
-//! Finds the error responses that came shortly before a warning, and concern the same client, topic,
-//! group or broker in the same cluster. They are reported as facts, not as causes.
+//! Finds the error responses that came shortly before a warning, and concern the same client at the
+//! same host, the same topic or group, or the state of the same broker. They are reported as facts,
+//! not as causes.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
 
 use foldhash::HashMap;
 
 use super::{
     incident::{Circumstance, Incident, Scope},
     kind::{IncidentKind::*, Property},
+    mechanism::is_about_cluster,
 };
 use crate::analysis::history::{
     History,
@@ -38,7 +43,7 @@ const MAX_KINDS: usize = 64;
 /// What an error can have in common with a warning.
 #[derive(Clone, PartialEq, Eq, Hash)]
 enum SharedSubject {
-    Client(String),
+    Client(String, Option<IpAddr>),
     Topic(String),
     Group(String),
     Broker(String),
@@ -115,16 +120,20 @@ impl Warning {
         } else {
             incident.periods().first()?.start
         };
-        let Scope { client_ids, topics, groups, brokers, .. } = &incident.scope;
-        let mut subjects: Vec<_> = client_ids.iter().cloned().map(SharedSubject::Client).collect();
-        subjects.extend(topics.iter().cloned().map(SharedSubject::Topic));
-        subjects.extend(groups.iter().cloned().map(SharedSubject::Group));
-        // All clients share a few brokers, so a broker counts only if the warning is about it.
-        if matches!(
-            incident.kind,
-            BrokerUnavailable | SlowBroker | SlowReplication | LongWait | BrokenGuarantee
-        ) {
+        let Scope { clients, topics, groups, brokers, .. } = &incident.scope;
+        // All clients share a few brokers, so a broker counts only if the warning is about it. Such a
+        // warning has the clients and topics of many applications, whose own errors are unrelated.
+        let is_about_broker =
+            matches!(incident.kind, BrokerUnavailable | SlowBroker | SlowReplication | LongWait);
+        let mut subjects = Vec::new();
+        if is_about_broker || incident.kind == BrokenGuarantee {
             subjects.extend(brokers.iter().cloned().map(SharedSubject::Broker));
+        }
+        if !is_about_broker {
+            subjects
+                .extend(clients.iter().map(|(id, host)| SharedSubject::Client(id.clone(), *host)));
+            subjects.extend(topics.iter().cloned().map(SharedSubject::Topic));
+            subjects.extend(groups.iter().cloned().map(SharedSubject::Group));
         }
         let mut own_errors = BTreeSet::new();
         let mut own_connections = BTreeSet::new();
@@ -174,7 +183,7 @@ impl Warning {
 
 fn errors_by_subject(history: &History<'_>, windows: &Periods) -> ErrorsBySubject {
     let mut errors = ErrorsBySubject::default();
-    for exchange in history.index.exchanges() {
+    for exchange in history.index.exchanges().filter(|exchange| exchange.api.is_some()) {
         let api = exchange.api_key();
         let codes = history.index.sent_errors(&exchange);
         let failures = || codes.iter().copied().filter(|&code| !is_protocol_step(api, code));
@@ -187,8 +196,10 @@ fn errors_by_subject(history: &History<'_>, windows: &Periods) -> ErrorsBySubjec
         let cluster = history.topology.cluster_of(&exchange);
         let response = ErrorResponse { time, n: exchange.n, connection: exchange.connection };
         for subject in subjects(history, &exchange) {
+            let is_broker = matches!(subject, SharedSubject::Broker(_));
+            let shared = failures().filter(|&code| !is_broker || is_about_cluster(code));
             let kinds = errors.entry(subject).or_default();
-            for code in failures().map(ErrorCode).take(MAX_KINDS) {
+            for code in shared.map(ErrorCode).take(MAX_KINDS) {
                 kinds.entry(ErrorKind { cluster, api, code }).or_default().push(response);
             }
         }
@@ -201,16 +212,24 @@ fn errors_by_subject(history: &History<'_>, windows: &Periods) -> ErrorsBySubjec
 
 fn subjects(history: &History<'_>, exchange: &Exchange) -> Vec<SharedSubject> {
     let index = history.index;
-    let mut subjects = vec![SharedSubject::Broker(exchange.server().to_string())];
-    subjects.extend(exchange.client_id.map(|id| SharedSubject::Client(index.name(id).to_owned())));
-    subjects.extend(index.topics(exchange).map(|name| SharedSubject::Topic(name.to_owned())));
+    let ClientKey { id, address } = ClientKey::of(index, exchange);
+    let mut subjects = vec![
+        SharedSubject::Broker(exchange.server().to_string()),
+        SharedSubject::Client(id.to_owned(), address),
+    ];
+    subjects.extend(sole_topic(index, exchange).map(|name| SharedSubject::Topic(name.to_owned())));
     subjects.extend(
         history.session.entity_ids(exchange, Entity::Group).into_iter().map(SharedSubject::Group),
     );
     subjects
 }
 
-/// The topic is named only if the exchange has no other, to which the error might belong.
+/// The topic of an exchange that has no other, to which its error might belong.
+fn sole_topic<'i>(index: &'i Index, exchange: &Exchange) -> Option<&'i str> {
+    let mut topics = index.topics(exchange);
+    topics.next().filter(|_| topics.next().is_none())
+}
+
 fn describe(
     index: &Index,
     kind: ErrorKind,
@@ -218,11 +237,7 @@ fn describe(
     onset: i64,
 ) -> Option<Circumstance> {
     let exchange = index.exchange(response.n as usize)?;
-    let topics: Vec<_> = index.topics(&exchange).take(2).collect();
-    let topic = match topics.as_slice() {
-        [only] => format!(" for {only}"),
-        _ => String::new(),
-    };
+    let topic = sole_topic(index, &exchange).map(|name| format!(" for {name}")).unwrap_or_default();
     let text = format!(
         "{} {} it began, {} got {} from {}{topic}",
         duration(onset.saturating_sub(response.time).saturating_abs()),

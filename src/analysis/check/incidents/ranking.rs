@@ -42,8 +42,8 @@ fn derive_shares(incidents: &mut [Incident], index: &Index) {
     let n_exchanges: HashMap<_, _> =
         by_id.into_iter().filter_map(|(id, count)| Some((index.name(id?), count))).collect();
     for note in incidents.iter_mut().filter(|note| note.share == 0.0) {
-        let ids = note.scope.client_ids.iter();
-        let total = match ids.filter_map(|id| n_exchanges.get(id.as_str())).sum() {
+        let ids = note.scope.client_ids().into_iter();
+        let total = match ids.filter_map(|id| n_exchanges.get(id)).sum() {
             0 => index.len(),
             total => total,
         };

@@ -112,7 +112,7 @@ fn subjects_of(incident: &Incident) -> impl Iterator<Item = Subject<'_>> {
         .into_iter()
         .flat_map(|(entity, ids)| ids.iter().map(move |id| Subject::Id(entity, id.into())));
     let topics = scope.topics.iter().map(|name| Subject::Topic(name));
-    let clients = scope.client_ids.iter().map(|id| Subject::Client(id));
+    let clients = scope.client_ids().into_iter().map(Subject::Client);
     [Subject::Capture].into_iter().chain(topics).chain(clients).chain(ids)
 }
 

@@ -127,7 +127,7 @@ impl<'a> Traffic<'a> {
         failures.get(&connection).map_or(&[], Vec::as_slice)
     }
 
-    /// The client ids, topics and brokers of some exchanges.
+    /// The clients, topics and brokers of some exchanges.
     pub(super) fn scope<'e>(&self, exchanges: impl IntoIterator<Item = &'e Exchange>) -> Scope {
         let mut topic_lists = HashSet::new();
         let mut topics = BTreeSet::new();
@@ -139,23 +139,19 @@ impl<'a> Traffic<'a> {
         Scope { topics: topics.into_iter().map(str::to_owned).collect(), ..scope }
     }
 
-    /// The client ids and brokers of some exchanges, for an incident that affects only some of
+    /// The clients and brokers of some exchanges, for an incident that affects only some of
     /// their topics. The cost does not depend on how many topics the exchanges name.
     pub(super) fn scope_without_topics<'e>(
         &self,
         exchanges: impl IntoIterator<Item = &'e Exchange>,
     ) -> Scope {
         let mut scope = Scope::default();
-        let mut connections = HashSet::new();
+        let mut senders = HashSet::new();
         for exchange in exchanges {
-            let id = self.client(exchange).id;
-            if !id.is_empty() && !scope.client_ids.contains(id) {
-                scope.client_ids.insert(id.to_owned());
-            }
-            if connections.insert(exchange.connection)
-                && let Some(connection) = self.index.connection(exchange.connection)
-            {
-                scope.brokers.insert(connection.server.to_string());
+            if senders.insert((exchange.connection, exchange.client_id)) {
+                scope.add_client(self.client(exchange));
+                let connection = self.index.connection(exchange.connection);
+                scope.brokers.extend(connection.map(|connection| connection.server.to_string()));
             }
         }
         scope

@@ -59,6 +59,8 @@ fn refusal_time(connection: &TcpConnection<'_>) -> Option<i64> {
         .filter(|&sent| sent <= closed)
         .or_else(|| Some(connection.last_unacknowledged()?.time()))?;
     let due = sent.max(connection.last_heard().unwrap_or(sent));
+    // A broker reads a request after it has answered the previous one. The close need not be the
+    // last packet: that response may be reordered, and writes with `acks=0` may cross it.
     connection.is_closed_upon(due.min(closed)).then_some(due)
 }
 

@@ -31,8 +31,9 @@ use crate::analysis::history::{
 use crate::protocol::event::SECOND;
 use crate::source::session::{Close, Exchange, Index, Session};
 
-/// The longest time between a peer receiving data and closing the connection because of that data.
-const MAX_REACTION: i64 = SECOND;
+/// Within this time a running peer reacts to a segment: it responds, acknowledges, retransmits or
+/// closes the connection. It is the initial retransmission timeout (RFC 6298 section 2.1).
+pub(crate) const MAX_REACTION: i64 = SECOND;
 
 /// The connections of a capture with their endings.
 pub(crate) struct Endings<'a> {

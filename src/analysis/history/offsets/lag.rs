@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::{
     collect::Offsets,
@@ -33,11 +33,23 @@ pub(crate) struct Ends<'r, 'a> {
     offsets: &'r Offsets<'a>,
     /// A cache of log ends over time, by replica and by whether the consumer uses `read_committed`.
     timelines: HashMap<(Replica, bool), Timeline>,
+    markers: HashSet<(Partition, i64)>,
 }
 
 impl<'r, 'a> Ends<'r, 'a> {
     pub(crate) fn new(offsets: &'r Offsets<'a>) -> Self {
-        Ends { offsets, timelines: HashMap::default() }
+        let mut markers: HashSet<(Partition, i64)> = HashSet::default();
+        for (&(_, partition), reading) in &offsets.readings {
+            markers.extend(reading.markers.iter().map(|&offset| (partition, offset)));
+        }
+        // In a topic with transactions, the offset before the first fetch may be a marker too.
+        let transactional =
+            HashSet::from_iter(markers.iter().map(|(partition, _)| partition.topic));
+        for (&(_, partition), positions) in &offsets.fetched {
+            let first = positions.first().filter(|_| transactional.contains(&partition.topic));
+            markers.extend(first.map(|first| (partition, first.offset.saturating_sub(1))));
+        }
+        Ends { offsets, timelines: HashMap::default(), markers }
     }
 
     pub(crate) fn sample(
@@ -49,7 +61,11 @@ impl<'r, 'a> Ends<'r, 'a> {
         let replica = (fetcher.broker, partition);
         let log = self.offsets.logs.get(&replica)?;
         let ends = self.timelines.entry((replica, fetcher.is_read_committed));
-        ends.or_insert_with(|| Timeline::of(&[log], fetcher.is_read_committed)).sample(at)
+        let ends = ends.or_insert_with(|| Timeline::of(&[log], fetcher.is_read_committed));
+        // A position at a transaction marker waits for the record after it.
+        let offset = (at.offset..i64::MAX).find(|&it| !self.markers.contains(&(partition, it)));
+        let delay = offset.map_or(0, |offset| ends.delay(Position { offset, ..at }));
+        Some(Sample { delay, ..ends.sample(at)? })
     }
 
     /// For how long the first uncommitted record of a partition had been available at the time `at`.
@@ -151,11 +167,11 @@ impl Timeline {
     /// then.
     pub(crate) fn sample(&self, at: Position) -> Option<Sample> {
         let end = latest(&self.0, at.time)?;
+        Some(Sample { at, lag: (end.offset - at.offset).max(0), delay: self.delay(at) })
+    }
+
+    fn delay(&self, at: Position) -> i64 {
         let available = self.0.get(self.0.partition_point(|end| end.offset <= at.offset));
-        Some(Sample {
-            at,
-            lag: (end.offset - at.offset).max(0),
-            delay: available.map_or(0, |since| at.time.saturating_sub(since.time).max(0)),
-        })
+        available.map_or(0, |since| at.time.saturating_sub(since.time).max(0))
     }
 }

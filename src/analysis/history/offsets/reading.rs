@@ -27,6 +27,8 @@ pub(crate) struct Reading {
     pub(crate) failures: Vec<(i64, u32)>,
     /// The responses with an abort marker, and how many records of its transaction were received.
     pub(crate) aborts: Vec<(u32, i64)>,
+    /// The offsets of the transaction markers that the consumer received.
+    pub(super) markers: Vec<i64>,
     listings: Vec<Listing>,
     /// The producer id of each open transaction, and how many of its records were received.
     open: Vec<(i64, i64)>,
@@ -169,7 +171,9 @@ impl Reading {
             first = first.or(batch.base_offset);
             last = Some(batch.last_offset);
             codecs |= 1 << batch.attributes.codec_number();
-            if !batch.attributes.is_control() {
+            if batch.attributes.is_control() {
+                self.markers.push(batch.last_offset);
+            } else {
                 last_record = last;
             }
             let range = RecordRange::of(&batch, bytes).within(wanted.unwrap_or(0), i64::MAX);

@@ -8,7 +8,7 @@ use std::{
 use super::is_for_any_broker;
 use crate::analysis::history::{History, endings::TcpConnection, topology::Node};
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Endpoint, host_address};
+use crate::source::session::{Endpoint, Exchange, host_address};
 
 pub(crate) struct Served<'a> {
     by_broker: BTreeMap<Node, Vec<&'a TcpConnection<'a>>>,
@@ -17,9 +17,9 @@ pub(crate) struct Served<'a> {
     pub(super) unidentified: Vec<&'a TcpConnection<'a>>,
     /// The number of brokers that Metadata lists or, without Metadata, that other responses name.
     pub(crate) n_listed: usize,
-    /// The number of listed brokers that have traffic or, if no broker is listed, of servers.
+    /// The number of listed brokers that have traffic of clients or, if no broker is listed, of servers.
     pub(crate) n_seen: usize,
-    /// The node ids of the listed brokers that certainly have no traffic, in ascending order.
+    /// The node ids of the listed brokers that certainly have none, in ascending order.
     pub(crate) unseen: Vec<i32>,
 }
 
@@ -69,15 +69,22 @@ impl<'a> Served<'a> {
             self.unseen.extend(cluster.node_ids());
             self.n_listed = self.unseen.len();
         } else {
-            let unseen = listed.keys().filter(|node| !self.by_broker.contains_key(node));
-            self.unseen.extend(unseen.filter_map(|node| i32::try_from(node.id).ok()));
+            let has_clients = |node: Node| {
+                self.connections(node).iter().any(|it| !it.is_between_brokers(history))
+            };
+            let unseen = listed.keys().filter(|&&node| !has_clients(node));
+            self.unseen = unseen.filter_map(|node| i32::try_from(node.id).ok()).collect();
             self.n_listed = listed.len();
         }
         self.unseen.sort_unstable();
         // A server without a node id may be any broker that advertises a host name or shares the
         // server's address. Such brokers are counted, but not listed as lacking traffic.
-        let servers: BTreeSet<_> =
-            self.unidentified.iter().map(|connection| connection.server()).collect();
+        let servers: BTreeSet<_> = self
+            .unidentified
+            .iter()
+            .filter(|it| !it.is_between_brokers(history))
+            .map(|it| it.server())
+            .collect();
         let is_uncertain = |&id: &i32| {
             cluster.addresses(id).iter().any(|address| {
                 let server =
@@ -114,5 +121,22 @@ impl<'a> Served<'a> {
                 && connection.server().port == server.port
                 && connection.last_heard() >= Some(time)
         })
+    }
+}
+
+impl TcpConnection<'_> {
+    /// Whether the connection carries replication or other requests that only brokers send. It shows
+    /// nothing of the server's clients.
+    pub(crate) fn is_between_brokers(&self, history: &History<'_>) -> bool {
+        let is_of_broker = |exchange: Exchange| match exchange.api_key() {
+            ApiKey::FETCH => history.offsets().fetchers.get(&self.n).map(|it| it.is_replica),
+            ApiKey::ADD_PARTITIONS_TO_TXN => Some(matches!(exchange.api, Some((_, 4..)))),
+            ApiKey::WRITE_TXN_MARKERS | ApiKey::LEADER_AND_ISR | ApiKey::UPDATE_METADATA => {
+                Some(true)
+            }
+            ApiKey::PRODUCE | ApiKey::METADATA => Some(false),
+            _ => None,
+        };
+        self.exchanges().find_map(is_of_broker).unwrap_or(false)
     }
 }

@@ -15,6 +15,10 @@ pub(crate) use unintended::UnintendedWait;
 use crate::protocol::event::MILLISECOND;
 use crate::source::session::{End, Exchange, Index, Session, StallCause, Timeline};
 
+/// How long a response on an open connection must be overdue to count as missing: the shortest
+/// timeout of a request. Every capture ends with some requests under way.
+pub(crate) const MIN_OVERDUE: i64 = super::defaults::OFFSETS_COMMIT_TIMEOUT;
+
 /// TCP sends the data that it has held back within this time of an acknowledgment.
 const MAX_RELEASE_DELAY: i64 = 5 * MILLISECOND;
 

@@ -103,7 +103,7 @@ impl<'a> Builder<'_, 'a> {
                 continue;
             }
             draft.requests.push((exchange.time(), exchange.api_key()));
-            draft.errors.add(index, &mut reader, &exchange);
+            draft.errors.add(history, &exchange);
             match exchange.api_key() {
                 ApiKey::PRODUCE => draft.add_produce(history, &exchange),
                 ApiKey::FETCH | ApiKey::SHARE_FETCH => {
@@ -308,6 +308,7 @@ fn lacks_brokers(history: &History<'_>) -> bool {
         .endings
         .connections
         .iter()
+        .filter(|connection| !connection.is_between_brokers(history))
         .filter_map(|connection| {
             topology.broker_of(connection.n, connection.info.server, connection.tcp.start)
         })

@@ -5,25 +5,17 @@ use std::collections::BTreeSet;
 use super::Activity;
 use crate::analysis::history::{
     History,
-    defaults::OFFSETS_COMMIT_TIMEOUT,
-    endings::{Outcome, Reason, TcpConnection},
+    endings::{ConnectionFailure, Outcome, Reason, TcpConnection},
     periods::Period,
-    waits::{allowed_wait, is_wait_unknown},
+    waits::{MIN_OVERDUE, allowed_wait, is_wait_unknown},
 };
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange, Protocol};
 
-/// How long a response on an open connection must be overdue to count as missing: the shortest
-/// timeout of a request. Every capture ends with some requests under way.
-const MIN_OVERDUE: i64 = OFFSETS_COMMIT_TIMEOUT;
-
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum ConnectionEnd {
-    Refused,
-    /// The SYN was retransmitted in vain.
-    Unanswered,
-    /// The only SYN has no answer in the capture.
-    Ignored,
+    /// The handshake never completed.
+    Unopened(ConnectionFailure),
     ClosedByBroker(Stage),
     ClosedByClient(Stage),
     /// The capture shows no close.
@@ -47,6 +39,8 @@ pub(crate) struct EndCount {
     pub(crate) count: u64,
     /// How many of them a broker's controlled shutdown explains.
     pub(crate) n_in_shutdown: u64,
+    /// How many of them the server closed without sending anything.
+    pub(super) n_dropped: u64,
     pub(crate) servers: BTreeSet<Endpoint>,
     /// For how many nanoseconds the requests had been pending.
     pub(crate) waits: BTreeSet<i64>,
@@ -55,8 +49,8 @@ pub(crate) struct EndCount {
 }
 
 impl ConnectionEnd {
-    pub(crate) fn never_connected(self) -> bool {
-        matches!(self, ConnectionEnd::Refused | ConnectionEnd::Unanswered | ConnectionEnd::Ignored)
+    pub(crate) fn is_unopened(self) -> bool {
+        matches!(self, ConnectionEnd::Unopened(_))
     }
 }
 
@@ -64,6 +58,7 @@ impl EndCount {
     pub(super) fn add(&mut self, connection: &TcpConnection<'_>) {
         self.count += 1;
         self.n_in_shutdown += u64::from(connection.ending.reason == Some(Reason::Shutdown));
+        self.n_dropped += u64::from(connection.is_dropped());
         self.servers.insert(connection.info.server);
     }
 }
@@ -102,9 +97,9 @@ pub(super) fn add_end(
 /// The end of a failed attempt, or of a connection that carried another protocol.
 pub(super) fn end_without_requests(connection: &TcpConnection<'_>) -> Option<ConnectionEnd> {
     match connection.ending.outcome {
-        Outcome::Refused => Some(ConnectionEnd::Refused),
-        Outcome::TimedOut => Some(ConnectionEnd::Unanswered),
-        Outcome::Connecting => connection.ending.failure.map(|_| ConnectionEnd::Ignored),
+        Outcome::Refused | Outcome::TimedOut | Outcome::Connecting => {
+            connection.ending.failure.map(ConnectionEnd::Unopened)
+        }
         _ => {
             let protocol = connection.info.protocol.filter(|&known| known != Protocol::Unknown)?;
             Some(end_at(connection, Stage::Speaking(protocol.name())))

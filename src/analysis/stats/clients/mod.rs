@@ -14,7 +14,7 @@ mod writes;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) use connections::{ConnectionEnd, EndCount, Stage};
-pub(crate) use errors::{ErrorCounts, is_transient, retry_api};
+pub(crate) use errors::{ErrorCounts, retry_api};
 pub(crate) use recovery::{Cause, Recovery};
 pub(crate) use transfer::{Pause, Transfer};
 pub(crate) use writes::Fates;
@@ -76,7 +76,7 @@ pub(crate) struct Activity {
 
 impl Activity {
     pub(crate) fn has_failed_attempts(&self) -> bool {
-        self.ends.keys().any(|end| end.never_connected())
+        self.ends.iter().any(|(end, ends)| end.is_unopened() || ends.n_dropped > 0)
     }
 }
 

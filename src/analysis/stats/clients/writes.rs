@@ -10,7 +10,7 @@ use std::{
 
 use foldhash::{HashMap, HashSet};
 
-use super::errors::is_transient;
+use crate::analysis::history::retries::is_transient;
 use crate::analysis::history::{
     History,
     defaults::DELIVERY_TIMEOUT,

@@ -45,7 +45,7 @@ fn limits(coverage: &Coverage) -> Vec<String> {
         let ids = Vec::from_iter(coverage.unseen_brokers.iter().take(5).map(i32::to_string));
         let ids = (ids.len() == n_unseen).then(|| format!(" ({})", ids.join(", ")));
         let brokers = counted(n_unseen, "broker") + &ids.unwrap_or_default();
-        limits.push(format!("the partitions and groups of {brokers} without traffic"));
+        limits.push(format!("the partitions and groups of {brokers} without client traffic"));
     } else if coverage.n_listed_brokers == 0 {
         limits.push("leader changes, and whether other brokers exist".to_owned());
     }

@@ -250,7 +250,7 @@ fn incident_json<'e>(
         evidence.len() as u64,
         &kept,
     );
-    let Scope { client_ids, topics, groups, transactional_ids, brokers } = &incident.scope;
+    let Scope { topics, groups, transactional_ids, brokers, .. } = &incident.scope;
     let figures = incident.figures.iter();
     let figures: Map<String, Json> =
         figures.map(|&(name, value)| (name.to_owned(), value.into())).collect();
@@ -267,7 +267,7 @@ fn incident_json<'e>(
         "periods": Vec::from_iter(periods),
         "end_time": incident.period().map(|Period { end, .. }| format!("{:.6}", timestamp(end))),
         "advice": incident.advice,
-        "client_ids": client_ids,
+        "client_ids": incident.scope.client_ids(),
         "topics": topics,
         "groups": groups,
         "transactional_ids": transactional_ids,

@@ -166,3 +166,25 @@ fn fewer_bytes_than_a_size_prefix_are_a_probe() {
         assert!(report(&net).starts_with(verdict), "{}", report(&net));
     }
 }
+
+#[test]
+fn only_a_prompt_connection_of_the_same_host_and_server_replaces_an_attempt() {
+    let mut random = Random(12);
+    for (host, broker, delay_ms, severity) in
+        [(1, 1, 0, "note"), (2, 1, 0, "warning"), (1, 2, 0, "warning"), (1, 1, 1_000, "warning")]
+    {
+        let mut net = Network::new();
+        serve_tls(&mut net, 1, 1);
+        for _ in 0..5 + random.below(5) {
+            net.wait(3_000);
+            let mut socket = net.connect(1, TLS_PORT);
+            net.packet(&mut socket, CLIENT, ".", &tls_hello(CLIENT));
+            net.packet(&mut socket, SERVER, "F.", &[]);
+            net.wait(delay_ms + 20 + random.below(500) as u64);
+            serve_tls(&mut net, host, broker);
+        }
+        let report = report(&net);
+        let verdict = format!("{severity} [no-progress]");
+        assert!(report.starts_with(&verdict), "{host}, {broker}, {delay_ms}: {report}");
+    }
+}

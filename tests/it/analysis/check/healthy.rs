@@ -2,13 +2,14 @@
 
 use super::*;
 
-/// Severities of the findings if the capture ends after `seconds`.
+/// Severities of the unanswered requests, or of their cause, if the capture ends after `seconds`.
 fn severities_after(mut traffic: Traffic, seconds: u64) -> Vec<Json> {
     traffic.wait(seconds * 1_000_000);
     heartbeat(&mut traffic, 0);
-    let found = traffic.json(&["check"]).into_iter();
-    let unanswered = found.filter(|finding| finding["kind"] == "unanswered");
-    unanswered.map(|finding| finding["severity"].clone()).collect()
+    let found = traffic.json(&["check"]);
+    let root = |it: &Json| found.iter().find(|other| other["kind"] == it["cause"]).cloned();
+    let unanswered = found.iter().filter(|finding| finding["kind"] == "unanswered");
+    unanswered.map(|it| root(it).unwrap_or_else(|| it.clone())["severity"].clone()).collect()
 }
 
 #[test]
@@ -20,7 +21,7 @@ fn request_may_wait_for_its_timeout_and_delay_the_next() {
         (("JoinGroup", 0), "SessionTimeoutMs"),
         (("CreateTopics", 5), "timeoutMs"),
     ] {
-        for (seconds, severity) in [(9, "note"), (12, "warning")] {
+        for (seconds, severity) in [(9, "note"), (14, "note"), (16, "warning")] {
             let mut traffic = healthy_traffic();
             traffic.ask(2, "app", api, &json!({field: 10_000}));
             traffic.ask(2, "app", ("Metadata", 9), &json!({}));
@@ -31,7 +32,7 @@ fn request_may_wait_for_its_timeout_and_delay_the_next() {
 
 #[test]
 fn rebalances_and_quotas_delay_responses() {
-    for (seconds, severity) in [(9, "note"), (12, "warning")] {
+    for (seconds, severity) in [(9, "note"), (14, "note"), (16, "warning")] {
         let mut traffic = healthy_traffic();
         let join = json!({"RebalanceTimeoutMs": 10_000});
         traffic.exchange(2, "app", ("JoinGroup", 5), &join, &json!({}));
@@ -45,9 +46,11 @@ fn rebalances_and_quotas_delay_responses() {
 
 #[test]
 fn a_stalled_produce_is_a_warning() {
-    let mut traffic = healthy_traffic();
-    traffic.ask(2, "app", ("Produce", 9), &json!({"Acks": -1, "TimeoutMs": 30_000}));
-    assert_eq!(severities_after(traffic, 4), ["warning"]);
+    for (seconds, severity) in [(4, "note"), (6, "warning")] {
+        let mut traffic = healthy_traffic();
+        traffic.ask(2, "app", ("Produce", 9), &json!({"Acks": -1, "TimeoutMs": 30_000}));
+        assert_eq!(severities_after(traffic, seconds), [severity]);
+    }
 }
 
 #[test]

@@ -95,12 +95,10 @@ fn growing_distance_from_fetch_offset_is_lag() {
 #[test]
 fn lag_that_is_brief_constant_or_shrinking_is_healthy() {
     type Offsets = fn(i64) -> (i64, i64);
-    let cases: [(i64, Offsets); 6] = [
+    let cases: [(i64, Offsets); 5] = [
         (8, |s| (20 * s, 100 * s)),
         (40, |s| (100 * s, 5_000 + 100 * s + s / 4)),
         (40, |s| (200 * s, 10_000 + 100 * s)),
-        // A burst from which the consumer recovers.
-        (50, |s| (50 * s, 200 * s.min(14))),
         // A rising rate with which the consumer keeps up.
         (40, |s| (10 * s * s, 10 * (s + 2) * (s + 2))),
         // A seek to the beginning.
@@ -108,6 +106,16 @@ fn lag_that_is_brief_constant_or_shrinking_is_healthy() {
     ];
     for (seconds, offsets) in cases {
         assert_none(&consumer(seconds, offsets), "consumer-lag");
+    }
+}
+
+#[test]
+fn a_burst_from_which_the_consumer_recovers_is_a_note_with_its_end() {
+    for (seconds, end) in [(50, "its last captured lag is 350"), (60, "it had caught up")] {
+        let traffic = consumer(seconds, |s| ((50 * s).min(2_800), 200 * s.min(14)));
+        let found = only(&traffic, "consumer-lag");
+        assert_eq!(found["severity"], "note");
+        assert!(found["message"].as_str().unwrap().contains(end), "{found}");
     }
 }
 
@@ -361,7 +369,10 @@ fn active_and_overlapping_transactions_are_healthy() {
     repeat(&mut overlapping, 40, 5_000, |traffic, at| {
         fetch_committed(traffic, at / 4, 5 + at);
     });
-    assert_none(&overlapping, "hanging-transaction");
+    // Only the transaction from before the capture is mentioned.
+    let found = only(&overlapping, "hanging-transaction");
+    assert_eq!(found["severity"], "note");
+    assert_eq!(found["figures"]["last_stable_offset"], 0);
 }
 
 #[test]

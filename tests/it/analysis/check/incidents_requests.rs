@@ -121,6 +121,12 @@ fn a_sequence_error_for_the_oldest_batch_is_final_unless_the_library_retries_it(
         for &(batch, error) in batches {
             produce(&mut traffic, batch, error);
         }
+        if batches.last().is_some_and(|&(_, error)| error != 0) {
+            // The retry may still come.
+            assert_none(&traffic);
+            traffic.wait(3_000_000);
+            traffic.exchange(2, "other", ("ApiVersions", 3), &json!({}), &json!({}));
+        }
         assert_eq!(incidents(&traffic).len(), usize::from(is_final), "case {nth}");
         if is_final {
             only(&traffic, "produce-failures", "OUT_OF_ORDER_SEQUENCE_NUMBER");

@@ -188,8 +188,9 @@ fn a_partition_is_unread_exactly_if_its_pause_lasts() {
             scene.heartbeat();
         });
         scene.read(if resumes { 3 } else { 0 }, &all);
-        if seconds > if resumes { 30 } else { 15 } {
+        if seconds > 15 {
             let found = scene.only("unread-records", &format!("nobody read orders-{paused} for"));
+            assert_eq!(found["severity"], if resumes { "note" } else { "warning" });
             assert!(found["message"].to_string().contains("stopped fetching"));
             let waited = found["figures"]["duration_ms"].as_u64().unwrap();
             assert!(waited.abs_diff(seconds as u64 * 1_000) <= 2_100, "{waited}");
@@ -718,4 +719,23 @@ fn the_stuck_client_leads_the_report_of_the_production_sample() {
         "{report}"
     );
     assert!(report.contains("Records[0].records[2]") && !report.contains("codec"), "{report}");
+}
+
+#[test]
+fn a_pause_that_ended_is_a_note_although_another_follows() {
+    let mut random = Random(8);
+    for (is_fetching, n_pauses) in [(false, 1), (false, 2), (true, 1)] {
+        let mut scene = Scene::new(1);
+        scene.read(10, &[0]);
+        for _ in 0..n_pauses {
+            scene.run(20 + random.below(40), |scene, _| {
+                if is_fetching {
+                    scene.fetch(&[0]);
+                }
+                scene.heartbeat();
+            });
+            scene.read(10, &[0]);
+        }
+        assert_eq!(scene.only("unread-records", "went on afterwards")["severity"], "note");
+    }
 }

@@ -532,6 +532,7 @@ fn a_refused_sequence_number_is_the_producers_fault_unless_it_is_the_next() {
         let request = produce_request(-1, idempotent(sequence));
         let response = produce_response(json!({"ErrorCode": 45}));
         traffic.exchange(1, "shop", ("Produce", 9), &request, &response);
+        traffic.close(1, Direction::Request, SegmentKind::Fin);
         only(&traffic, "produce-failures", text);
     }
 }

@@ -1,5 +1,5 @@
-//! `sasl-session-expiry`: a client does not authenticate again, so the broker closes its
-//! connections (KIP-368).
+//! `sasl-session-expiry`: a client uses a connection after its SASL session has ended, so the broker
+//! closes it (KIP-368).
 
 use super::incident;
 use crate::analysis::check::incidents::{
@@ -9,6 +9,7 @@ use crate::analysis::check::incidents::{
 };
 use crate::analysis::history::endings::{Reason, TcpConnection};
 use crate::protocol::event::{MILLISECOND, counted, duration};
+use crate::protocol::schema::ApiKey;
 
 /// Reports one incident for all clients, since the session lifetime is a setting of the listener.
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Option<Incident> {
@@ -32,16 +33,31 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -
     } else {
         (RecordHarm::Intact, "")
     };
+    let has_reauthenticated = connections.iter().any(|connection| {
+        connection.exchanges().filter(|it| it.api_key() == ApiKey::SASL_HANDSHAKE).count() > 1
+    });
+    let (behaviour, remedy) = if has_reauthenticated {
+        (
+            "authenticated again, but did not get a session that lasted",
+            "log in with a fresh token or ticket before the old one expires",
+        )
+    } else {
+        (
+            "did not authenticate again",
+            "use a client library that re-authenticates (KIP-368), or replace connections before \
+             their session ends",
+        )
+    };
     Some(Incident {
         summary: format!(
-            "brokers closed {} because {cause}; the client did not authenticate again, so its \
-             next request failed each time{consequence}",
+            "brokers closed {} because {cause}; the client {behaviour}, so its next \
+             request failed each time{consequence}",
             counted(connections.len(), "connection"),
         ),
-        advice: "use a client library that re-authenticates (KIP-368), or replace connections \
-                 before their session ends; sessions last for the listener's \
-                 connections.max.reauth.ms, or until the token expires"
-            .to_owned(),
+        advice: format!(
+            "{remedy}; sessions last for the listener's connections.max.reauth.ms, or until the \
+             token expires"
+        ),
         figures: vec![
             ("connections", connections.len() as i64),
             ("session_lifetime_ms", lifetime / MILLISECOND),

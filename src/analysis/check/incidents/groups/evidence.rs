@@ -50,7 +50,7 @@ pub(super) fn leave() -> FieldRef {
     FieldRef::request(&["Reason", "MemberEpoch", "MemberId"])
 }
 
-/// The scope of an incident: the group, its coordinators, and the client ids and topics of
+/// The scope of an incident: the group, its coordinators, and the clients and topics of
 /// `members`.
 pub(super) fn scope<'m>(group: &Group, members: impl IntoIterator<Item = &'m Member>) -> Scope {
     let mut scope = Scope::default();
@@ -58,11 +58,36 @@ pub(super) fn scope<'m>(group: &Group, members: impl IntoIterator<Item = &'m Mem
     let coordinators = group.coordinators.iter();
     scope.brokers.extend(coordinators.map(|broker| broker.endpoint.to_string()));
     for member in members {
-        let client_id = member.client_id.as_deref().filter(|id| !id.is_empty());
-        scope.client_ids.extend(client_id.map(str::to_owned));
+        scope.clients.extend(client(member));
         scope.topics.extend(member.topics.iter().map(ToString::to_string));
     }
     scope
+}
+
+/// A member's client id and host.
+pub(in crate::analysis::check::incidents) fn client(
+    member: &Member,
+) -> Option<(String, Option<std::net::IpAddr>)> {
+    Some((member.client_id.as_deref()?.to_owned(), member.host))
+}
+
+/// How a member vanished from its group. It has not stopped if its client went on connecting.
+pub(in crate::analysis::check::incidents) fn describe_silence(
+    traffic: &Traffic<'_>,
+    member: Option<&Member>,
+) -> &'static str {
+    let last = member.and_then(|member| traffic.index.exchange(member.last_request?.1 as usize));
+    let is_alive = last.is_some_and(|last| {
+        let host = last.request.map(|request| request.source.addr);
+        let own = traffic.endings.connections.iter().filter(|it| Some(it.info.client.addr) == host);
+        let mut later = own.filter(|connection| connection.tcp.start > last.time());
+        later.any(|connection| connection.client(traffic) == traffic.client(&last))
+    });
+    if is_alive {
+        "fell silent in the group without leaving it"
+    } else {
+        "stopped without leaving the group"
+    }
 }
 
 /// The client library that `members` use, judged by their captured requests.

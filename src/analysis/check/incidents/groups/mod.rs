@@ -2,7 +2,7 @@
 
 mod assignments;
 mod commit_per_record;
-mod evidence;
+pub(super) mod evidence;
 pub(super) mod idle_consumers;
 mod inconsistent_assignors;
 mod non_member_commits;

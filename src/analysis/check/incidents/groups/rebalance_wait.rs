@@ -43,7 +43,7 @@ pub(super) fn incident(
     });
     let longest = waits.iter().max_by_key(|wait| wait.duration())?;
     let member = longest.member.and_then(|member_idx| group.members.get(member_idx));
-    let mut summary = describe(analysis, longest);
+    let mut summary = describe(traffic, analysis, longest);
     if waits.len() > 1 {
         summary += &format!(". This is the longest of {} waits", waits.len());
     }
@@ -51,7 +51,8 @@ pub(super) fn incident(
         Some(member) => library(traffic, [member]),
         None => library(traffic, &group.members),
     };
-    let evidence = waits.iter().filter_map(|wait| cite(traffic, wait, describe(analysis, wait)));
+    let evidence =
+        waits.iter().filter_map(|wait| cite(traffic, wait, describe(traffic, analysis, wait)));
     let periods = waits.iter().map(|wait| {
         Period::new(wait.period.start, wait.period.end.saturating_add(REBALANCE_NOTICE))
     });
@@ -141,7 +142,7 @@ fn absence(traffic: &Traffic<'_>, wait: &MemberWait, member: Option<&Member>) ->
     }
 }
 
-fn describe(analysis: &GroupAnalysis<'_>, wait: &MemberWait) -> String {
+fn describe(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>, wait: &MemberWait) -> String {
     let name = wait.member.map_or("", |member_idx| analysis.member_name(member_idx));
     let member = wait.member.and_then(|member_idx| analysis.group.members.get(member_idx));
     let at_least = if wait.is_over { "" } else { "at least " };
@@ -151,8 +152,9 @@ fn describe(analysis: &GroupAnalysis<'_>, wait: &MemberWait) -> String {
             .and_then(|member| member.session_timeout_ms)
             .map(|ms| format!(" ({})", duration(ms.saturating_mul(MILLISECOND))));
         format!(
-            "the session timeout{} of {name}, which stopped without leaving the group",
-            timeout.unwrap_or_default()
+            "the session timeout{} of {name}, which {}",
+            timeout.unwrap_or_default(),
+            super::evidence::describe_silence(traffic, member),
         )
     };
     match &wait.holdup {

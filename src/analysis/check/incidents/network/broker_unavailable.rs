@@ -19,8 +19,9 @@ use super::{
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
-        incident::Incident,
+        incident::{Incident, Scope},
         kind::IncidentKind,
+        mechanism::lacks_replicas,
         phrases::{list, list_partitions},
         traffic::Traffic,
     },
@@ -102,12 +103,27 @@ pub(super) fn detect(
         let cluster = connection.map(|connection| cluster_of(traffic, connection));
         let failed = during(&errors, Period::new(outage.start, end)).copied().filter(|&n| {
             cluster.zip(traffic.cluster_at(n)).is_some_and(|(a, b)| may_be_same_cluster(a, b))
+                && is_affected(traffic, &incident.scope, n)
         });
-        let explained = failed.chain(outgoing_requests(&closed, &outage));
+        let explained = Vec::from_iter(failed.chain(outgoing_requests(&closed, &outage)));
         incident.explained_exchanges.extend(explained);
         incidents.push(incident);
     }
     incidents
+}
+
+/// Whether a failing broker concerns exchange `n`: its client lost or waited for that broker, it
+/// names a topic that the broker led, or its error says that a replica is missing.
+pub(super) fn is_affected(traffic: &Traffic<'_>, scope: &Scope, n: u32) -> bool {
+    let was_led = |topic: &str| {
+        let next = scope.partitions.range((topic.to_owned(), i32::MIN)..).next();
+        next.is_some_and(|(other, _)| other == topic)
+    };
+    traffic.index.exchange(n as usize).is_some_and(|exchange| {
+        scope.has_client(traffic.client(&exchange))
+            || traffic.index.topics(&exchange).any(was_led)
+            || traffic.index.sent_errors(&exchange).iter().copied().any(lacks_replicas)
+    })
 }
 
 /// The items whose time lies in `period`. `items` must be sorted by time.
@@ -365,7 +381,10 @@ fn incident(
     }
     let connections = [outage.interrupted.as_slice(), outage.attempts.as_slice()].concat();
     let mut scope = scope_of(traffic, &connections);
-    scope.topics.extend(failover.stranded.keys().map(|partition| partition.topic.name.to_string()));
+    for (topic, index) in failover.stranded.keys().map(|partition| partition.name_and_index()) {
+        scope.topics.insert(topic.to_owned());
+        scope.partitions.insert((topic.to_owned(), index));
+    }
     let open_requests = outage.interrupted.iter().flat_map(|connection| unanswered(connection));
     Incident {
         summary,

@@ -3,7 +3,11 @@
 //! A stall is a retransmission or zero window of at least 200 ms (Linux's minimum retransmission
 //! timeout), or a delayed ACK of at least 30 ms inside a message (Linux delays an ACK by 40 ms).
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    cell::LazyCell,
+    collections::{BTreeMap, BTreeSet},
+    ops::ControlFlow,
+};
 
 use super::{
     black_hole,
@@ -24,8 +28,9 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     defaults::CLASSIC_HEARTBEAT_INTERVAL, endings::Reason, periods::Period,
 };
-use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
-use crate::source::session::{Exchange, MAX_STALLS, Stall, StallCause};
+use crate::protocol::event::{MILLISECOND, SECOND, counted, duration, times};
+use crate::protocol::schema::Direction;
+use crate::source::session::{AnalysisFlag, Exchange, MAX_STALLS, Stall, StallCause};
 
 /// The shortest zero window that is a stall. A window that reopens before the first probe
 /// (`TCP_RTO_MIN`) is ordinary flow control: a busy Java consumer reads its sockets only every 100
@@ -46,6 +51,9 @@ const MIN_TOTAL: i64 = 400 * MILLISECOND;
 /// Short TCP stalls must also take 1/100 of their connections' lifetime, which is enough to show in
 /// a 99th percentile.
 const MAX_SHARE_DIVISOR: i64 = 100;
+
+/// Nagle's algorithm stalls a message after its first write, and perhaps before its last.
+const MAX_NAGLE_STALLS: usize = 2;
 
 /// A stall and the exchange that it delayed, if that is known.
 struct Delay<'c> {
@@ -159,6 +167,23 @@ fn delay<'c>(
     is_lost_time.then_some(Delay { connection, stall, n })
 }
 
+/// The number of segments with which one side filled the other's receive window.
+fn count_full_windows(
+    traffic: &Traffic<'_>,
+    connections: &[&TcpConnection<'_>],
+    is_request: bool,
+) -> usize {
+    let mut n_full = 0;
+    let numbers = connections.iter().map(|connection| connection.n);
+    traffic.session.visit_segments(traffic.index, numbers, &|| false, &mut |segment| {
+        let is_sent = is_request == (segment.direction == Direction::Request);
+        n_full +=
+            usize::from(is_sent && segment.analysis.flags.contains(&AnalysisFlag::WindowFull));
+        ControlFlow::Continue(())
+    });
+    n_full
+}
+
 fn incident(
     traffic: &Traffic<'_>,
     cause: StallCause,
@@ -185,6 +210,9 @@ fn incident(
         if is_request { ("request", "client", "broker") } else { ("response", "broker", "client") };
     let occasions = occasions(&delays.iter().map(Delay::nanos).collect::<Vec<_>>());
     let library = traffic.library(connections.iter().map(|connection| connection.n));
+    let n_messages = delays.chunk_by(|a, b| a.n.is_some() && a.n == b.n).count();
+    let n_full = LazyCell::new(|| count_full_windows(traffic, &connections, is_request));
+    let is_window_full = || 2 * *n_full > n;
     let (what, detail, mut advice) = match cause {
         StallCause::Retransmission => (
             format!("lost or late packets held up data {occasions} (TCP retransmission timeout)"),
@@ -206,6 +234,21 @@ fn incident(
                     library.mention(", or absorb them with a larger ", Setting::ReceiveBuffer),
                 )
             },
+        ),
+        // Nagle's algorithm holds back only the rest of a message, and only while the window is open.
+        StallCause::DelayedAck if is_window_full() || n > MAX_NAGLE_STALLS * n_messages => (
+            format!(
+                "the {sender} waited about {} for the {receiver}'s ACK {} within {}{}",
+                duration(mean),
+                times(n),
+                counted(n_messages, message),
+                if is_window_full() { ", with the receive window full" } else { "" },
+            ),
+            "waiting for an ACK",
+            format!(
+                "compare the {receiver}'s receive window and the {sender}'s send buffer with the \
+                 size of a {message}, also in any proxy, and raise the one that is too small"
+            ),
         ),
         StallCause::DelayedAck => (
             format!(

@@ -99,7 +99,7 @@ fn incident(traffic: &Traffic<'_>, kind: IncidentKind, failed: &[Failed<'_>]) ->
         .iter()
         .filter(|snapshot| snapshot.time <= end && !snapshot.listeners_at(server).is_empty());
     let sent_there = traffic.scope_without_topics(sent_there.map(|snapshot| &snapshot.exchange));
-    scope.client_ids.extend(sent_there.client_ids);
+    scope.clients.extend(sent_there.clients);
     let evidence = failed.iter().map(|(connection, cause)| {
         let reset = SegmentRef::next(connection.n, Sign::Close, None, connection.tcp.end);
         Evidence::segment(reset, Some(connection.tcp.end), cause.failure.cause().to_owned())

@@ -19,7 +19,10 @@ use crate::analysis::history::{
     topology::{Node, PartitionState, Topic, TopicPartition},
 };
 use crate::protocol::event::{MILLISECOND, duration};
-use crate::protocol::schema::{ApiKey, error_codes::LEADER_NOT_AVAILABLE};
+use crate::protocol::schema::{
+    ApiKey,
+    error_codes::{LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND},
+};
 
 /// How long a partition must lack a leader to be reported. A cluster replaces a failed leader
 /// within `broker.session.timeout.ms`.
@@ -42,18 +45,21 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             topics.entry(&partition.topic).or_default().push(offline);
         }
     }
-    let mut failed: HashMap<&str, Vec<u32>> = HashMap::default();
+    let mut failed: HashMap<(&str, usize), Vec<u32>> = HashMap::default();
     let responses = traffic.of_api(ApiKey::METADATA);
     for exchange in responses.take_while(|_| !topics.is_empty()) {
-        if traffic.index.sent_errors(&exchange).contains(&LEADER_NOT_AVAILABLE) {
+        let mut codes = traffic.index.sent_errors(&exchange).iter();
+        if codes.any(|&code| matches!(code, LEADER_NOT_AVAILABLE | LISTENER_NOT_FOUND)) {
             for topic in traffic.index.topics(&exchange) {
-                failed.entry(topic).or_default().push(exchange.n);
+                failed.entry((topic, traffic.cluster(&exchange))).or_default().push(exchange.n);
             }
         }
     }
     let incidents = topics.into_iter().filter_map(|(topic, periods)| {
         Some(Incident {
-            explained_exchanges: failed.remove(&*topic.name).unwrap_or_default(),
+            explained_exchanges: failed
+                .remove(&(&*topic.name, topic.instance.cluster))
+                .unwrap_or_default(),
             ..incident(traffic, topic, periods)?
         })
     });
@@ -98,7 +104,9 @@ fn incident(
         Period::new(offline.first.time, offline.first.time.saturating_add(offline.nanos))
     };
     let longest = periods.iter().max_by_key(|offline| offline.nanos)?;
-    let (reason, advice) = explain_running(traffic, longest).unwrap_or(explain(longest.first));
+    let (reason, advice) = explain_listener(traffic, longest)
+        .or_else(|| explain_running(traffic, longest))
+        .unwrap_or(explain(longest.first));
     let mut partitions: Vec<_> = periods.iter().map(|offline| offline.partition).collect();
     partitions.dedup();
     let verb = if periods.iter().all(|offline| offline.is_over) {
@@ -124,6 +132,22 @@ fn incident(
         ..Incident::new(IncidentKind::OfflinePartition, format!("topic {}", topic.name), evidence)
     };
     Some(incident.naming(cite(longest, longest.first.n)?))
+}
+
+/// The reason and the advice if the leader runs, but has no address for the client.
+fn explain_listener(
+    traffic: &Traffic<'_>,
+    offline: &Offline<'_>,
+) -> Option<(String, &'static str)> {
+    let exchange = traffic.index.exchange(offline.first.n as usize)?;
+    let response = traffic.response(&exchange)?;
+    let (name, index) = offline.partition.name_and_index();
+    let topic = response.rows("Topics").find(|topic| topic.text("Name") == Some(name))?;
+    let row =
+        topic.rows("Partitions").find(|row| row.int("PartitionIndex") == Some(index.into()))?;
+    let reason = "the leader lacks the listener that the client connected to (LISTENER_NOT_FOUND)";
+    let advice = "give every broker a listener of that name, in listeners and advertised.listeners";
+    (row.int("ErrorCode") == Some(LISTENER_NOT_FOUND.into())).then(|| (reason.to_owned(), advice))
 }
 
 /// The reason and the advice if Metadata lists all the replicas' brokers throughout the period, so

@@ -15,13 +15,9 @@ use crate::analysis::history::{
     periods::Period,
     reach::Served,
     topology::{Node, Topology},
+    waits::MIN_OVERDUE,
 };
-use crate::protocol::event::SECOND;
 use crate::source::session::{Endpoint, Exchange, Status};
-
-/// How long the first request of a connection may wait before the connection counts as unserved. A
-/// running broker answers at once; the limit allows for a long garbage collection pause.
-const MAX_FIRST_RESPONSE_DELAY: i64 = 5 * SECOND;
 
 /// A period in which one broker was out of service.
 pub(super) struct Outage<'c> {
@@ -103,7 +99,7 @@ pub(super) fn find<'c>(
 /// Whether a connection was accepted but not served, as by a proxy in front of a dead broker or by
 /// the kernel of a frozen one.
 fn is_unserved(connection: &TcpConnection<'_>) -> bool {
-    let has_waited = connection.tcp.end - connection.tcp.start >= MAX_FIRST_RESPONSE_DELAY;
+    let has_waited = connection.tcp.end - connection.tcp.start >= MIN_OVERDUE;
     // A connection that still waits when the capture ends has not failed yet.
     let is_waiting = connection.is_server_silent() && connection.ending.pending.is_some();
     connection.is_dropped() || has_waited && is_waiting
@@ -122,7 +118,7 @@ fn interruption(connection: &TcpConnection<'_>, silent_since: i64) -> Option<i64
         return Some(time);
     }
     let waiting_since = unanswered(connection).last()?.time().max(silent_since);
-    let has_waited = |closed: i64| closed - waiting_since >= MAX_FIRST_RESPONSE_DELAY;
+    let has_waited = |closed: i64| closed - waiting_since >= MIN_OVERDUE;
     connection.client_close().is_none_or(has_waited).then_some(waiting_since)
 }
 

@@ -9,7 +9,7 @@ use std::{
 };
 
 use super::{
-    broker_unavailable::failover_errors,
+    broker_unavailable::{failover_errors, is_affected},
     connections::{Connections, broker_names, path_name, sole},
     delay_causes::{BrokerActivity, Episode, LONG_DELAY, MIN_FAILOVER, episodes, total_length},
     delays::{self, Delay, MIN_DELAY},
@@ -95,6 +95,7 @@ fn add_incidents(
     incidents: &mut Vec<Incident>,
 ) {
     let ClusterDelays { delays, mut symptoms } = delayed;
+    let waits = BTreeSet::from_iter(delays.iter().map(|delay| delay.exchange.n));
     symptoms.extend(delays.iter().map(|delay| (delay.exchange.n, delay.period)));
     let mut by_cause: BTreeMap<_, Vec<Episode<'_>>> = BTreeMap::new();
     for (part, ..) in WaitPart::ALL {
@@ -127,7 +128,9 @@ fn add_incidents(
                     episodes.partition_point(|episode| episode.period.end + margin < period.start);
                 let overlaps =
                     episodes.get(n_ended).is_some_and(|next| next.period.start <= period.end);
-                if overlaps && explained.insert(n) {
+                // An error or a missing response at the same time may be a coincidence.
+                let is_related = || waits.contains(&n) || is_affected(traffic, &incident.scope, n);
+                if overlaps && is_related() && explained.insert(n) {
                     incident.explained_exchanges.push(n);
                 }
             }

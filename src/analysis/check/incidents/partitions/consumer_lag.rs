@@ -3,11 +3,14 @@
 //! Both fetch offsets and committed offsets are positions: a client that prefetches into a local
 //! queue keeps fetching at the end of the log while its commits fall behind. Lag is measured only
 //! when a position is stated, so the interval between commits does not count as lag. A position that
-//! stands still is not lag either, but `unread-records`.
+//! stands still is not lag either, but `unread-records`. Lag that no longer grows is a note.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::backoffs::Backoffs;
+use super::{
+    backoffs::Backoffs,
+    lag_trend::{CAUGHT_UP, LagTrend, MIN_DELAY, Phase, sum},
+};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
@@ -17,36 +20,13 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     Absence,
-    defaults::{AUTO_COMMIT_INTERVAL, CONSUMER_MAX_HEARTBEAT_INTERVAL, FETCH_MAX_WAIT},
+    defaults::CONSUMER_MAX_HEARTBEAT_INTERVAL,
     groups::{Group, GroupAnalysis},
     offsets::{Consumer, Ends, Offsets, Position, Sample, Starts, latest},
     periods::{Period, Periods},
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
-use crate::source::session::Partition;
-
-/// Lag is reported only if the consumer's next record has waited for `auto.commit.interval.ms`.
-const MIN_DELAY: i64 = AUTO_COMMIT_INTERVAL;
-/// The lag must grow over three automatic commits, allowing for the jitter of their timer.
-const MIN_DURATION: i64 = 2 * AUTO_COMMIT_INTERVAL - SECOND;
-/// A consumer has caught up if its next record has waited at most twice `fetch.max.wait.ms`.
-const CAUGHT_UP: i64 = 2 * FETCH_MAX_WAIT;
-/// The lag must grow by more than is produced in this time, which batching alone cannot explain.
-const MIN_GROWTH: i64 = 2 * CAUGHT_UP;
-/// The lag must grow by this many offsets. Fewer can be transaction markers, which an application
-/// never sees.
-const MIN_RECORDS: i64 = 10;
-
-/// How one consumer's lag developed in one partition, or in all partitions of one member.
-struct LagTrend {
-    is_committed: bool,
-    /// The change in lag from the first sample to the last.
-    change: i64,
-    /// The samples from the start of the growth to its peak, if the lag keeps growing.
-    growth: Option<Vec<Sample>>,
-    /// The partitions that `growth` describes, if the member's others are not behind.
-    behind: Option<Vec<Partition>>,
-}
+use crate::source::session::{Partition, StallCause};
 
 /// A consumer that falls behind.
 pub(super) struct Lag {
@@ -58,6 +38,18 @@ pub(super) struct Lag {
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
     let mut ends = Ends::new(offsets);
+    let mut lags = find(traffic, offsets, &mut ends, Phase::Past);
+    lags.extend(find(traffic, offsets, &mut ends, Phase::Current));
+    lags.into_values().collect()
+}
+
+/// The lag of each consumer in each cluster.
+fn find<'t>(
+    traffic: &Traffic<'t>,
+    offsets: &Offsets<'_>,
+    ends: &mut Ends<'_, '_>,
+    phase: Phase,
+) -> BTreeMap<(Consumer<'t>, usize), Lag> {
     let mut consumers: BTreeMap<(Consumer<'_>, usize), BTreeMap<Partition, LagTrend>> =
         BTreeMap::new();
     let attribution = traffic.history.fetch_attribution();
@@ -67,7 +59,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
                 let fetcher = attribution.fetcher(offsets, group, partition, at.time)?;
                 ends.sample(fetcher, partition, at)
             });
-            let trend = LagTrend::of(samples.collect(), true);
+            let trend = LagTrend::of(samples.collect(), true, phase);
             let key = (Consumer::Group(group.clone()), offsets.cluster(partition));
             consumers.entry(key).or_default().insert(partition, trend);
         }
@@ -82,10 +74,10 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
             continue;
         };
         let samples = positions.iter().filter_map(|&at| ends.sample(fetcher, partition, at));
-        let trend = LagTrend::of(samples.collect(), false);
+        let trend = LagTrend::of(samples.collect(), false, phase);
         let partitions = consumers.entry((consumer, offsets.cluster(partition))).or_default();
         if partitions.get(&partition).is_none_or(|known| {
-            known.growth.is_none() && (trend.growth.is_some() || known.change == 0)
+            known.growth.is_none() && (trend.growth.is_some() || known.change_until(i64::MAX) == 0)
         }) {
             partitions.insert(partition, trend);
         }
@@ -99,7 +91,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
     let incidents = consumers.into_iter().filter_map(|((consumer, cluster), mut partitions)| {
         let mut lagging = consumer
             .group()
-            .and_then(|id| member_totals(traffic, &mut ends, cluster, id))
+            .and_then(|id| member_totals(traffic, ends, cluster, id, phase))
             .unwrap_or_default();
         lagging.retain(|(_, trend)| trend.growth.is_some());
         for partition in lagging.iter().flat_map(|(covered, _)| covered) {
@@ -107,7 +99,9 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
         }
         // Lag is not reported if its sum does not grow: a consumer may work through a backlog one
         // partition at a time, while the lag of the others rises.
-        if sum(partitions.values().map(|trend| trend.change)) > 0 {
+        let peaks = partitions.values().filter_map(LagTrend::peak).filter(|_| phase == Phase::Past);
+        let until = peaks.map(|peak| peak.at.time).max().unwrap_or(i64::MAX);
+        if sum(partitions.values().map(|trend| trend.change_until(until))) > 0 {
             let growing = partitions.into_iter().filter(|(_, trend)| trend.growth.is_some());
             lagging.extend(growing.map(|(partition, trend)| (vec![partition], trend)));
         }
@@ -120,9 +114,28 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
             let backoff = partitions.iter().map(|partition| backoffs.of(partition.topic)).max();
             !trend.is_intended(backoff.unwrap_or(0), rebalances.as_ref())
         });
-        lag(traffic, &mut ends, &consumer, group, &lagging)
+        let mut lag = lag(traffic, ends, &consumer, group, &lagging)?;
+        if phase == Phase::Past {
+            lag.incident = with_end(lag.incident, &lagging);
+        }
+        Some(((consumer, cluster), lag))
     });
     incidents.collect()
+}
+
+/// Makes lag that no longer grows a note, and says how it ended.
+fn with_end(mut incident: Incident, series: &[(Vec<Partition>, LagTrend)]) -> Incident {
+    let trends = series.iter().map(|(_, trend)| trend);
+    let recoveries: Option<Vec<i64>> = trends.clone().map(LagTrend::recovery).collect();
+    let peak = incident.period().map_or(0, |period| period.end);
+    incident.end = recoveries.and_then(|times| times.into_iter().max());
+    incident.summary += &match incident.end {
+        Some(end) => {
+            format!("; it had caught up {} later", duration(end.saturating_sub(peak).max(0)))
+        }
+        None => format!("; its last captured lag is {}", sum(trends.map(LagTrend::last_lag))),
+    };
+    Incident { share: 1.0, ..incident.note_if(true) }
 }
 
 /// When a group was rebalancing, as in a deployment; `None` if it has a rebalance loop or a poll
@@ -141,6 +154,7 @@ fn member_totals(
     ends: &mut Ends<'_, '_>,
     cluster: usize,
     group: &str,
+    phase: Phase,
 ) -> Option<Vec<(Vec<Partition>, LagTrend)>> {
     let offsets = traffic.history.offsets();
     let attribution = traffic.history.fetch_attribution();
@@ -188,7 +202,7 @@ fn member_totals(
                 exchange_of(commit).is_some_and(|exchange| exchange.connection == connection)
             })
             .collect();
-        let mut trend = LagTrend::of(ends.totals(commits, &owned, times), true);
+        let mut trend = LagTrend::of(ends.totals(commits, &owned, times), true, phase);
         let covered = owned.keys().copied().collect();
         if let Some(growth) = &mut trend.growth {
             // The total may grow because of one partition, and the finding is then about that alone.
@@ -207,70 +221,6 @@ fn member_totals(
         (covered, trend)
     });
     Some(totals.collect())
-}
-
-impl LagTrend {
-    fn of(mut samples: Vec<Sample>, is_committed: bool) -> LagTrend {
-        // Samples before the last backward seek are dropped, because a seek raises the lag without
-        // the consumer being slow.
-        let mut pairs = samples.iter().zip(samples.iter().skip(1));
-        let seek = pairs.rposition(|(before, after)| after.at.offset < before.at.offset);
-        samples.drain(..seek.map_or(0, |at| at + 1));
-        let still = samples.chunk_by(|a, b| a.at.offset == b.at.offset).next_back();
-        samples.truncate(samples.len() - still.map_or(0, |still| still.len() - 1));
-        let ends = samples.first().zip(samples.last());
-        LagTrend {
-            is_committed,
-            change: ends.map_or(0, |(first, last)| last.lag - first.lag),
-            growth: growth(&samples).map(<[Sample]>::to_vec),
-            behind: None,
-        }
-    }
-
-    /// Whether the records waited only for their `backoff`, or mostly for `rebalances`.
-    fn is_intended(&self, backoff: i64, rebalances: Option<&Periods>) -> bool {
-        let Some([first, .., peak]) = self.growth.as_deref() else {
-            return false;
-        };
-        let period = Period::new(first.at.time, peak.at.time);
-        let pauses = rebalances.into_iter().flat_map(|rebalances| rebalances.within(period));
-        peak.delay.saturating_sub(backoff) < MIN_DELAY
-            || sum(pauses.map(|pause| pause.intersection(period).length())) > period.length() / 2
-    }
-}
-
-/// The samples from the last low point to the peak, if the lag rose steadily and is not recovering.
-fn growth(samples: &[Sample]) -> Option<&[Sample]> {
-    let lowest = |samples: &[Sample]| samples.iter().map(|sample| sample.lag).min();
-    let low = lowest(samples)?;
-    let is_low = |sample: &Sample| sample.lag == low || sample.delay <= CAUGHT_UP;
-    let behind = samples.get(samples.iter().rposition(is_low)?..)?;
-    let (top, peak) = behind.iter().enumerate().max_by_key(|(_, sample)| sample.lag)?;
-    let rising = behind.get(..=top)?;
-    let first = behind.first()?;
-    let last = behind.last()?;
-    let (early, rest) = rising.split_at_checked(rising.len() / 3)?;
-    let (middle, late) = rest.split_at_checked(rest.len() / 2)?;
-    let is_steady = lowest(early)? < lowest(middle)? && lowest(middle)? < lowest(late)?;
-    // The log may have been idle long after the first sample, so the growth is timed from shortly
-    // before the second sample's record was written.
-    let second = rising.get(1)?;
-    let start =
-        first.at.time.max(second.at.time.saturating_sub(second.delay).saturating_sub(MIN_DELAY));
-    let period = peak.at.time.saturating_sub(start);
-    let gained = peak.lag - first.lag;
-    let produced = gained as f64 + peak.at.offset.saturating_sub(first.at.offset) as f64;
-    let is_significant = period >= MIN_DURATION
-        && peak.delay >= MIN_DELAY
-        && gained >= MIN_RECORDS
-        && gained as f64 * period as f64 >= produced * MIN_GROWTH as f64;
-    let is_recovering =
-        peak.lag - last.lag > gained / 2 || last.at.time.saturating_sub(peak.at.time) > period;
-    (is_steady && is_significant && !is_recovering).then_some(rising)
-}
-
-fn sum(values: impl Iterator<Item = i64>) -> i64 {
-    values.fold(0, i64::saturating_add)
 }
 
 fn lag(
@@ -357,8 +307,8 @@ fn lag(
             counted(produced, "record"),
             duration(period),
         ),
-        advice: group
-            .and_then(advice_for_idle_members)
+        advice: advice_for_slow_transfers(traffic, consumer, &affected, Period::new(start, end))
+            .or_else(|| group.and_then(advice_for_idle_members))
             .unwrap_or_else(|| advice(traffic, consumer, &affected).to_owned()),
         scope,
         figures: vec![
@@ -422,6 +372,34 @@ fn cite(
     );
     let field = field.in_partition(offsets.reader.topic(partition), partition.index);
     Some((partition_sample.lag, traffic.cite(sample.at.n, field, detail)?))
+}
+
+/// The advice for a consumer that spent most of `period` receiving responses, and kept reading them.
+/// Faster processing would not help it.
+fn advice_for_slow_transfers(
+    traffic: &Traffic<'_>,
+    consumer: &Consumer<'_>,
+    partitions: &[Partition],
+    period: Period,
+) -> Option<String> {
+    let attribution = traffic.history.fetch_attribution();
+    let fetches = attribution.consumers.iter();
+    let own = fetches
+        .filter(|&((_, at), other)| other == consumer && partitions.binary_search(at).is_ok());
+    let connections = BTreeSet::from_iter(own.map(|(&(connection, _), _)| connection));
+    connections.into_iter().find_map(|n| {
+        let connection = traffic.endings.connection(n)?;
+        let responses = connection.exchanges().filter_map(|exchange| exchange.response);
+        let transfers = responses.map(|it| Period::new(it.time, it.last_time).intersection(period));
+        let percent = sum(transfers.map(|it| it.length().max(0))) / (period.length() / 100).max(1);
+        let has_paused = connection.tcp.stalls.iter().any(|it| it.cause == StallCause::ZeroWindow);
+        (percent > 50 && !has_paused).then(|| {
+            format!(
+                "find what limits the transfer, such as the receive window or the path: connection \
+                 {n} was receiving responses for {percent}% of that time"
+            )
+        })
+    })
 }
 
 /// The advice for a group that has members with nothing to do, which more members would not help.

@@ -7,7 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{consumer_lag::Lag, evidence::quoted_key};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
-    incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
+    incidents::{
+        incident::Incident,
+        kind::{Impact, IncidentKind},
+        traffic::Traffic,
+    },
 };
 use crate::analysis::history::offsets::{Offsets, Position, partition_of, visit_records};
 use crate::protocol::event::counted;
@@ -144,8 +148,9 @@ fn incident(offsets: &Offsets<'_>, skew: &Skew, lag: &Incident) -> Incident {
         / (skew.n_records as f64 + skew.n_other_records as f64))
         .round() as i64;
     let mut summary = format!(
-        "{} falls behind on partition {}, which got {share}% of the records in {}",
+        "{} {} behind on partition {}, which got {share}% of the records in {}",
         lag.subject,
+        if lag.impact == Impact::Waste { "fell" } else { "falls" },
         skew.partition.index,
         counted(skew.n_others + 1, "partition"),
     );
@@ -168,6 +173,9 @@ fn incident(offsets: &Offsets<'_>, skew: &Skew, lag: &Incident) -> Incident {
             .to_owned(),
         scope: lag.scope.clone(),
         figures,
+        end: lag.end,
+        impact: lag.impact,
+        share: lag.share,
         ..Incident::new(IncidentKind::HotPartition, subject, lag.evidence.clone())
     };
     match &skew.key {

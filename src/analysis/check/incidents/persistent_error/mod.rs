@@ -9,15 +9,15 @@ mod runs;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    incident::Incident,
+    incident::{Incident, retain_worst},
     kind::IncidentKind,
     requests::{creations, wording::clients},
     traffic::Traffic,
 };
 use crate::analysis::check::evidence::{Evidence, FieldRef};
-use crate::analysis::history::{Absence, Subject, periods::Period};
+use crate::analysis::history::{Absence, Subject, periods::Period, retries::is_transient};
 use crate::protocol::event::{MILLISECOND, counted, duration};
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiKey, error_codes::REBALANCE_IN_PROGRESS};
 use crate::source::session::Exchange;
 use remedies::{Remedy, remedy};
 use runs::{Run, Verdict};
@@ -37,7 +37,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     for exchange in index.exchanges() {
         let api = exchange.api_key();
         let mut codes = index.sent_errors(&exchange).iter();
-        if exchange.api.is_some() && codes.any(|&code| operations::is_failure(api, code)) {
+        if exchange.api.is_some() && codes.any(|&code| operations::counts(traffic, &exchange, code))
+        {
             apis.insert(api.0);
         }
     }
@@ -45,7 +46,13 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     for api in apis.into_iter().map(ApiKey) {
         let needed = (api == ApiKey::CREATE_TOPICS).then(|| creations::needed(traffic));
         let mut by_fault: BTreeMap<_, Vec<(Run, Verdict)>> = BTreeMap::new();
-        for (run, verdict) in runs::lasting(traffic, api) {
+        let mut lasting = runs::lasting(traffic, api);
+        // A rebalance that keeps starting again is the result of any other error in it.
+        let is_rebalance = |run: &Run| run.code.0 == REBALANCE_IN_PROGRESS;
+        let others = lasting.iter().filter(|(run, _)| !is_rebalance(run));
+        let failing = BTreeSet::from_iter(others.map(|(run, _)| run.group.clone()));
+        lasting.retain(|(run, _)| !is_rebalance(run) || !failing.contains(&run.group));
+        for (run, verdict) in lasting {
             let is_needed =
                 |failed: &Exchange| needed.as_ref().is_none_or(|needed| needed.contains(&failed.n));
             if verdict != Verdict::GaveUp || run.exchanges.iter().any(is_needed) {
@@ -53,14 +60,17 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                 by_fault.entry(key).or_default().push((run, verdict));
             }
         }
-        incidents.extend(by_fault.values().filter_map(|runs| incident(traffic, api, runs)));
+        for mut runs in by_fault.into_values() {
+            let is_brief = retain_worst(&mut runs, |(_, verdict)| *verdict == Verdict::Brief);
+            incidents.extend(incident(traffic, api, &runs).map(|it| it.note_if(is_brief)));
+        }
     }
     incidents
 }
 
 fn fault(traffic: &Traffic<'_>, run: &Run) -> Fault {
     match run.exchanges.first() {
-        Some(first) if !operations::is_retriable(run.code.0) => {
+        Some(first) if !is_transient(run.code.0) => {
             Fault::Request { group: run.group.clone(), remedy: remedy(traffic, first, run.code) }
         }
         _ => Fault::Cluster { affects_groups: run.group.is_some() },
@@ -85,7 +95,7 @@ fn incident(traffic: &Traffic<'_>, api: ApiKey, runs: &[(Run, Verdict)]) -> Opti
     };
     let ending = if all_are(Verdict::GaveUp) {
         if failed.len() == runs.len() { ", with no retry" } else { ", with no further retry" }
-    } else if all_are(Verdict::Resolved) {
+    } else if all_are(Verdict::Resolved) || all_are(Verdict::Brief) {
         " before one succeeded"
     } else {
         ""

@@ -6,7 +6,7 @@ use crate::analysis::check::incidents::{
     requests::{is_read_only_admin, wording::named},
     traffic::Traffic,
 };
-use crate::protocol::explain::ErrorCode;
+use crate::analysis::history::{ErrorFate, retries::is_transient};
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::{Entity, Exchange};
 
@@ -64,12 +64,23 @@ fn is_essential(api: ApiKey) -> bool {
     OPERATIONS.iter().any(|(other, _)| *other == api)
 }
 
-/// Whether a code is a failure that harms the client and that no other detector judges.
-pub(super) fn is_failure(api: ApiKey, code: i16) -> bool {
-    match (api, code) {
-        (ApiKey::PRODUCE | ApiKey::GET_TELEMETRY_SUBSCRIPTIONS | ApiKey::PUSH_TELEMETRY, _) => {
-            false
+/// Whether the error `code` in an exchange counts towards a persistent error. A step of a protocol
+/// does if the client never gets past it.
+pub(super) fn counts(traffic: &Traffic<'_>, exchange: &Exchange, code: i16) -> bool {
+    match (exchange.api_key(), code) {
+        (ApiKey::PRODUCE, _) => false,
+        (_, CONCURRENT_TRANSACTIONS | UNSTABLE_OFFSET_COMMIT)
+        | (ApiKey::SYNC_GROUP, REBALANCE_IN_PROGRESS) => {
+            traffic.history.error_fates().get(exchange.n, code) == ErrorFate::Lasting
         }
+        (api, _) => is_failure(api, code),
+    }
+}
+
+/// Whether a code is a failure that harms the client and that no other detector judges.
+fn is_failure(api: ApiKey, code: i16) -> bool {
+    match (api, code) {
+        (ApiKey::GET_TELEMETRY_SUBSCRIPTIONS | ApiKey::PUSH_TELEMETRY, _) => false,
         (
             ApiKey::METADATA | ApiKey::FETCH | ApiKey::SHARE_FETCH | ApiKey::LIST_OFFSETS,
             UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID,
@@ -82,8 +93,6 @@ pub(super) fn is_failure(api: ApiKey, code: i16) -> bool {
             _,
             MEMBER_ID_REQUIRED
             | REBALANCE_IN_PROGRESS
-            | CONCURRENT_TRANSACTIONS
-            | UNSTABLE_OFFSET_COMMIT
             | TOPIC_ALREADY_EXISTS
             | OPERATION_NOT_ATTEMPTED
             | REBOOTSTRAP_REQUIRED
@@ -94,14 +103,10 @@ pub(super) fn is_failure(api: ApiKey, code: i16) -> bool {
         // For Describe and List requests, a final error is a valid answer. Only a retriable error
         // means that the cluster was unable to answer.
         _ if is_read_only_admin(api) => {
-            is_retriable(code) && !matches!(code, UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID)
+            is_transient(code) && !matches!(code, UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID)
         }
         _ => true,
     }
-}
-
-pub(super) fn is_retriable(code: i16) -> bool {
-    ErrorCode(code).is_retriable() == Some(true)
 }
 
 /// Whether a single response with this error stops an application, so that the error is reported
@@ -125,7 +130,7 @@ pub(super) fn is_fatal(api: ApiKey, code: i16) -> bool {
             | CLUSTER_AUTHORIZATION_FAILED
             | TRANSACTIONAL_ID_AUTHORIZATION_FAILED
     );
-    is_essential(api) && !is_retriable(code) && !is_judged_elsewhere
+    is_essential(api) && !is_transient(code) && !is_judged_elsewhere
 }
 
 /// Whether a code sends the client to another broker.

@@ -34,6 +34,18 @@ pub(super) fn remedy(traffic: &Traffic<'_>, failed: &Exchange, code: ErrorCode) 
             Some(shared_instance_id(traffic, failed, request))
         }
         (ApiKey::OFFSET_COMMIT, UNKNOWN_MEMBER_ID) => no_generation(traffic, failed, request),
+        (ApiKey::SYNC_GROUP, COORDINATOR_NOT_AVAILABLE) => Some(Remedy {
+            reason: "A coordinator answers this if it cannot store the assignment".to_owned(),
+            advice: "compare the in-sync replicas of __consumer_offsets with its \
+                     min.insync.replicas, and check that its partitions have leaders"
+                .to_owned(),
+        }),
+        (_, UNSTABLE_OFFSET_COMMIT) => Some(Remedy {
+            reason: "An open transaction holds offsets of the group".to_owned(),
+            advice: "find the transaction with kafka-transactions.sh list, then wait for its \
+                     timeout, or restart its producer with the same transactional id"
+                .to_owned(),
+        }),
         _ => None,
     };
     specific.unwrap_or_else(|| {

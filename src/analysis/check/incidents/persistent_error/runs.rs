@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use foldhash::HashMap;
 
-use super::operations::{fallback, group, is_failure, is_fatal, is_redirect};
+use super::operations::{counts, fallback, group, is_fatal, is_redirect};
 use crate::analysis::check::incidents::traffic::{ClientKey, Traffic};
 use crate::analysis::history::{
+    ErrorFate,
     defaults::{AUTO_COMMIT_INTERVAL, RETRY_BACKOFF_MAX},
-    retries::{Resolution, outlasts_retries},
+    retries::{Resolution, is_transient, outlasts_retries},
 };
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
@@ -32,7 +33,7 @@ pub(super) struct Run {
     pub(super) code: ErrorCode,
     /// The failed exchanges in time order; never empty.
     pub(super) exchanges: Vec<Exchange>,
-    /// Whether the client got another result after the last failure.
+    /// Whether the operation succeeded after the last failure.
     has_succeeded: bool,
 }
 
@@ -46,6 +47,8 @@ pub(super) enum Verdict {
     Unresolved,
     /// A retry succeeded, but late.
     Resolved,
+    /// A retry succeeded within `request.timeout.ms`, but a shorter capture would not show that.
+    Brief,
     /// The client took the error as final.
     GaveUp,
 }
@@ -85,7 +88,11 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
         for (_, run) in runs.extract_if(.., |_, run| run.has_ended(time)) {
             finish(run, true);
         }
-        runs.values_mut().for_each(|run| run.has_succeeded = true);
+        for run in runs.values_mut() {
+            let fate = |last: &Exchange| traffic.history.error_fates().get(last.n, run.code.0);
+            run.has_succeeded |=
+                codes.is_empty() || run.exchanges.last().map(fate) == Some(ErrorFate::Healed);
+        }
         // The client got its answer through another API or version.
         let fell_back = |_: &i16, run: &mut Run| {
             codes.is_empty()
@@ -94,7 +101,7 @@ pub(super) fn lasting(traffic: &Traffic<'_>, api: ApiKey) -> Vec<(Run, Verdict)>
         for (_, run) in runs.extract_if(.., fell_back) {
             finish(run, true);
         }
-        for &code in codes.iter().filter(|&&code| is_failure(api, code)) {
+        for &code in codes.iter().filter(|&&code| counts(traffic, &exchange, code)) {
             let run = runs.entry(code).or_insert_with(|| Run {
                 cluster,
                 group: group.clone(),
@@ -147,18 +154,20 @@ impl Run {
         let first = self.exchanges.first()?;
         let silence = capture_end.saturating_sub(self.last());
         let has_recovered = is_over && self.has_succeeded;
-        let is_retriable = self.code.is_retriable() == Some(true);
+        let is_retriable = is_transient(self.code.0);
         let may_have_recovered = is_retriable && (is_over || silence > MAX_SILENCE);
-        let resolution = if has_recovered || may_have_recovered {
-            Resolution::Resolved
-        } else if is_retriable {
-            Resolution::AwaitingFailover
-        } else {
-            Resolution::Unresolved
+        let unresolved =
+            if is_retriable { Resolution::AwaitingFailover } else { Resolution::Unresolved };
+        let resolution =
+            if has_recovered || may_have_recovered { Resolution::Resolved } else { unresolved };
+        let outlasts = |resolution| {
+            outlasts_retries(self.exchanges.iter().map(Exchange::time), self.duration(), resolution)
         };
-        if outlasts_retries(self.exchanges.iter().map(Exchange::time), self.duration(), resolution)
-        {
+        if outlasts(resolution) {
             return Some(if has_recovered { Verdict::Resolved } else { Verdict::Unresolved });
+        }
+        if has_recovered && outlasts(unresolved) {
+            return Some(Verdict::Brief);
         }
         let is_final = !self.has_succeeded && is_fatal(first.api_key(), self.code.0);
         (is_final && silence >= MIN_FINAL_SILENCE).then_some(Verdict::GaveUp)

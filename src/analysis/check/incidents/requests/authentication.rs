@@ -51,11 +51,12 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         let cluster = streak.failures.first().and_then(|first| traffic.cluster_at(first.n));
         by_client.entry((clients([streak.client]), code, cluster)).or_default().push(streak);
     }
-    let failing =
-        by_client.into_iter().filter(|((_, code, _), streaks)| is_reported(*code, streaks));
-    failing
-        .map(|((client, code, _), streaks)| report(traffic, &handshakes, client, code, &streaks))
-        .collect()
+    let incidents = by_client.into_iter().filter_map(|((client, code, _), streaks)| {
+        let is_brief = !is_lasting(code, &streaks);
+        (!is_brief || code == SASL_AUTHENTICATION_FAILED)
+            .then(|| report(traffic, &handshakes, client, code, &streaks).resolved_if(is_brief))
+    });
+    incidents.collect()
 }
 
 /// Finds the failed logins after SaslHandshake version 0, and removes their handshakes from
@@ -108,7 +109,7 @@ fn take_rejected_tokens<'a>(
 /// Whether the client never logged in afterwards, or its credentials were rejected again and
 /// again: the logins in between may be those of another process with the same client id. Falling
 /// back to another mechanism on every connection is normal.
-fn is_reported(code: i16, streaks: &[Streak<'_>]) -> bool {
+fn is_lasting(code: i16, streaks: &[Streak<'_>]) -> bool {
     let failures = streaks.iter().flat_map(|streak| &streak.failures);
     let mut failures: Vec<Failure> = failures.copied().collect();
     failures.sort_by_key(|failure| failure.sent);

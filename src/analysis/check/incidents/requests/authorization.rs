@@ -11,7 +11,10 @@ use super::{
     wording::{api_name, clients, named},
 };
 use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic,
+    incident::{Incident, retain_worst},
+    kind::IncidentKind,
+    phrases::list,
+    traffic::Traffic,
 };
 use crate::protocol::event::counted;
 use crate::protocol::explain::ErrorCode;
@@ -41,20 +44,16 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     // allow, and work without the answer.
     for api in apis.into_values().filter(|&api| !is_read_only_admin(api)) {
         for streak in streaks(traffic, traffic.of_api(api), is_denial) {
-            if streak.recovery.is_none() || streak.persists() {
-                let code = streak.failures.last().map_or(NONE, |last| last.code);
-                let cluster = streak.failures.first().and_then(|first| traffic.cluster_at(first.n));
-                by_client
-                    .entry((clients([streak.client]), code, cluster))
-                    .or_default()
-                    .push(streak);
-            }
+            let code = streak.failures.last().map_or(NONE, |last| last.code);
+            let cluster = streak.failures.first().and_then(|first| traffic.cluster_at(first.n));
+            by_client.entry((clients([streak.client]), code, cluster)).or_default().push(streak);
         }
     }
-    by_client
-        .into_iter()
-        .map(|((client, code, _), streaks)| report(traffic, client, code, &streaks))
-        .collect()
+    let incidents = by_client.into_iter().map(|((client, code, _), mut streaks)| {
+        let is_brief = retain_worst(&mut streaks, |it| it.recovery.is_some() && !it.persists());
+        report(traffic, client, code, &streaks).resolved_if(is_brief)
+    });
+    incidents.collect()
 }
 
 /// Whether an API is an administrative query, which Kafka names with `Describe` or `List`.

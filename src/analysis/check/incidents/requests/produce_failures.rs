@@ -13,7 +13,11 @@ use super::{
     wording::{clients, epoch_advice, general_advice, named, quoted},
 };
 use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, libraries::Library, settings::Setting, traffic::Traffic,
+    incident::{Incident, retain_worst},
+    kind::IncidentKind,
+    libraries::Library,
+    settings::Setting,
+    traffic::Traffic,
 };
 use crate::analysis::history::{
     defaults::MAX_IN_FLIGHT,
@@ -32,12 +36,17 @@ const RECOVERABLE: [i16; 3] =
 /// of the batches that can be in flight. Longer runs of errors are judged by their duration.
 const MAX_SEQUENCE_ERRORS: usize = 2 * MAX_IN_FLIGHT;
 
+/// For how long the recoverable errors of a healthy producer can go on.
+const MAX_ROUTINE_STREAK: i64 = Resolution::AwaitingFailover.min_duration();
+
 /// Why consecutive Produce failures are reported: an error is not retriable, or the retries keep
 /// failing.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Verdict {
     Final,
     Persistent,
+    /// A retry was accepted within `request.timeout.ms`, which is only a note.
+    Brief,
 }
 
 /// Reports one incident per cluster and error code, since one cause often affects many topics and
@@ -46,7 +55,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     // DUPLICATE_SEQUENCE_NUMBER is not a failure: the broker has already written the batch.
     let is_failure = |code| !matches!(code, NONE | DUPLICATE_SEQUENCE_NUMBER);
     let mut producers = Producers { traffic, requests: RecentRequests::default() };
-    let mut by_code: BTreeMap<_, (Verdict, Vec<Streak<'_>>)> = BTreeMap::new();
+    let mut by_code: BTreeMap<_, Vec<(Verdict, Streak<'_>)>> = BTreeMap::new();
     for mut streak in streaks(traffic, traffic.of_api(ApiKey::PRODUCE), is_failure) {
         drop_handover(traffic, &mut streak);
         // Errors from a restarting broker are ignored: the successful retry goes to another broker,
@@ -58,15 +67,15 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             && !streak.failures.iter().all(is_restart)
         {
             let cluster = streak.failures.first().and_then(|first| traffic.cluster_at(first.n));
-            let (worst, streaks) = by_code.entry((code, cluster)).or_insert((verdict, Vec::new()));
-            *worst = verdict.min(*worst);
-            streaks.push(streak);
+            by_code.entry((code, cluster)).or_default().push((verdict, streak));
         }
     }
-    by_code
-        .into_iter()
-        .map(|((code, _), (verdict, streaks))| report(traffic, code, verdict, streaks))
-        .collect()
+    let incidents = by_code.into_iter().filter_map(|((code, _), mut judged)| {
+        let is_brief = retain_worst(&mut judged, |(verdict, _)| *verdict == Verdict::Brief);
+        let (verdicts, streaks): (Vec<_>, _) = judged.into_iter().unzip();
+        Some(report(traffic, code, verdicts.into_iter().min()?, streaks).note_if(is_brief))
+    });
+    incidents.collect()
 }
 
 /// Drops the first failures of a streak if they sent the producer to a broker that may not have been
@@ -108,9 +117,13 @@ fn judge(producers: &mut Producers<'_, '_>, streak: &Streak<'_>) -> Option<(i16,
     if producers.has_final_sequence_error(streak) {
         return Some((OUT_OF_ORDER_SEQUENCE_NUMBER, Verdict::Final));
     }
-    if !streak.persists_if(false) || !streak.persists_if(producers.is_retry_accepted(streak)) {
+    // Under load, a healthy producer waits several seconds for the markers of its last transaction.
+    let awaits_markers = streak.failures.iter().any(|it| it.code == CONCURRENT_TRANSACTIONS)
+        && streak.duration() < MAX_ROUTINE_STREAK;
+    if awaits_markers || !streak.persists_if(false) {
         return None;
     }
+    let is_brief = !streak.persists_if(producers.is_retry_accepted(streak));
     let mut counts: BTreeMap<i16, usize> = BTreeMap::new();
     for failure in &streak.failures {
         *counts.entry(failure.code).or_default() += 1;
@@ -119,7 +132,18 @@ fn judge(producers: &mut Producers<'_, '_>, streak: &Streak<'_>) -> Option<(i16,
     // batch gets that error too.
     let rank = |&(code, count): &(i16, usize)| (code != OUT_OF_ORDER_SEQUENCE_NUMBER, count);
     let (code, _) = counts.into_iter().max_by_key(rank)?;
-    Some((code, Verdict::Persistent))
+    Some((code, if is_brief { Verdict::Brief } else { Verdict::Persistent }))
+}
+
+/// Whether the capture ends before the producer has closed its connection or had time to retry.
+fn may_retry_later(traffic: &Traffic<'_>, streak: &Streak<'_>) -> bool {
+    let (_, capture_end) = traffic.index.times().unwrap_or_default();
+    streak.failures.last().is_some_and(|last| {
+        let connection =
+            last.exchange(traffic).and_then(|it| traffic.index.connection(it.connection));
+        capture_end.saturating_sub(last.answered) < Resolution::Unresolved.min_duration()
+            && connection.is_some_and(|connection| !connection.is_closed_by_client())
+    })
 }
 
 /// Looks up what producers sent.
@@ -157,6 +181,12 @@ impl Producers<'_, '_> {
         let Some(rejected) = oldest.and_then(|failure| failure.exchange(traffic)) else {
             return false;
         };
+        if streak.recovery.is_none()
+            && streak.duration() < MAX_ROUTINE_STREAK
+            && may_retry_later(traffic, streak)
+        {
+            return false;
+        }
         let request = self.requests.get(traffic, rejected.n);
         let is_transactional = request.is_some_and(|request| {
             request.fields.text("TransactionalId").is_some_and(|id| !id.is_empty())
@@ -226,6 +256,7 @@ fn report(
         }
         Verdict::Final => "those records were not written".to_owned(),
         Verdict::Persistent => format!("retries failed for {}", duration(lasted)),
+        Verdict::Brief => format!("retries failed for {} before one succeeded", duration(lasted)),
     };
     let library = traffic.library_of(&incident);
     let diagnosis = streaks.first().and_then(|streak| diagnose(traffic, streak, library));

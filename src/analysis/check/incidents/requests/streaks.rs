@@ -211,7 +211,6 @@ pub(super) fn incident(
     }
     let mut scope = traffic.scope_without_topics(&exchanges);
     // A raw SASL token has no client id.
-    let ids = streaks.iter().map(|streak| streak.client.id).filter(|id| !id.is_empty());
-    scope.client_ids.extend(ids.map(str::to_owned));
+    streaks.iter().for_each(|streak| scope.add_client(streak.client));
     Incident { scope, ..Incident::new(kind, subject, evidence) }
 }

@@ -13,7 +13,11 @@ use super::{
     wording::{clients, general_advice, named, quoted},
 };
 use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
+    incident::{Incident, retain_worst},
+    kind::IncidentKind,
+    phrases::list,
+    settings::Setting,
+    traffic::Traffic,
 };
 use crate::analysis::history::periods::Period;
 use crate::protocol::event::{MILLISECOND, counted, duration};
@@ -37,7 +41,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut requests = RecentRequests::default();
     candidates.retain(|streak| {
         let mut request = || requests.get(traffic, streak.failures.first()?.n);
-        streak.persists() && !request().is_some_and(|request| request.is_from_replica())
+        streak.persists_if(false) && !request().is_some_and(|request| request.is_from_replica())
     });
     if candidates.is_empty() {
         return Vec::new();
@@ -47,7 +51,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         &[ApiKey::METADATA, ApiKey::CREATE_TOPICS, ApiKey::PRODUCE, ApiKey::FETCH],
     );
     let deleted = last_accepted(traffic, &[ApiKey::DELETE_TOPICS]);
-    let mut by_topic: BTreeMap<(String, usize), Vec<Streak<'_>>> = BTreeMap::new();
+    let mut by_topic: BTreeMap<(String, usize), Vec<(bool, Streak<'_>)>> = BTreeMap::new();
     for streak in candidates {
         let topic = streak.target.name.as_str();
         let Some(cluster) = streak.failures.first().and_then(|first| traffic.cluster_at(first.n))
@@ -58,19 +62,21 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         let end = streak.failures.last().map(|last| last.sent);
         let appears =
             streak.target.partition.is_none() && existing.get(&(topic, cluster)).copied() > end;
-        if streak.persists_if(
-            streak.recovery.is_some() || appears || deleted.contains_key(&(topic, cluster)),
-        ) {
-            by_topic.entry((topic.to_owned(), cluster)).or_default().push(streak);
-        }
+        let is_resolved =
+            streak.recovery.is_some() || appears || deleted.contains_key(&(topic, cluster));
+        let is_brief = !streak.persists_if(is_resolved);
+        by_topic.entry((topic.to_owned(), cluster)).or_default().push((is_brief, streak));
     }
     let refused = creations::refused(traffic);
     by_topic
         .into_iter()
-        .map(|(key, streaks)| {
+        .map(|(key, mut judged)| {
+            let is_brief = retain_worst(&mut judged, |&(is_brief, _)| is_brief);
+            let streaks = Vec::from_iter(judged.into_iter().map(|(_, streak)| streak));
             let refusals = refused.get(&key).map_or(&[][..], Vec::as_slice);
             let (topic, cluster) = key;
             report(traffic, &topic, cluster, &streaks, refusals, &existing, &deleted)
+                .note_if(is_brief)
         })
         .collect()
 }

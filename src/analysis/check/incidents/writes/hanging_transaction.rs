@@ -2,7 +2,8 @@
 //!
 //! The offset must be stuck for the default `transaction.timeout.ms` of 60 s, unless the producer
 //! is still active within its own timeout. If the producer has disconnected or is unusually silent,
-//! 10 s are enough.
+//! 10 s are enough. After 10 s it is a note if such a transaction has ended since, or if one that began
+//! before the capture blocks a consumer.
 
 use std::{
     cell::OnceCell,
@@ -14,16 +15,20 @@ use foldhash::HashMap;
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
-        incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
+        incident::{Incident, retain_worst},
+        kind::IncidentKind,
+        phrases::list,
+        settings::Setting,
+        traffic::Traffic,
     },
 };
 use crate::analysis::history::{
     defaults::{TRANSACTION_CLEANUP_INTERVAL, TRANSACTION_TIMEOUT},
     fields::Fields,
-    offsets::{Log, Offsets, Replica, Watermarks},
+    offsets::{ClientKey, Log, Offsets, Replica, Watermarks},
     transactions::{Outcome, Transaction, Transactional},
 };
-use crate::protocol::event::{MILLISECOND, duration};
+use crate::protocol::event::{MILLISECOND, Severity, duration};
 use crate::source::session::Exchange;
 
 /// How long a transaction that its producer has abandoned must block a partition: the interval at
@@ -45,6 +50,10 @@ struct Stall<'r> {
     first: Watermarks,
     last: Watermarks,
     is_resolved: bool,
+    /// Whether the transaction was already open at the log's first Fetch response.
+    is_from_before: bool,
+    /// Whether it is too short or too little known for a warning.
+    is_minor: bool,
     producer: BlockingProducer,
 }
 
@@ -72,9 +81,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                     .get(&(connection, id))
                     .copied()
             });
-            if !is_hanging(traffic, &mut stall, timeline) {
+            let Some(severity) = judge(traffic, &mut stall, timeline) else {
                 continue;
-            }
+            };
+            stall.is_minor = severity == Severity::Note;
             let subject = match (&stall.producer.transactional_id, stall.producer.producer_id) {
                 (Some(id), _) => format!("transactional id {id}"),
                 (None, Some(id)) => format!("producer {id}"),
@@ -85,8 +95,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         }
     }
     let subjects = by_subject.into_iter();
-    let incidents =
-        subjects.filter_map(|((subject, _), stalls)| incident(traffic, offsets, subject, stalls));
+    let incidents = subjects.filter_map(|((subject, _), mut stalls)| {
+        let is_minor = retain_worst(&mut stalls, |stall| stall.is_minor);
+        Some(incident(traffic, offsets, subject, stalls)?.note_if(is_minor))
+    });
     incidents.collect()
 }
 
@@ -117,15 +129,18 @@ fn stalls<'r>(
         let first = *watermarks.first()?;
         let last = *watermarks.last()?;
         let is_resolved = newest > Some(last.stable);
-        let limit = if is_resolved { TRANSACTION_TIMEOUT } else { ABANDONED_TIMEOUT };
-        (last.high > first.high && last.time.saturating_sub(first.time) >= limit).then(|| Stall {
-            replica,
-            watermarks,
-            first,
-            last,
-            is_resolved,
-            producer: producers.find(traffic, replica, log, first).unwrap_or_default(),
-        })
+        (last.high > first.high && last.time.saturating_sub(first.time) >= ABANDONED_TIMEOUT).then(
+            || Stall {
+                replica,
+                watermarks,
+                first,
+                last,
+                is_resolved,
+                is_from_before: log.watermarks.first().is_some_and(|oldest| oldest.n == first.n),
+                is_minor: false,
+                producer: producers.find(traffic, replica, log, first).unwrap_or_default(),
+            },
+        )
     });
     stalls.collect()
 }
@@ -195,13 +210,13 @@ fn batches(partition: &Fields) -> impl Iterator<Item = &Fields> {
     partition.inner("Records").into_iter().flat_map(|records| records.siblings("RecordBatch"))
 }
 
-/// Whether a transaction hangs, and is not merely long. Also records its producer's timeout and
+/// How severe a stall is; `None` if its transaction is merely long. Also records its producer's timeout and
 /// whether the producer disconnected.
-fn is_hanging(
+fn judge(
     traffic: &Traffic<'_>,
     stall: &mut Stall<'_>,
     timeline: Option<&Transactional>,
-) -> bool {
+) -> Option<Severity> {
     let stuck = stall.duration();
     let found = timeline.zip(stall.producer.produce).and_then(|(timeline, produce)| {
         let holds = |transaction: &&Transaction| {
@@ -210,7 +225,13 @@ fn is_hanging(
         Some((timeline, timeline.transactions.iter().find(holds)?, produce))
     });
     let Some((timeline, transaction, produce)) = found else {
-        return stuck >= TRANSACTION_TIMEOUT;
+        if stuck >= TRANSACTION_TIMEOUT {
+            return Some(Severity::Warning);
+        }
+        let is_unknown = stall.is_from_before && stall.producer.produce.is_none();
+        let mut responses = stall.watermarks.iter();
+        let is_blocking = responses.any(|watermarks| blocked_fetch(traffic, watermarks).is_some());
+        return (is_unknown && is_blocking).then_some(Severity::Note);
     };
     stall.producer.timeout_ms = timeline.timeout_ms;
     let latest = traffic.index.exchange(transaction.last as usize).unwrap_or(produce);
@@ -222,22 +243,35 @@ fn is_hanging(
     stall.producer.has_disconnected =
         transaction.outcome == Outcome::Open && is_closed(&produce) && is_closed(&latest);
     let is_overdue = timeline.timeout_ms.is_some_and(|ms| stuck / MILLISECOND > ms);
-    let committed = timeline
-        .transactions
-        .iter()
-        .filter(|transaction| transaction.outcome == Outcome::Committed);
+    let others = timeline.transactions.iter().filter(|other| other.first != transaction.first);
+    let committed = others.filter(|other| other.outcome == Outcome::Committed);
     let longest_committed = committed.filter_map(Transaction::duration).max();
-    let has_given_up = stall.producer.has_disconnected
-        || longest_committed
-            .is_some_and(|longest_committed| silent / UNUSUAL_FACTOR >= longest_committed);
-    match transaction.outcome {
-        Outcome::Open if has_given_up && silent >= ABANDONED_TIMEOUT => true,
-        _ if stuck < TRANSACTION_TIMEOUT => false,
-        Outcome::Fenced | Outcome::Replaced => true,
-        // A long transaction is legitimate while its producer stays active and within the timeout
-        // that it declared.
-        _ => is_overdue || silent >= TRANSACTION_TIMEOUT,
+    let is_unusual =
+        |nanos| longest_committed.is_some_and(|longest| nanos / UNUSUAL_FACTOR >= longest);
+    let has_given_up = stall.producer.has_disconnected || is_unusual(silent);
+    let is_abandoned =
+        transaction.outcome == Outcome::Open && has_given_up && silent >= ABANDONED_TIMEOUT;
+    let is_taken_over = matches!(transaction.outcome, Outcome::Fenced | Outcome::Replaced);
+    // A long transaction is legitimate while its producer stays active and within the timeout that it
+    // declared.
+    let is_expired = is_taken_over || is_overdue || silent >= TRANSACTION_TIMEOUT;
+    if stuck >= TRANSACTION_TIMEOUT && is_expired
+        || is_abandoned && (!stall.is_resolved || stuck >= TRANSACTION_TIMEOUT)
+    {
+        return Some(Severity::Warning);
     }
+    (stall.is_resolved && (is_abandoned || is_taken_over || is_unusual(stuck)))
+        .then_some(Severity::Note)
+}
+
+/// The Fetch exchange that reported `watermarks` and its client, if that uses `read_committed`.
+fn blocked_fetch<'t>(
+    traffic: &Traffic<'t>,
+    watermarks: &Watermarks,
+) -> Option<(Exchange, ClientKey<'t>)> {
+    let exchange = traffic.index.exchange(watermarks.n as usize)?;
+    let fetcher = traffic.history.offsets().fetchers.get(&exchange.connection)?;
+    (fetcher.is_read_committed && !fetcher.is_replica).then_some((exchange, fetcher.client))
 }
 
 impl Stall<'_> {
@@ -286,12 +320,8 @@ fn incident(
         }
         let mut cited_high_watermark = None;
         for watermarks in stall.watermarks {
-            let exchange = traffic.index.exchange(watermarks.n as usize)?;
-            let fetcher = offsets.fetchers.get(&exchange.connection);
-            if let Some(fetcher) =
-                fetcher.filter(|fetcher| fetcher.is_read_committed && !fetcher.is_replica)
-            {
-                exchanges.extend(blocked.insert(fetcher.client).then_some(exchange));
+            if let Some((exchange, client)) = blocked_fetch(traffic, watermarks) {
+                exchanges.extend(blocked.insert(client).then_some(exchange));
                 let consumer = consumers.get(&(exchange.connection, stall.replica.1));
                 groups.extend(consumer.and_then(|consumer| consumer.group()));
             }

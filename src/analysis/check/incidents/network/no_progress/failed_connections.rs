@@ -2,11 +2,12 @@
 //!
 //! A client that another server answers has only skipped a dead bootstrap address. If those answers
 //! are encrypted, it may equally be stuck after its bootstrap, which is a note. A port probe
-//! connects and closes by itself, which is not a failure.
+//! connects and closes by itself, which is not a failure. Attempts that served connections replace
+//! at once are a note too.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{MIN_DURATION, Progress, Stage, client_of, stage_of};
+use super::{MIN_DURATION, Progress, Stage, client_of, replacements::ServedConnections, stage_of};
 use crate::analysis::check::{
     evidence::Evidence,
     incidents::{
@@ -59,6 +60,9 @@ pub(super) fn detect<'a>(
             let mut incident = incident(traffic, failed, relayed, progress)?;
             if let Some(doubt) = doubt {
                 incident.impact = Impact::Waste;
+                if *doubt == Doubt::Replaced {
+                    incident.figures.push(("replaced", failed.len() as i64));
+                }
                 incident.summary += match doubt {
                     Doubt::Server => {
                         ". Only its port or name suggests that this server is a broker"
@@ -67,6 +71,7 @@ pub(super) fn detect<'a>(
                         ". The host has encrypted connections to other addresses, so this may only \
                          be a dead bootstrap address"
                     }
+                    Doubt::Replaced => ". A connection that was served followed each at once",
                 };
             }
             Some(incident)
@@ -81,6 +86,8 @@ enum Doubt {
     Server,
     /// The client may be working over encrypted connections.
     Client,
+    /// The client only had to try again.
+    Replaced,
 }
 
 /// The failed connections of the unserved clients on each host, if they last.
@@ -119,10 +126,13 @@ fn by_host<'a, 'c>(
             by_host.entry((doubt, connection.host())).or_default().push(connection);
         }
     }
+    let served = ServedConnections::of(connections);
     let has_only_attempts = brokers.has_only_attempts;
     let lasting =
         by_host.into_iter().filter(move |(_, failed)| has_only_attempts || is_lasting(failed));
-    lasting.map(|((doubt, _), failed)| (doubt, failed))
+    lasting.map(move |((doubt, _), failed)| {
+        (served.replace(&failed).then_some(Doubt::Replaced).or(doubt), failed)
+    })
 }
 
 /// Whether a server keeps dropping the connections of one client. A relay in front of a broker that

@@ -5,6 +5,7 @@
 
 mod failed_connections;
 mod lookups;
+mod replacements;
 mod timeouts;
 
 use foldhash::HashMap;

@@ -13,7 +13,8 @@ use super::{
     evidence::{Citations, Shown, n_records},
 };
 use crate::analysis::check::incidents::{
-    incident::Incident,
+    groups,
+    incident::{Incident, retain_worst},
     kind::{Impact, IncidentKind},
     libraries::Library,
     phrases::{list, list_partitions},
@@ -24,7 +25,7 @@ use crate::analysis::history::{
     Absence, PartitionOwners, Subject,
     defaults::AUTO_COMMIT_INTERVAL,
     groups::{Group, GroupAnalysis, LogEnds, Member},
-    offsets::Offsets,
+    offsets::{Offsets, latest},
     periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, duration};
@@ -51,8 +52,14 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         for wait in search.waits(is_reported) {
             by_obstacle.entry(wait.obstacle).or_default().push(wait);
         }
-        let waits = by_obstacle.values();
-        incidents.extend(waits.filter_map(|waits| incident(traffic, offsets, &owners, waits)));
+        let mut found = Vec::new();
+        for mut waits in by_obstacle.into_values() {
+            let is_brief = retain_worst(&mut waits, |wait| wait.is_brief);
+            let incident = incident(traffic, offsets, &owners, &waits);
+            found.extend(incident.map(|incident| (is_brief, incident.note_if(is_brief))));
+        }
+        retain_worst(&mut found, |&(is_brief, _)| is_brief);
+        incidents.extend(found.into_iter().map(|(_, incident)| incident));
     }
     incidents
 }
@@ -98,8 +105,7 @@ fn incident(
     let mut incident = evidence.incident(traffic, offsets, kind, subject, Some(&group.id));
     let members: BTreeSet<_> = waits.iter().map(|wait| wait.ownership.member).collect();
     let members: Vec<_> = members.iter().filter_map(|&idx| group.members.get(idx)).collect();
-    let client_ids = members.iter().filter_map(|member| member.client_id.as_deref());
-    incident.scope.client_ids = client_ids.map(str::to_owned).collect();
+    incident.scope.clients = members.iter().filter_map(|it| groups::evidence::client(it)).collect();
     let requests = members.iter().filter_map(|member| member.last_request);
     let library = traffic.library(requests.map(|(connection, _)| connection));
 
@@ -114,6 +120,9 @@ fn incident(
         n_records(records),
         state(traffic, owners, longest, partitions.len(), &clients),
     );
+    if waits.iter().all(|wait| wait.has_ended) {
+        incident.summary += "; the group went on afterwards";
+    }
     incident.advice = advice(traffic, longest, &partitions, library);
     if waits.iter().all(|wait| wait.may_be_intended) {
         incident.impact = Impact::Waste;
@@ -155,13 +164,25 @@ fn state(
             "the group has no members, since {clients} went without finishing (exchange {n})"
         ),
         Obstacle::SilentOwner => format!(
-            "{they_are} still assigned to {clients}, which stopped without leaving the group (its \
-             last request is exchange {n})"
+            "{they_are} still assigned to {clients}, which {} (its last request is exchange {n})",
+            groups::evidence::describe_silence(
+                traffic,
+                owners.group().members.get(wait.ownership.member)
+            ),
         ),
         Obstacle::Rebalance => match awaited(traffic, owners.group(), wait) {
             Some(member) => format!("a rebalance is waiting for {}", member.client()),
             None => format!("{clients} is waiting for a rebalance to end (exchange {n})"),
         },
+        Obstacle::NotFetched if wait.is_unstarted => format!(
+            "{they_are} assigned to {clients}, which stays in the group but has not fetched {them} \
+             since that assignment{}",
+            if lacks_offset(traffic, owners, wait) {
+                "; the group has no committed offset"
+            } else {
+                ""
+            }
+        ),
         Obstacle::NotFetched => format!(
             "{they_are} assigned to {clients}, which stays in the group but has stopped fetching \
              {them}"
@@ -181,6 +202,14 @@ fn state(
              committing"
         ),
     }
+}
+
+/// Whether the last OffsetFetch response before the end of a wait had no offset for its partition.
+fn lacks_offset(traffic: &Traffic<'_>, owners: &PartitionOwners<'_>, wait: &Wait) -> bool {
+    let group = traffic.history.offsets().groups.get(&*owners.group().id);
+    let stored = group.and_then(|group| group.stored.get(&wait.partition));
+    let resume = stored.and_then(|stored| latest(&stored.resumes, wait.period.end));
+    resume.is_some_and(|resume| resume.offset < 0 && wait.ownership.period.contains(resume.time))
 }
 
 /// The member for which a rebalance was waiting.
@@ -223,13 +252,18 @@ fn advice(
                 .to_owned()
         }
         Obstacle::SilentOwner => format!(
-            "find out why the member died or froze, and restart it; its partitions move to another \
+            "find out whether the member died, froze or cannot connect; its partitions move to another \
              member only when its session expires{}",
             library.mention(" after ", Setting::SessionTimeout),
         ),
         Obstacle::Rebalance => {
             "let every member return to its poll loop promptly, since a rebalance waits for the \
              slowest"
+                .to_owned()
+        }
+        Obstacle::NotFetched if wait.is_unstarted => {
+            "look in the consumer's log for why it does not start: it needs a committed offset or \
+             a reset policy, and must not be paused or blocked"
                 .to_owned()
         }
         Obstacle::NotFetched => {

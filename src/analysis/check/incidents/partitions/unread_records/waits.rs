@@ -17,7 +17,7 @@ use super::{
 use crate::analysis::history::{
     FetchAttribution, OwnershipPeriod, OwnershipState, PartitionOwners,
     defaults::{AUTO_COMMIT_INTERVAL, REQUEST_TIMEOUT},
-    groups::{JobOutcome, LogEnds, Member},
+    groups::{GroupEventKind, JobOutcome, LogEnds, Member},
     offsets::{ClientKey, Offsets, Position, Timeline, latest},
     periods::Period,
 };
@@ -26,7 +26,7 @@ use crate::source::session::{Index, Partition};
 /// Records that are never read are reported after three automatic commit intervals (15 s). By then
 /// a member has also learnt of any new assignment (`group.consumer.max.heartbeat.interval.ms`).
 pub(super) const MIN_WAIT: i64 = 3 * AUTO_COMMIT_INTERVAL;
-/// Records that are read in the end are reported only if they waited for `request.timeout.ms`.
+/// Records that are read in the end are a warning only if they waited for `request.timeout.ms`.
 const MIN_RESOLVED_WAIT: i64 = REQUEST_TIMEOUT;
 /// A member that sends heartbeats has stopped reading only if its pause is this many times as long
 /// as its longest other pause. A consumer that polls every 20 s is reported after 60 s.
@@ -62,6 +62,12 @@ pub(super) struct Wait {
     /// Whether the owner may have paused on purpose: it resumed by itself, or set the whole topic
     /// aside while it read others.
     pub(super) may_be_intended: bool,
+    /// Whether the group went on reading afterwards.
+    pub(super) has_ended: bool,
+    /// Whether the wait ended before [`MIN_RESOLVED_WAIT`].
+    pub(super) is_brief: bool,
+    /// Whether the group made no progress in the partition since the owner was assigned it.
+    pub(super) is_unstarted: bool,
     /// How many records were appended to the partition during the wait.
     n_arrived: i64,
     /// How many records the owner had received before the wait, and may still have been processing.
@@ -122,7 +128,8 @@ impl<'s> UnreadSearch<'s> {
             !may_be_busy && is_reported(wait)
         });
         // Only a wait that is reported displaces another of its partition.
-        let unfetched: HashSet<_> = waits.iter().map(|wait| wait.partition).collect();
+        let lasting = waits.iter().filter(|wait| !wait.is_brief);
+        let unfetched: HashSet<_> = lasting.map(|wait| wait.partition).collect();
         let others = partitions.filter(|at| !unfetched.contains(at));
         waits.extend(others.filter_map(|at| self.unprocessed(at)).filter(is_reported));
         waits
@@ -138,18 +145,22 @@ impl<'s> UnreadSearch<'s> {
             return Vec::new();
         };
         let periods = self.owners.of(partition, self.attribution);
-        let mut resolved: Vec<_> = pauses
+        let mut by_wait: Vec<_> = pauses
             .iter()
             .filter_map(|pause| {
                 let first = growth(ends, pause, pause.period).first()?;
-                let waited = Period::new(first.time, pause.period.end).length();
-                pause.resumed_at.map(|_| (waited, pause.period.start))
+                Some((
+                    Period::new(first.time, pause.period.end.min(self.capture.end)).length(),
+                    pause,
+                ))
             })
             .collect();
-        resolved.sort_unstable();
+        by_wait.sort_by_key(|&(waited, _)| waited);
         let mut waits = Vec::new();
         for pause in long {
-            let other = resolved.iter().rev().find(|(_, start)| *start != pause.period.start);
+            // One other pause does not make a habit of a pause that ended, which is only a note.
+            let mut others = by_wait.iter().rev().filter(|(_, other)| other.period != pause.period);
+            let other = others.nth(usize::from(pause.resumed_at.is_some()));
             let min_pause = other.map_or(0, |(waited, _)| waited.saturating_mul(PAUSE_FACTOR));
             let n_over =
                 periods.partition_point(|ownership| ownership.period.end <= pause.period.start);
@@ -191,7 +202,6 @@ impl<'s> UnreadSearch<'s> {
         period.start = first.time;
         let is_final = pause.resumed_at.is_none()
             && (ownership.state != OwnershipState::Assigned || ownership.period.end == i64::MAX);
-        let min_wait = if is_final { MIN_WAIT } else { MIN_RESOLVED_WAIT };
         // Require an append or a commit in the middle of the wait. Without either, the partition
         // may have moved to a broker that was not captured, and back.
         let middle = Period::new(
@@ -202,7 +212,7 @@ impl<'s> UnreadSearch<'s> {
             .map(|positions| latest(positions, middle.end))
             .into_iter()
             .any(|position| position.is_some_and(|position| middle.start <= position.time));
-        if period.length() < min_wait
+        if period.length() < MIN_WAIT
             || !is_confirmed
             || self.activity.may_read_by_id(partition, middle.start)
         {
@@ -242,46 +252,70 @@ impl<'s> UnreadSearch<'s> {
             n_records: last.offset.saturating_sub(position),
             failure: failure.filter(|_| obstacle == Obstacle::FailedFetches),
             may_be_intended: obstacle == Obstacle::NotFetched && (has_resumed || is_set_aside),
+            has_ended: pause.resumed_at.is_some(),
+            is_brief: !is_final && period.length() < MIN_RESOLVED_WAIT,
+            is_unstarted: pause.period.start < ownership.period.start,
             n_arrived: last.offset.saturating_sub(before.offset),
             n_held: pause.n_held,
         })
     }
 
-    /// The period since a member's regular commits stopped, if it went on receiving records. The wait
-    /// continues when the client's queue is full and it fetches no more.
+    /// The last or else the longest period in which a member's regular commits stopped, if it went
+    /// on receiving records.
     fn unprocessed(&self, partition: Partition) -> Option<Wait> {
         let steps = advances(self.offsets.commits(self.group, partition));
-        let &[_, .., (_, committed)] = steps.as_slice() else {
+        self.uncommitted(partition, &steps, None).or_else(|| {
+            let gaps = steps.iter().map(|(from, to)| Period::new(from.time, to.time)).enumerate();
+            let (idx, gap) = gaps.max_by_key(|(_, gap)| gap.length())?;
+            let mut events = self.owners.group().events.iter().filter(|it| gap.contains(it.time));
+            let has_failed = events.any(|event| matches!(event.what, GroupEventKind::Failed(_)));
+            self.uncommitted(partition, steps.get(..idx).filter(|_| !has_failed)?, Some(gap.end))
+        })
+    }
+
+    /// The wait after the commits in `steps`, until the next one at `resumed`. It continues when the
+    /// client's queue is full and it fetches no more.
+    fn uncommitted(
+        &self,
+        partition: Partition,
+        steps: &[(Position, Position)],
+        resumed: Option<i64>,
+    ) -> Option<Wait> {
+        let &[_, .., (_, committed)] = steps else {
             return None;
         };
+        let end = resumed.unwrap_or(i64::MAX);
         let group =
             self.offsets.groups.get(self.group).filter(|group| !group.has_truncated_commits)?;
         let stored = group.stored.get(&partition)?;
-        let &(_, connection) = self.attribution.fetches_of(self.group, partition).last()?;
+        let &(_, connection) = self
+            .attribution
+            .fetches_of(self.group, partition)
+            .iter()
+            .rfind(|(start, _)| *start < end)?;
         let deliveries = &self.offsets.readings.get(&(connection, partition))?.deliveries;
         let n_earlier = deliveries.partition_point(|delivery| delivery.end.time <= committed.time);
         let first = deliveries.get(n_earlier)?.end;
-        let last = deliveries.last()?.end;
+        let last = deliveries.iter().rfind(|delivery| delivery.end.time < end)?.end;
         let interval =
             steps.iter().map(|(from, to)| Period::new(from.time, to.time).length()).max()?;
         let largest_advance = steps.iter().map(|(from, to)| to.offset - from.offset).max()?;
         let n_records = last.offset.saturating_sub(committed.offset);
         let period = Period::new(first.time, last.time);
-        if stored.attempted > Some(committed.offset)
+        if resumed.is_none() && stored.attempted > Some(committed.offset)
             || period.length() < interval.saturating_mul(PAUSE_FACTOR).max(MIN_WAIT)
             || n_records < largest_advance.saturating_mul(PAUSE_FACTOR).max(MIN_UNCOMMITTED)
         {
             return None;
         }
-        let ownership = self.owners.of(partition, self.attribution).pop()?;
-        let is_owner = ownership.state == OwnershipState::Assigned
-            && ownership.period.start <= first.time
-            && ownership.period.end == i64::MAX;
-        let log_end = self.timeline(partition).and_then(|ends| ends.0.last().copied());
+        let periods = self.owners.of(partition, self.attribution);
+        let ownership = periods.into_iter().rfind(|it| it.period.start <= first.time)?;
+        let is_owner = ownership.state == OwnershipState::Assigned && ownership.period.end >= end;
+        let log_end = self.timeline(partition).and_then(|ends| latest(&ends.0, end));
         let last =
             log_end.filter(|end| end.time > last.time && end.offset > last.offset).unwrap_or(last);
         let n_records = last.offset.saturating_sub(committed.offset);
-        (is_owner && self.busy_until(&ownership, i64::MAX) < first.time).then_some(Wait {
+        (is_owner && self.busy_until(&ownership, end) < first.time).then_some(Wait {
             partition,
             obstacle: Obstacle::NotProcessed,
             ownership,
@@ -289,7 +323,10 @@ impl<'s> UnreadSearch<'s> {
             observed_ends: [first, last],
             n_records,
             failure: None,
-            may_be_intended: false,
+            may_be_intended: resumed.is_some(),
+            has_ended: resumed.is_some(),
+            is_brief: false,
+            is_unstarted: false,
             n_arrived: n_records,
             n_held: 0,
         })

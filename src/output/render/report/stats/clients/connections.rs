@@ -7,6 +7,7 @@ use super::{
     summary::{Fact, Length, MIN_REPEATS, MIN_WAIT, Rank},
 };
 use crate::analysis::check::list;
+use crate::analysis::history::endings::ConnectionFailure;
 use crate::analysis::stats::clients::{Activity, ConnectionEnd, EndCount, Stage, is_preliminary};
 use crate::output::render::report::stats::timeline::wording::clock;
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration, times};
@@ -17,7 +18,7 @@ const MIN_CLOSES_PER_BROKER: u64 = 3;
 
 /// The failures to connect. Those during a controlled shutdown are routine.
 pub(super) fn failed_attempts(activity: &Activity) -> impl Iterator<Item = Fact> {
-    let failed = activity.ends.iter().filter(|(end, _)| end.never_connected());
+    let failed = activity.ends.iter().filter(|(end, _)| end.is_unopened());
     failed.filter_map(|(&end, ends)| {
         let (rank, text) = ending(activity, end, ends)?;
         Some((if ends.n_in_shutdown < ends.count { rank } else { Rank::Common }, text))
@@ -26,7 +27,7 @@ pub(super) fn failed_attempts(activity: &Activity) -> impl Iterator<Item = Fact>
 
 /// How connections ended, apart from the [`failed_attempts`].
 pub(super) fn endings(activity: &Activity, length: Length) -> impl Iterator<Item = Fact> {
-    let all = activity.ends.iter().filter(|(end, _)| !end.never_connected());
+    let all = activity.ends.iter().filter(|(end, _)| !end.is_unopened());
     let shown = all.filter(move |(_, ends)| is_shown(ends, length));
     shown.filter_map(|(&end, ends)| ending(activity, end, ends)).chain(protocols(activity, length))
 }
@@ -80,22 +81,21 @@ fn protocols(activity: &Activity, length: Length) -> impl Iterator<Item = Fact> 
 fn ending(activity: &Activity, end: ConnectionEnd, ends: &EndCount) -> Option<Fact> {
     use {ConnectionEnd::*, Stage::*};
     let connections = counted(ends.count, "connection");
-    let servers = if end.never_connected() {
-        list(&ends.servers)
-    } else {
-        names(ends.servers.iter(), "broker")
-    };
+    let servers =
+        if end.is_unopened() { list(&ends.servers) } else { names(ends.servers.iter(), "broker") };
     let rank = rank_of_failures(ends);
     let is_frequent = ends.count >= MIN_CLOSES_PER_BROKER * ends.servers.len() as u64
         && ends.count > activity.connected.len() as u64;
     let is_long = ends.waits.last() >= Some(&MIN_WAIT);
     let host = host_prefix(activity);
     Some(match end {
-        Refused => (rank, format!("{host}was refused by {servers} {}", times(ends.count))),
-        Unanswered => {
+        Unopened(ConnectionFailure::Refused) => {
+            (rank, format!("{host}was refused by {servers} {}", times(ends.count)))
+        }
+        Unopened(ConnectionFailure::TimedOut) => {
             (rank, format!("{host}timed out connecting to {servers} {}", times(ends.count)))
         }
-        Ignored => {
+        Unopened(_) => {
             let syns = counted(ends.count, "SYN");
             (rank, format!("{host}sent {syns} to {servers} without a captured answer"))
         }

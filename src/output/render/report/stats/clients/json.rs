@@ -3,6 +3,7 @@
 use serde_json::{Value as Json, json};
 
 use super::summary::{Length, Summary};
+use crate::analysis::history::endings::ConnectionFailure;
 use crate::analysis::stats::clients::{
     ClientAccount, ConnectionEnd, EndCount, RequestCounts, Stage, Transfer,
 };
@@ -71,9 +72,9 @@ fn requests_json(requests: &RequestCounts) -> Json {
 
 fn end_json(end: ConnectionEnd, ends: &EndCount) -> Json {
     let (outcome, stage) = match end {
-        ConnectionEnd::Refused => ("refused", None),
-        ConnectionEnd::Unanswered => ("timed out", None),
-        ConnectionEnd::Ignored => ("connecting", None),
+        ConnectionEnd::Unopened(ConnectionFailure::Refused) => ("refused", None),
+        ConnectionEnd::Unopened(ConnectionFailure::TimedOut) => ("timed out", None),
+        ConnectionEnd::Unopened(_) => ("connecting", None),
         ConnectionEnd::ClosedByBroker(stage) => ("server closed", Some(stage)),
         ConnectionEnd::ClosedByClient(stage) => ("client closed", Some(stage)),
         ConnectionEnd::Open(stage) => ("open", Some(stage)),

@@ -6,9 +6,8 @@ use super::{
     connections::{endings, failed_attempts, presence},
     lists::{commonest, names},
 };
-use crate::analysis::stats::clients::{
-    Activity, Pause, Transfer, is_preliminary, is_transient, retry_api,
-};
+use crate::analysis::history::retries::is_transient;
+use crate::analysis::stats::clients::{Activity, Pause, Transfer, is_preliminary, retry_api};
 use crate::output::render::report::stats::timeline::wording::clock;
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration, times};
 use crate::protocol::explain::ErrorCode;

@@ -1,0 +1,103 @@
+//! Where a capture ends must not decide what is reported of the time before.
+
+use std::{collections::BTreeSet, fs};
+
+use crate::support::{
+    raised::raised,
+    random::Random,
+    recording::{DIRECTORY, recordings},
+    sweep,
+};
+
+const NETWORK: &str = "tests/data/network";
+
+/// A little-endian pcap file, as its header and the time in milliseconds and bytes of each packet.
+struct Pcap {
+    header: Vec<u8>,
+    packets: Vec<(usize, Vec<u8>)>,
+}
+
+impl Pcap {
+    fn read(path: &str) -> Pcap {
+        let file = zstd::decode_all(fs::File::open(path).unwrap()).unwrap();
+        let (header, mut rest) = file.split_at(24);
+        assert!(header.starts_with(b"\xd4\xc3\xb2\xa1"), "{path}");
+        let mut packets = Vec::new();
+        let mut start = None;
+        while !rest.is_empty() {
+            let [seconds, micros, len] =
+                [0, 4, 8].map(|at| u32::from_le_bytes(*rest[at..].first_chunk().unwrap()) as usize);
+            let time = seconds * 1_000 + micros / 1_000;
+            let packet = rest.split_off(..16 + len).unwrap();
+            packets.push((time.saturating_sub(*start.get_or_insert(time)), packet.to_vec()));
+        }
+        Pcap { header: header.to_vec(), packets }
+    }
+
+    fn length(&self) -> usize {
+        self.packets.last().unwrap().0
+    }
+
+    /// The kind and subject of what `check` raises from `start` to `end`, with or without notes.
+    fn raised(&self, start: usize, end: usize, has_notes: bool) -> BTreeSet<[String; 2]> {
+        let kept = self.packets.iter().filter(|(time, _)| (start..=end).contains(time));
+        let file = kept.fold(self.header.clone(), |mut file, (_, packet)| {
+            file.extend(packet);
+            file
+        });
+        let shown =
+            raised(&file).into_iter().filter(|[severity, ..]| has_notes || severity != "note");
+        shown.map(|[_, kind, subject]| [kind, subject]).collect()
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_longer_capture_of_a_shared_cluster_keeps_every_warning_as_a_finding_of_its_own() {
+    let pcap = Pcap::read(&format!("{NETWORK}/shared-cluster.pcap.zst"));
+    let mut random = Random(5);
+    let n_cuts = sweep::size(6, 60);
+    let step = pcap.length() / n_cuts;
+    let ends = (0..n_cuts).map(|idx| 10_000 + idx * step + random.below(step));
+    let mut warned = BTreeSet::new();
+    for end in ends.chain([pcap.length()]) {
+        let all = pcap.raised(0, end, true);
+        assert!(warned.is_subset(&all), "at {end} ms, {warned:?} became {all:?}");
+        warned.extend(pcap.raised(0, end, false));
+    }
+    let kinds = Vec::from_iter(warned.iter().map(|[kind, _]| kind));
+    assert_eq!(kinds, ["consumer-lag", "produce-failures", "slow-replication", "unknown-topic"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_cut_of_a_healthy_capture_gains_no_warning() {
+    let mut random = Random(6);
+    let controls = recordings().into_iter().filter(|name| name.contains("-healthy"));
+    let controls = sweep::sample(controls.collect(), 8, &mut random);
+    let mut paths = Vec::from_iter(controls.iter().map(|name| (format!("{DIRECTORY}/{name}"), 0)));
+    for (name, earliest) in [
+        ("ends-before-retry", 0),
+        ("ends-before-response", 0),
+        ("happy-eyeballs-franz-go", 0),
+        ("retired-backend-tls-librdkafka", 0),
+        // Until then, its consumer asks for a topic that does not exist.
+        ("commits-at-markers", 7_000),
+    ] {
+        paths.push((format!("{NETWORK}/{name}.pcap.zst"), earliest));
+    }
+    for (path, earliest) in paths {
+        let pcap = Pcap::read(&path);
+        for idx in 0..sweep::size(4, 40) {
+            let start = earliest + idx % 2 * random.below(pcap.length() / 2);
+            let end = start + 1_000 + random.below(pcap.length() - start);
+            let has_packets = pcap.packets.iter().any(|(time, _)| (start..=end).contains(time));
+            let start = if has_packets { start } else { 0 };
+            assert_eq!(
+                pcap.raised(start, end, false),
+                BTreeSet::new(),
+                "{path}, {start} to {end} ms"
+            );
+        }
+    }
+}
