@@ -18,7 +18,7 @@ pub(super) fn labels(names: &[Name], width: usize) -> Labels {
         if name.text.width() > width { name.shortened(width, &[]) } else { String::new() }
     }));
     let mut pins: HashMap<usize, Vec<usize>> = HashMap::default();
-    let mut groups = collisions(&labels);
+    let mut groups = collisions(names, &labels);
     for _ in 0..MAX_ROUNDS {
         if groups.is_empty() {
             return labels;
@@ -27,7 +27,9 @@ pub(super) fn labels(names: &[Name], width: usize) -> Labels {
             if let &[a, b] = pair
                 && let (Some(first), Some(second)) = (names.get(a), names.get(b))
             {
-                pins.entry(a).or_default().extend(first.difference(second));
+                if first.is_idle == second.is_idle {
+                    pins.entry(a).or_default().extend(first.difference(second));
+                }
                 pins.entry(b).or_default().extend(second.difference(first));
             }
         }
@@ -40,7 +42,7 @@ pub(super) fn labels(names: &[Name], width: usize) -> Labels {
                 *label = name.shortened(width, pins);
             }
         }
-        groups = collisions(&labels);
+        groups = collisions(names, &labels);
     }
     let mut used = HashSet::from_iter(labels.iter().cloned());
     for &idx in groups.iter().flat_map(|group| group.iter().skip(1)) {
@@ -54,8 +56,8 @@ pub(super) fn labels(names: &[Name], width: usize) -> Labels {
     labels
 }
 
-/// The groups of names that have the same label, each in ascending order.
-fn collisions(labels: &Labels) -> Vec<Vec<usize>> {
+/// The groups of names that have the same label, each in ascending order with the idle ones last.
+fn collisions(names: &[Name], labels: &Labels) -> Vec<Vec<usize>> {
     let mut group_of: HashMap<&str, usize> = HashMap::default();
     let mut groups: Vec<Vec<usize>> = Vec::new();
     for (idx, label) in labels.iter().enumerate().filter(|(_, label)| !label.is_empty()) {
@@ -66,6 +68,9 @@ fn collisions(labels: &Labels) -> Vec<Vec<usize>> {
         }
     }
     groups.retain(|group| group.len() > 1);
+    for group in &mut groups {
+        group.sort_by_key(|&idx| names.get(idx).map(|name| name.is_idle));
+    }
     groups
 }
 

@@ -16,6 +16,7 @@ use std::{borrow::Cow, sync::OnceLock};
 
 use unicode_width::UnicodeWidthStr;
 
+use crate::output::render::text::cut_to_width;
 use labels::{Labels, labels};
 pub(crate) use scan::{NameScan, NameSets};
 use shorten::{Name, common_prefix_len};
@@ -23,12 +24,19 @@ use shorten::{Name, common_prefix_len};
 /// No client uses a longer name, and ranking its words would be slow.
 const MAX_NAME_BYTES: usize = 512;
 
-/// Beyond this many names, labels exist only for every [`COARSE_STEP`]th width, to bound their memory.
+/// Most labels of this width have all the words that matter.
+const AMPLE_NAME_WIDTH: usize = 25;
+
+/// Beyond this many names, wider labels exist only for every [`COARSE_STEP`]th width, to bound their
+/// memory.
 const MAX_NAMES_FOR_EVERY_WIDTH: usize = 2_000;
 const COARSE_STEP: usize = 4;
 
 /// No label in fewer cells tells many names apart.
 const MIN_LABEL_WIDTH: usize = 6;
+
+/// Says of a label that the name is inferred.
+const SHORT_INFERRED_MARK: &str = "?";
 
 /// The names in a capture, escaped.
 #[derive(Debug, Default)]
@@ -45,17 +53,28 @@ impl Names {
 
     /// Each of `kinds` has all names of one kind, such as the topics, without duplicates.
     pub(crate) fn new<'n>(kinds: impl IntoIterator<Item = Vec<&'n str>>) -> Names {
+        Names::with_idle(kinds, [])
+    }
+
+    /// The `idle` names get the labels that those in use leave.
+    fn with_idle<'n>(
+        in_use: impl IntoIterator<Item = Vec<&'n str>>,
+        idle: impl IntoIterator<Item = Vec<&'n str>>,
+    ) -> Names {
         let mut names = Vec::new();
-        for mut kind in kinds {
+        let in_use = in_use.into_iter().map(|kind| (kind, false));
+        for (mut kind, is_idle) in in_use.chain(idle.into_iter().map(|kind| (kind, true))) {
             kind.retain(|name| (1..=MAX_NAME_BYTES).contains(&name.len()));
             let ranked = kind.iter().zip(words::ranked_words(&kind));
-            names.extend(ranked.map(|(&text, words)| Name { text: text.into(), words }));
+            names.extend(ranked.map(|(&text, words)| Name { text: text.into(), words, is_idle }));
         }
+        // The sort is stable, so a name that is also in use stays so.
         names.sort_by(|a, b| a.text.cmp(&b.text));
         // A name of several kinds needs the words that any of them needs.
         names.dedup_by(|other, kept| {
             let is_same = other.text == kept.text;
-            for (word, other) in kept.words.iter_mut().zip(&other.words).filter(|_| is_same) {
+            let adds_needs = is_same && other.is_idle == kept.is_idle;
+            for (word, other) in kept.words.iter_mut().zip(&other.words).filter(|_| adds_needs) {
                 word.need = word.need.max(other.need);
             }
             is_same
@@ -68,6 +87,18 @@ impl Names {
     pub(crate) fn prepare(&self, stop: &dyn Fn() -> bool) {
         for width in (MIN_LABEL_WIDTH..self.labels.len()).take_while(|_| !stop()) {
             self.labels_for(width);
+        }
+    }
+
+    /// `name` in at most `width` cells, whether or not the capture is known to have it.
+    fn label_of<'n>(&self, name: &'n str, width: usize) -> Cow<'n, str> {
+        if name.width() <= width {
+            return name.into();
+        }
+        match self.names.binary_search_by(|other| (*other.text).cmp(name)) {
+            Ok(idx) => self.label(idx, width).into_owned().into(),
+            Err(_) if name.len() > MAX_NAME_BYTES => cut_to_width(name, width).into(),
+            Err(_) => Names::new([vec![name]]).label(0, width).into_owned().into(),
         }
     }
 
@@ -85,7 +116,8 @@ impl Names {
 
     fn labels_for(&self, width: usize) -> Option<&Labels> {
         let step = if self.names.len() > MAX_NAMES_FOR_EVERY_WIDTH { COARSE_STEP } else { 1 };
-        let width = Some(width - width % step).filter(|&width| width >= MIN_LABEL_WIDTH)?;
+        let width = Some(width - width.saturating_sub(AMPLE_NAME_WIDTH) % step)
+            .filter(|&width| width >= MIN_LABEL_WIDTH)?;
         Some(self.labels.get(width)?.get_or_init(|| labels(&self.names, width)))
     }
 

@@ -1,17 +1,18 @@
 //! Fits a cell that mixes names, facts and words: names are shortened first, and words are cut last.
 //!
-//! Invariant: a number, a partition's index, an address and a port are whole or absent.
+//! Invariant: a number, a partition's index and a port are whole or absent. So is an address, unless
+//! the cell has nothing else.
 
-use std::borrow::Cow;
+use std::{
+    borrow::Cow,
+    net::{IpAddr, SocketAddr},
+};
 
 use unicode_width::UnicodeWidthStr;
 
-use super::{MIN_LABEL_WIDTH, Names, shorten::ID_CHARS, words::uuid_at};
+use super::{MIN_LABEL_WIDTH, Names, SHORT_INFERRED_MARK, shorten::ID_CHARS, words::uuid_at};
 use crate::output::render::text::cut_between_facts;
 use crate::protocol::event::INFERRED_MARK;
-
-/// Stands for [`INFERRED_MARK`] in a cell that is too narrow.
-const SHORT_INFERRED_MARK: &str = "?";
 
 /// A name is shortened to this width before any word is cut.
 const MIN_NAME_WIDTH: usize = 12;
@@ -46,10 +47,11 @@ impl Names {
         }
         let text = forms.last().copied().unwrap_or_default();
         match self.pieces(text).as_slice() {
-            [Piece::Words(word)] if looks_like_name(word) => {
-                Names::new([vec![*word]]).label(0, width).into_owned().into()
-            }
-            pieces => self.cut(pieces, width).into(),
+            [Piece::Words(word)] if looks_like_name(word) => self.label_of(word, width),
+            pieces => match self.cut(pieces, width) {
+                cut if cut == "…" => end_of_address(text, width).unwrap_or(cut).into(),
+                cut => cut.into(),
+            },
         }
     }
 
@@ -197,6 +199,15 @@ fn split_suffix(text: &str) -> (String, &str) {
     let n_digits = rest.bytes().take_while(u8::is_ascii_digit).count();
     let (suffix, rest) = text.split_at(if n_digits > 0 { 1 + n_digits } else { 0 });
     (suffix.to_owned(), rest)
+}
+
+/// The last groups of the address that `text` starts with, because the hosts of a network differ there.
+fn end_of_address(text: &str, width: usize) -> Option<String> {
+    let address = text.split(' ').next();
+    let address =
+        address.filter(|it| it.parse::<IpAddr>().is_ok() || it.parse::<SocketAddr>().is_ok())?;
+    let mut ends = address.match_indices([':', '.']).filter_map(|(at, _)| address.get(at..));
+    ends.find(|end| end.len() < width).map(|end| format!("…{end}"))
 }
 
 /// Kafka allows these in topic names.

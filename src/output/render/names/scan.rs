@@ -17,6 +17,9 @@ const SAMPLED_PER_API: u32 = 32;
 const UNSAMPLED_APIS: [ApiKey; 4] =
     [ApiKey::FIND_COORDINATOR, ApiKey::OFFSET_FETCH, ApiKey::JOIN_GROUP, ApiKey::INIT_PRODUCER_ID];
 
+/// An exchange that names more topics only lists them, unless it writes or reads their records.
+const MAX_USED_TOPICS: usize = 16;
+
 /// Bounds the counts of sampled exchanges, which otherwise grow with live input.
 const MAX_COUNTS: usize = 1 << 16;
 
@@ -24,6 +27,7 @@ const MAX_COUNTS: usize = 1 << 16;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NameSets {
     topics: NameSet,
+    listed_topics: NameSet,
     client_ids: NameSet,
     groups: NameSet,
     transactional_ids: NameSet,
@@ -35,23 +39,27 @@ struct NameSet(HashSet<Arc<str>>);
 
 impl NameSets {
     pub(crate) fn len(&self) -> usize {
-        self.all().iter().map(|set| set.0.len()).sum()
+        self.in_use().into_iter().chain([&self.listed_topics]).map(|set| set.0.len()).sum()
     }
 
     pub(crate) fn names(&self) -> Names {
-        // Topic ids are a kind of their own, or else no word would be common to all topics.
-        Names::new(self.all().into_iter().flat_map(|set| {
-            let names = set.0.iter().map(AsRef::as_ref);
-            <[Vec<&str>; 2]>::from(names.partition(|name: &&str| is_base64_id(name)))
-        }))
+        Names::with_idle(
+            self.in_use().into_iter().flat_map(NameSet::kinds),
+            self.listed_topics.kinds(),
+        )
     }
 
-    fn all(&self) -> [&NameSet; 5] {
+    fn in_use(&self) -> [&NameSet; 5] {
         [&self.topics, &self.client_ids, &self.groups, &self.transactional_ids, &self.hosts]
     }
 }
 
 impl NameSet {
+    /// Topic ids are a kind of their own, or else no word would be common to all topics.
+    fn kinds(&self) -> [Vec<&str>; 2] {
+        self.0.iter().map(AsRef::as_ref).partition(|name: &&str| is_base64_id(name)).into()
+    }
+
     /// Adds `name` in both of the ways that tables escape it.
     fn add(&mut self, name: &str) {
         if !self.0.contains(name) {
@@ -64,7 +72,8 @@ impl NameSet {
 #[derive(Debug, Default)]
 pub(crate) struct NameScan {
     pub(crate) sets: NameSets,
-    topic_sets: HashSet<usize>,
+    /// Each list of topics, and whether it was that of a write or a fetch.
+    topic_sets: HashSet<(usize, bool)>,
     client_ids: HashSet<NameId>,
     /// By connection and API key.
     n_sampled: HashMap<(u32, i16), u32>,
@@ -72,8 +81,13 @@ pub(crate) struct NameScan {
 
 impl NameScan {
     pub(crate) fn add(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
-        if self.topic_sets.insert(exchange.topics.idx()) {
-            index.topics(exchange).for_each(|topic| self.sets.topics.add(topic));
+        let api = exchange.api_key();
+        let moves_records = [ApiKey::PRODUCE, ApiKey::FETCH].contains(&api);
+        if self.topic_sets.insert((exchange.topics.idx(), moves_records)) {
+            let is_listing =
+                !moves_records && index.topics(exchange).nth(MAX_USED_TOPICS).is_some();
+            let set = if is_listing { &mut self.sets.listed_topics } else { &mut self.sets.topics };
+            index.topics(exchange).for_each(|topic| set.add(topic));
         }
         if let Some(id) = exchange.client_id.filter(|&id| self.client_ids.insert(id)) {
             self.sets.client_ids.add(index.name(id));
@@ -81,7 +95,6 @@ impl NameScan {
         if self.n_sampled.len() > MAX_COUNTS {
             self.n_sampled.clear();
         }
-        let api = exchange.api_key();
         let n_sampled = self.n_sampled.entry((exchange.connection, api.0)).or_default();
         if *n_sampled >= SAMPLED_PER_API {
             return;

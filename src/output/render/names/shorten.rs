@@ -10,9 +10,6 @@ use crate::output::render::text::cut_to_width;
 /// The characters that are kept of a generated id while there is room, as of a Git commit.
 pub(super) const ID_CHARS: usize = 8;
 
-/// A word that is cut to this many characters is still easy to recognise.
-const LEGIBLE_CHARS: usize = 8;
-
 /// Fewer characters of a word say nothing.
 const MIN_CHARS: usize = 3;
 
@@ -20,6 +17,8 @@ const MIN_CHARS: usize = 3;
 pub(super) struct Name {
     pub(super) text: Box<str>,
     pub(super) words: Vec<Word>,
+    /// Whether only a listing names it, as Metadata does of all topics. It yields to names in use.
+    pub(super) is_idle: bool,
 }
 
 /// How far a name is shortened.
@@ -50,30 +49,59 @@ impl Name {
         orders.sort_unstable();
         let n_before = |order| orders.partition_point(|other| *other < order);
         let candidates = self.words.iter();
-        let candidates = Vec::from_iter(candidates.map(|word| Candidate {
+        let mut candidates = Vec::from_iter(candidates.map(|word| Candidate {
             word,
             pin: pin(word),
             n_before: n_before(order(word)),
         }));
-        let n_optional = n_before((false, Need::Distinctive, 0));
         let n_inessential = n_before((false, Need::Essential, 0));
-        let whole_words = (0..=n_optional).map(|n_dropped| Cut {
+        let whole_words = (0..=n_inessential).map(|n_dropped| Cut {
             n_dropped,
             word_chars: usize::MAX,
             id_chars: ID_CHARS,
         });
-        let cuts = whole_words
-            .chain(self.cuts(n_optional..n_inessential, LEGIBLE_CHARS..width))
-            .chain(self.cuts(n_inessential..self.words.len(), MIN_CHARS..width));
+        let cuts = whole_words.chain(self.cuts(n_inessential..self.words.len(), MIN_CHARS..width));
         let mut text = String::with_capacity(self.text.len());
         for cut in cuts {
             text.clear();
             self.write(&mut text, &candidates, cut);
             if (2..=width).contains(&text.width()) {
-                return text;
+                return self.with_more_words(text, &mut candidates, cut, width);
             }
         }
         cut_to_width(&self.text, width)
+    }
+
+    /// Spends the cells that `label` leaves on dropped words beside its own, most needed first. Common
+    /// words stay out.
+    fn with_more_words(
+        &self,
+        mut label: String,
+        candidates: &mut [Candidate<'_>],
+        cut: Cut,
+        width: usize,
+    ) -> String {
+        let is_kept = |it: &Candidate<'_>| it.n_before >= cut.n_dropped;
+        let dropped = candidates.iter().enumerate().filter(|(_, it)| {
+            !is_kept(it) && !it.word.is_common && it.word.kind == WordKind::Plain
+        });
+        let mut dropped = Vec::from_iter(dropped.map(|(idx, it)| (it.n_before, idx)));
+        dropped.sort_unstable();
+        for (n_before, idx) in dropped.into_iter().rev() {
+            let mut neighbours = [idx.wrapping_sub(1), idx + 1].into_iter();
+            if !neighbours.any(|other| candidates.get(other).is_some_and(is_kept)) {
+                continue;
+            }
+            candidates.get_mut(idx).into_iter().for_each(|it| it.n_before = usize::MAX);
+            let mut longer = String::with_capacity(self.text.len());
+            self.write(&mut longer, candidates, cut);
+            if longer.width() <= width {
+                label = longer;
+            } else {
+                candidates.get_mut(idx).into_iter().for_each(|it| it.n_before = n_before);
+            }
+        }
+        label
     }
 
     /// For each number of `dropped` words, the cuts to ever fewer of `chars`.

@@ -30,6 +30,8 @@ pub(super) enum Need {
     Optional,
     /// Most names that start like this one continue differently.
     Distinctive,
+    /// The last word at which similar names part.
+    Telling,
     /// It is cut rather than dropped.
     Essential,
 }
@@ -40,6 +42,8 @@ pub(super) struct Word {
     pub(super) range: Range<usize>,
     pub(super) kind: WordKind,
     pub(super) need: Need,
+    /// Whether most names of the kind have it.
+    pub(super) is_common: bool,
     /// The number of the part between two dots, such as `eu-west-1`, or else of the word.
     segment: usize,
     /// Words of the same need are dropped in ascending order of this, and equals together.
@@ -118,8 +122,12 @@ fn rank(words: &mut [Word], n_uses: &[usize], forks: &[Fork], n_names: usize) {
             && (forks.last() >= Some(&last_idx)
                 || word.kind == WordKind::Short
                 || word.kind == WordKind::Plain && n_names == 1);
+        word.is_common = 2 * n_uses(idx) > n_names;
         word.need = match forks.contains(&idx) {
-            _ if idx == rarest_idx || Some(idx) == inner_fork || is_telling_end => Need::Essential,
+            _ if idx == rarest_idx || is_telling_end => Need::Essential,
+            // A last word such as `retry` does not say what the name is about.
+            _ if Some(idx) == inner_fork && rarest_idx == last_idx => Need::Essential,
+            _ if Some(idx) == inner_fork => Need::Telling,
             true => Need::Distinctive,
             false => Need::Optional,
         };
@@ -143,7 +151,7 @@ fn split(name: &str) -> Vec<Word> {
     let mut push = |range: Range<usize>, kind| {
         let n_dots = name.get(..range.start).unwrap_or_default().matches('.').count();
         let segment = if name.contains('.') { n_dots } else { words.len() };
-        words.push(Word { range, kind, need: Need::Optional, segment, rank: 0 });
+        words.push(Word { range, kind, need: Need::Optional, is_common: false, segment, rank: 0 });
     };
     if is_base64_id(name) || !name.contains(char::is_alphanumeric) {
         push(0..name.len(), WordKind::Generated);
