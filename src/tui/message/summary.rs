@@ -74,6 +74,9 @@ impl<'a> Summariser<'a> {
                     None => summary.push(&self.subject(id, id).unwrap_or_default()),
                 }
                 self.add_fields(id, has_topic, &mut summary);
+                if has_topic {
+                    summary.n_optional = summary.details.len().saturating_sub(summary.n_facts);
+                }
             }
             _ => {
                 summary.push(size);

@@ -11,6 +11,8 @@ pub(super) struct Summary {
     pub details: Vec<String>,
     /// The number of details that are the main facts of a partition. They come first.
     pub n_facts: usize,
+    /// The number of details that give way to the name of a topic. They come last.
+    pub n_optional: usize,
     pub has_error: bool,
 }
 

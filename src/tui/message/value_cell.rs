@@ -59,8 +59,10 @@ impl ValueCell {
         };
         let summary = Summariser { tree, leaves }.summary(id, size);
         let forms = summary.forms(if size.is_empty() { "" } else { EQUALS });
-        (!forms.is_empty())
-            .then(|| ValueCell { text: ValueText::of_summary(forms), has_error: summary.has_error })
+        (!forms.is_empty()).then(|| ValueCell {
+            text: ValueText::of_summary(forms, summary.n_optional),
+            has_error: summary.has_error,
+        })
     }
 }
 

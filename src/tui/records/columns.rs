@@ -101,7 +101,8 @@ impl Presentation {
             (Outcome, 10),
             (Key, 16),
             (Value, value.clamp(36, 56)),
-            // Spare width goes to the names first, because few rows have a long value to fill it.
+            // Keys differ between rows more than names do. Few rows have a long value.
+            (Key, 40),
             (Client, 24),
             (Topic, 32),
             (Client, 48),

@@ -113,3 +113,33 @@ fn one_of_many_partitions_is_a_row_with_its_index_and_facts() {
     assert!(commit_rows(8, 200).iter().any(|row| row.contains("Partitions=[30-37]")));
     assert!(commit_rows(4, 120).iter().any(|row| row.contains("+-- CommittedOffset")));
 }
+
+#[test]
+#[ignore = "slow"]
+fn record_keys_are_whole_before_the_client_is() {
+    let mut tui = open(200, 20);
+    let whole_key = Regex::new(r" merchant-eu-\d+:payment-\d+ ").unwrap();
+    let text = tui.press("2").text();
+    assert!(whole_key.is_match(&text) && !text.contains("merchant-eu-004…"), "{text}");
+}
+
+#[test]
+fn the_tree_has_a_topic_before_its_flags_and_no_label_in_quotes() {
+    let topic = "us-east-1.prod.checkout.merchant-settlement-events.v3";
+    let response = json!({"Topics": [{"Name": topic, "Partitions": [{"LeaderId": 1}]}]});
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, "app", ("Metadata", 9), &json!({"Topics": null}), &response);
+    let quoted_label = Regex::new(r#""[^"]*…[^"]*""#).unwrap();
+    let mut tui = Tui::open(&traffic, 80, 70);
+    tui.press("r <tab> z");
+    let mut n_with_flags = 0;
+    for width in (80..=260).step_by(6) {
+        let rows = tree_rows(tui.resize(width, 70));
+        for row in &rows {
+            let has_flag = row.contains("IsInternal=");
+            assert!(!quoted_label.is_match(row) && (!has_flag || row.contains(topic)), "{row}");
+            n_with_flags += usize::from(has_flag);
+        }
+    }
+    assert!(n_with_flags > 0);
+}

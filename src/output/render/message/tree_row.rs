@@ -121,6 +121,8 @@ pub(crate) struct ValueText {
     kept: String,
     /// Whether the column is sized for the shortest form instead of the longest.
     is_summary: bool,
+    /// The number of forms that are not worth shortening a name for.
+    n_optional: usize,
 }
 
 impl ValueText {
@@ -156,10 +158,10 @@ impl ValueText {
         text
     }
 
-    /// `forms` add more and more details to the first.
-    pub(crate) fn of_summary(mut forms: Vec<String>) -> ValueText {
+    /// `forms` add more and more details to the first. The last `n_optional` need whole names.
+    pub(crate) fn of_summary(mut forms: Vec<String>, n_optional: usize) -> ValueText {
         forms.reverse();
-        ValueText { forms, kept: String::new(), is_summary: true }
+        ValueText { forms, kept: String::new(), is_summary: true, n_optional }
     }
 
     pub(super) fn needed_width(&self) -> usize {
@@ -174,7 +176,10 @@ impl ValueText {
 
     pub(crate) fn fitted(&self, width: usize, names: &Names) -> String {
         if self.is_summary {
-            let forms = Vec::from_iter(self.forms.iter().map(String::as_str));
+            let too_wide =
+                self.forms.iter().take(self.n_optional).take_while(|it| it.width() > width);
+            let forms =
+                Vec::from_iter(self.forms.iter().skip(too_wide.count()).map(String::as_str));
             return names.fit_longest(&forms, width).into();
         }
         if let Some(form) = self.forms.iter().find(|form| form.width() <= width) {
@@ -183,7 +188,15 @@ impl ValueText {
         let start = self.shortest().strip_suffix(&self.kept).unwrap_or(self.shortest());
         let kept = names.fit(&self.kept, width.saturating_sub(EQUALS.len() + 1));
         let room = width.saturating_sub(kept.width()).max(EQUALS.len() + 1);
-        cut_between_facts(&format!("{}{kept}", names.fit(start, room)), width)
+        let value = names.fit(start, room);
+        // Between quotes, a label would look like the bytes on the wire.
+        let label =
+            value.strip_prefix(EQUALS).and_then(|it| it.strip_prefix('"')?.strip_suffix('"'));
+        let text = match label.filter(|_| value != start) {
+            Some(label) => format!("{EQUALS}{label}{kept}"),
+            None => format!("{value}{kept}"),
+        };
+        cut_between_facts(&text, width)
     }
 }
 
@@ -291,7 +304,7 @@ mod tests {
                 levels: vec![true; depth],
                 name: "n".repeat(name),
                 ty: "t".repeat(ty).into(),
-                value: ValueText::of_summary(vec!["v".repeat(value)]),
+                value: ValueText::of_summary(vec!["v".repeat(value)], 0),
                 place: "[1:0x10000, 100000B]".to_owned(),
                 meaning: "m".repeat(100),
             };

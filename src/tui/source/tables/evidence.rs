@@ -117,7 +117,7 @@ impl EvidenceList {
                 address_column("server", 4),
                 text_column("kind", 12, 3),
                 text_column("in", 12, 2),
-                text_column("shows", 40, 0),
+                text_column("shows", 60, 0),
             ],
             rows: rows.map(|(idx, piece)| piece.row(idx, has_symptoms)).collect(),
             note: (self.n_omitted > 0)
