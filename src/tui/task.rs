@@ -6,9 +6,12 @@ use std::{
     time::{Duration, Instant},
 };
 
-use crate::analysis::stats::timeline::Selection;
+use crate::analysis::{
+    model::{ExchangeFields, Text},
+    stats::timeline::Selection,
+};
 use crate::message::tree::Secrecy;
-use crate::output::render::{NameSets, Names};
+use crate::output::render::{NameSets, Names, info_forms};
 
 use super::{
     Exchanges, Pattern,
@@ -58,10 +61,11 @@ pub(super) enum TaskLane {
     Timeline,
     Traffic,
     Names,
+    Info,
 }
 
 impl TaskLane {
-    pub(super) const ALL: [TaskLane; 10] = [
+    pub(super) const ALL: [TaskLane; 11] = [
         TaskLane::Scan,
         TaskLane::Trace,
         TaskLane::Rows,
@@ -72,6 +76,7 @@ impl TaskLane {
         TaskLane::Timeline,
         TaskLane::Traffic,
         TaskLane::Names,
+        TaskLane::Info,
     ];
 }
 
@@ -93,6 +98,8 @@ pub(super) enum TaskRequest {
     Traffic(Box<TrafficScan>),
     /// Shorten these names for every width.
     Names(NameSets),
+    /// Word the `info` of the exchanges with these indexes for every width.
+    Info(Vec<usize>),
 }
 
 #[derive(Debug)]
@@ -106,6 +113,8 @@ pub(super) enum TaskReply {
     Table(TableReply),
     Traffic(Box<TrafficScan>),
     Names(Names),
+    /// The forms of `info`, by exchange index.
+    Info(Vec<(usize, Vec<Text>)>),
 }
 
 #[derive(Debug)]
@@ -135,6 +144,10 @@ impl Task {
 
     pub(super) fn names(sets: NameSets) -> Task {
         Task::new(TaskLane::Names, 0, TaskRequest::Names(sets))
+    }
+
+    pub(super) fn info(exchanges: Vec<usize>) -> Task {
+        Task::new(TaskLane::Info, 0, TaskRequest::Info(exchanges))
     }
 
     /// Performs the task and passes its output to `send`. It ends early once `stop` returns true.
@@ -176,6 +189,15 @@ impl Task {
                 let names = sets.names();
                 names.prepare(stop);
                 send(TaskReply::Names(names));
+            }
+            TaskRequest::Info(wanted) => {
+                let forms = wanted.into_iter().take_while(|_| !stop()).filter_map(|idx| {
+                    let session = exchanges.session()?;
+                    let index = &session.index();
+                    let exchange = &index.exchange(idx + 1)?;
+                    Some((idx, info_forms(ExchangeFields { session, index, exchange })))
+                });
+                send(TaskReply::Info(forms.collect()));
             }
             TaskRequest::Timeline(selection, filter) => {
                 let numbers = selected_exchanges(exchanges, &selection, &filter, stop);

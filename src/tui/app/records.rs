@@ -20,6 +20,7 @@ impl App {
         self.tables.set_hides_routine(self.list.hides_routine());
         self.records
             .next_task(self.pager_area(), self.panes.secrecy())
+            .or_else(|| self.list.request_info().map(Task::info))
             .or_else(|| self.traffic.request(self.is_indexing()).map(Task::traffic))
             .or_else(|| self.traffic.request_names().map(Task::names))
             .or_else(|| self.next_table_task())
@@ -41,6 +42,10 @@ impl App {
         }
         if let TaskReply::Names(names) = output.reply {
             self.traffic.set_names(names);
+            return self.finish_update(Effect::None);
+        }
+        if let TaskReply::Info(forms) = output.reply {
+            self.list.columns.info.store(forms);
             return self.finish_update(Effect::None);
         }
         if let TaskReply::Table(reply) = output.reply {

@@ -10,7 +10,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
-use crate::analysis::model::{ExchangeField, escape_unquoted};
+use crate::analysis::model::{ExchangeField, Text, escape_unquoted};
 use crate::analysis::query::INFO;
 use crate::output::render::{cut_to_width, latency_text, time_of_day};
 use crate::tui::{
@@ -108,8 +108,11 @@ impl ListWidget<'_> {
                 _ => text,
             });
             let info = (column.name == INFO).then(|| {
-                let forms = exchange.and_then(|exchange| self.list.columns.info_forms(exchange));
-                info_cell(ui, row, &forms.unwrap_or_default(), shows_errors, visible.width)
+                let forms = exchange.and_then(|exchange| self.list.columns.info.forms(exchange));
+                match forms {
+                    Some(forms) => info_cell(ui, row, forms, shows_errors, visible.width),
+                    None => text.unwrap_or_else(|| pending_info(row)).to_owned(),
+                }
             });
             let text = info.as_deref().or(text);
             let style = match (column.name.as_str(), text) {
@@ -158,23 +161,28 @@ impl ListWidget<'_> {
     }
 }
 
-/// The cell of the `info` column, whose `forms` may still be pending. Unless the list `shows_errors`,
-/// what TCP did follows where there is room.
+/// The cell of the `info` column. Unless the list `shows_errors`, what TCP did follows where there is
+/// room.
 fn info_cell(
     ui: DrawContext<'_>,
     row: &Row,
-    forms: &[&str],
+    forms: &[Text],
     shows_errors: bool,
     width: usize,
 ) -> String {
-    let Some(full) = forms.first() else {
-        let errors = row.text(ExchangeField::Errors);
-        return if errors.is_empty() { row.text(ExchangeField::Topics) } else { errors }.to_owned();
-    };
-    let has_trouble = !shows_errors && !row.tcp_analysis.is_empty();
-    let with_trouble = has_trouble.then(|| format!("{full}; {}", row.tcp_analysis));
-    let forms = Vec::from_iter(with_trouble.as_deref().into_iter().chain(forms.iter().copied()));
-    ui.names.fit_longest(&forms, width).into_owned()
+    match forms.first().filter(|_| !shows_errors && !row.tcp_analysis.is_empty()) {
+        Some(full) => {
+            let with_trouble = full.clone() + "; " + row.tcp_analysis.as_str();
+            ui.names.cell(&[&[with_trouble], forms].concat(), width)
+        }
+        None => ui.names.cell(forms, width),
+    }
+}
+
+/// What stands for `info` until it has been computed.
+fn pending_info(row: &Row) -> &str {
+    let errors = row.text(ExchangeField::Errors);
+    if errors.is_empty() { row.text(ExchangeField::Topics) } else { errors }
 }
 
 fn trouble_style(ui: DrawContext<'_>, row: &Row) -> Style {

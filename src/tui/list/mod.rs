@@ -105,8 +105,7 @@ impl ExchangeList {
     /// The `info` of the selected exchange, which is empty until it has been computed; `None` without
     /// that column.
     pub(super) fn selected_info(&self) -> Option<&str> {
-        let forms = self.columns.info_forms(self.selected_exchange()?)?;
-        Some(forms.first().copied().unwrap_or_default())
+        self.columns.info_text(self.selected_exchange()?)
     }
 
     /// The position of an exchange or, if it is filtered out, of the next one that is listed.
@@ -444,6 +443,12 @@ impl ExchangeList {
         let rows = with_indexes(&self.query, self.first_row, &self.rows);
         let exchanges = self.columns.missing(rows)?;
         Some(Effect::Fill { names, exchanges })
+    }
+
+    /// The loaded rows whose forms of `info` must be computed.
+    pub(super) fn request_info(&mut self) -> Option<Vec<usize>> {
+        self.columns.info_position()?;
+        self.columns.info.missing(with_indexes(&self.query, self.first_row, &self.rows))
     }
 
     fn resize_column(&mut self, idx: usize, width: usize) -> Option<String> {

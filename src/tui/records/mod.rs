@@ -402,7 +402,10 @@ impl RecordsView {
                     self.fields = FieldsLoad::Loaded(fields);
                 }
             }
-            TaskReply::Table(_) | TaskReply::Traffic(_) | TaskReply::Names(_) => {}
+            TaskReply::Table(_)
+            | TaskReply::Traffic(_)
+            | TaskReply::Names(_)
+            | TaskReply::Info(_) => {}
         }
         None
     }

@@ -2,8 +2,6 @@
 
 use std::time::{Duration, Instant};
 
-use crate::analysis::{model::ExchangeFields, query::INFO};
-use crate::output::render::info_forms;
 use crate::tui::{
     Effect, Exchanges, MatchCount, Msg, Pattern, Query, QueryResult, SaveRequest, Side, View,
     export::list_directory, source::MAX_MATCHES, task::PROGRESS_INTERVAL,
@@ -111,8 +109,7 @@ impl Job<'_> {
         }
     }
 
-    /// Computes cells and sends them in batches, so that the first ones appear quickly. The short
-    /// forms of `info` follow the cells of a row.
+    /// Computes cells and sends them in batches, so that the first ones appear quickly.
     fn fill(self, names: &[String], wanted: &[usize]) {
         let mut cells = Vec::new();
         let mut last_report = Instant::now();
@@ -120,15 +117,7 @@ impl Job<'_> {
             let names = names.to_vec();
             (self.send)(Msg::Filled { names, cells });
         };
-        let session = self.exchanges.session().filter(|_| names.iter().any(|name| name == INFO));
-        let mut filled = |idx, mut texts: Vec<String>| {
-            if let Some(session) = session
-                && let index = &session.index()
-                && let Some(exchange) = &index.exchange(idx + 1)
-            {
-                let [_, short_forms @ ..] = info_forms(ExchangeFields { session, index, exchange });
-                texts.extend(short_forms);
-            }
+        let mut filled = |idx, texts: Vec<String>| {
             cells.push((idx, texts));
             if last_report.elapsed() > CELL_BATCH_INTERVAL {
                 send(std::mem::take(&mut cells));

@@ -43,7 +43,7 @@ impl LaneId {
             self,
             LaneId::Effect(
                 Work::Opening | Work::Changing | Work::Listing | Work::Filling | Work::Marking
-            ) | LaneId::Task(TaskLane::Rows)
+            ) | LaneId::Task(TaskLane::Rows | TaskLane::Info)
         )
     }
 }

@@ -23,7 +23,7 @@ fn infos(path: &str, input: &[u8]) -> Vec<String> {
 }
 
 /// The `info` of one exchange.
-fn info_of(api: (&str, i16), request: &Json, response: &Json) -> String {
+pub(super) fn info_of(api: (&str, i16), request: &Json, response: &Json) -> String {
     let mut net = Network::new();
     let mut socket = net.connect(1, 9092);
     let [request, response] = net.encode(api, request, response);
@@ -37,12 +37,12 @@ fn the_sample_reads_as_a_story() {
     let infos = infos(SAMPLE, b"");
     for (n, info) in [
         (4, "orders (2 partitions), payments (1 partition)"),
-        (9, "→ producer 8, epoch 0"),
+        (9, "producer 8, epoch 0"),
         (18, "orders-1: 1 record → offset 0"),
         (23, "group billing → broker 2"),
         (26, "billing → generation 1, range, leader of 1 member"),
         (27, "billing, generation 1 → orders 0-1"),
-        (28, "billing → no offsets"),
+        (28, "billing: orders 0-1 → no offsets"),
         (33, "orders-0 from 0, asks for a session → 3 records"),
         (42, "commit billing-1"),
         (52, "orders-0 from 8 → no records"),
@@ -163,10 +163,10 @@ fn no_order_or_grouping_changes_a_line_and_its_figures_are_true() {
 fn a_fetch_says_what_it_does_to_its_session() {
     let forgotten = json!([{"Topic": "orders", "Partitions": [3]}]);
     for (id, epoch, forgotten, info) in [
-        (77, 5, json!([]), "→ no records"),
+        (77, 5, json!([]), "no records"),
         (77, 5, forgotten, "forgets orders-3 → no records"),
         (77, -1, json!([]), "closes its session"),
-        (0, -1, json!([]), "→ no records"),
+        (0, -1, json!([]), "no records"),
         (0, 0, json!([]), "asks for a session → no records"),
         (77, 0, json!([]), "replaces its session → no records"),
     ] {
@@ -202,7 +202,7 @@ fn a_long_name_keeps_its_end() {
     let request = |len| json!({"Topics": [{"Name": topic(len)}]});
     assert_eq!(info_of(("DeleteTopics", 6), &request(180), &json!({})), topic(180));
     let info = info_of(("DeleteTopics", 6), &request(230), &json!({}));
-    assert_eq!(info, format!("{}…{}", "a".repeat(24), topic(12)));
+    assert_eq!(info, format!("{}…{}", "a".repeat(99), topic(88)));
 }
 
 #[test]
@@ -306,8 +306,6 @@ fn an_error_leads_with_its_partition_among_any_number() {
         let request = json!({"GroupId": "g".repeat(300), "Topics": asked});
         let info = info_of(("OffsetCommit", 8), &request, &json!({"Topics": failed}));
         let failed = match n_partitions - first {
-            1 if first == 0 => format!("{topic}-0 at "),
-            2 | 3 if first == 0 => format!("{topic} 0@"),
             _ if first == 0 => "ggg".to_owned(),
             1 => format!("{topic}-{first}; "),
             _ => format!("{topic} {first}-{}; ", n_partitions - 1),

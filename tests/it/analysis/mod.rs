@@ -17,6 +17,7 @@ mod groups;
 mod host_names;
 mod incident_recordings;
 mod info;
+mod info_outcomes;
 mod narrowing;
 mod offset_flow;
 mod refusals;

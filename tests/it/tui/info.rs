@@ -1,5 +1,7 @@
 //! The `info` column of the list, and what sets trouble apart from routine.
 
+use std::collections::BTreeSet;
+
 use kafscope::{schema::Catalogue, tui::SessionSource};
 use ratatui::style::Modifier;
 use regex::Regex;
@@ -101,4 +103,17 @@ fn the_second_level_hides_successful_work_in_the_list_only() {
     tui.press("1 H").find(" of 6");
     tui.lacks("(6 total)");
     tui.press("4 H H").find("statistics of 6 exchanges");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_topic_has_one_label_and_comes_before_its_count() {
+    let mut tui = production(80, 60);
+    tui.press("z").session.enter("f", "api == 'Produce'");
+    let label = Regex::new(r"ms +(\S*charge\S*?)(-\d+)?: \d+ rec").unwrap();
+    for width in (80..=200).step_by(8) {
+        let text = tui.resize(width, 60).text();
+        let labels = BTreeSet::from_iter(label.captures_iter(&text).map(|it| it[1].to_owned()));
+        assert_eq!(labels.len(), 1, "{text}");
+    }
 }

@@ -1,11 +1,11 @@
 //! The values that have been read from one message.
 
-use std::{fmt, rc::Rc};
+use std::rc::Rc;
 
 use uuid::Uuid;
 
-use crate::analysis::history::fields::Fields;
-use crate::protocol::event::{INFERRED_MARK, Node};
+use crate::analysis::{history::fields::Fields, model::Text};
+use crate::protocol::event::Node;
 use crate::protocol::explain;
 use crate::protocol::schema::ApiKey;
 
@@ -49,6 +49,10 @@ pub(super) struct Partition {
     pub index: i32,
     /// Its offset or timestamp; `None` if that is absent, or repeated with another value.
     pub number: Option<i64>,
+    /// Its second offset, such as the last stable offset after the high watermark.
+    pub next_number: Option<i64>,
+    /// Its replicas or ISR; `None` if that array is null or absent.
+    pub brokers: Option<Vec<i32>>,
     pub has_records: bool,
 }
 
@@ -67,8 +71,14 @@ pub(super) struct Batches {
 pub(super) enum Subject {
     #[default]
     Request,
+    /// One of `len` results that do not say what they are about.
+    Element {
+        position: u32,
+        len: u32,
+    },
     Name(Rc<str>),
     Topic(Topic),
+    TopicConfigs(Topic),
     Partition(Topic, i32),
 }
 
@@ -118,8 +128,8 @@ impl Digest {
     }
 
     /// The string field `name` of the body; empty if it is null or absent.
-    pub(super) fn text(&self, name: &str) -> String {
-        self.fields.text(name).unwrap_or_default().to_owned()
+    pub(super) fn text(&self, name: &str) -> &str {
+        self.fields.text(name).unwrap_or_default()
     }
 
     pub(super) fn int(&self, name: &str) -> Option<i64> {
@@ -132,6 +142,17 @@ impl Digest {
 }
 
 impl Partition {
+    pub(super) fn new(topic: Topic, index: i32) -> Partition {
+        Partition {
+            topic,
+            index,
+            number: None,
+            next_number: None,
+            brokers: None,
+            has_records: false,
+        }
+    }
+
     fn is_same(&self, other: &Partition) -> bool {
         self.index == other.index && self.topic == other.topic
     }
@@ -142,12 +163,13 @@ pub(super) fn are_same(a: &[Partition], b: &[Partition]) -> bool {
     a.len() == b.len() && a.iter().zip(b).all(|(a, b)| a.is_same(b))
 }
 
-impl fmt::Display for Topic {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Topic {
+    /// Its name or the start of its id, followed by a `suffix` such as `-3`.
+    pub(super) fn text(&self, suffix: &str) -> Text {
         match self {
-            Topic::Named(name) => f.write_str(name),
-            Topic::Inferred(name) => write!(f, "{name}{INFERRED_MARK}"),
-            Topic::Id(id) => write!(f, "{:.ID_CHARS$}…", explain::base64(*id)),
+            Topic::Named(name) => Text::name(name) + suffix,
+            Topic::Inferred(name) => Text::inferred_name(name, suffix),
+            Topic::Id(id) => format!("{:.ID_CHARS$}…{suffix}", explain::base64(*id)).into(),
         }
     }
 }

@@ -1,10 +1,14 @@
-//! The clauses for the error codes of a response, each with what it concerns.
+//! The clauses for the error codes of a response.
+//!
+//! Invariant: a code concerns the struct that holds it. If that is unknown, it has no subject.
 
 use super::{
+    apis::Items,
     digest::{Digest, Partition, Subject, are_same},
-    phrases::{Detail, Sides, joined, listed, ranges},
+    phrases::{Sides, after, joined, sorted},
     reader::Messages,
 };
+use crate::analysis::model::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Direction, error_codes::is_protocol_step};
 
@@ -15,6 +19,18 @@ pub(super) struct Errors {
     failures: Vec<(i16, Subject)>,
     /// All subjects of the request.
     request: Digest,
+}
+
+/// What has a certain code.
+#[derive(Default)]
+struct Failed {
+    /// Whether that is the request as a whole, or each of its unnamed results.
+    is_everything: bool,
+    named: Digest,
+    /// The positions of results that name nothing.
+    positions: Vec<u32>,
+    /// Topics that were created, but whose configuration was not returned.
+    configs: Digest,
 }
 
 impl Errors {
@@ -38,47 +54,66 @@ impl Errors {
 
     /// A clause for each code, and last the `rest` of the line. That shares the clause of a code
     /// which concerns the whole request, so that no subject is named twice.
-    pub(super) fn clauses(&self, sides: Sides<'_>, rest: String) -> Vec<String> {
-        let clause = |code, subject| joined(": ", [ErrorCode(code).to_string(), subject]);
+    pub(super) fn clauses(&self, sides: Sides<'_>, items: Items, rest: Text) -> Vec<Text> {
+        let clause = |code, subject| joined(": ", [ErrorCode(code).to_string().into(), subject]);
         match self.codes[..] {
             [code] if self.concerns_all(&self.failed(code)) => vec![clause(code, rest)],
             _ => {
-                let subjects = |failed: Digest| match (&failed.names[..], &failed.partitions[..]) {
-                    (names @ [_, ..], _) => listed(names),
-                    (_, all @ [_, ..]) if sides.detail == Detail::Full => ranges(all),
-                    _ => sides.subjects(&failed),
-                };
-                let clauses = self.codes.iter().map(|&it| clause(it, subjects(self.failed(it))));
+                let subjects = |code| self.failed(code).subjects(sides, items);
+                let clauses = self.codes.iter().map(|&code| clause(code, subjects(code)));
                 Vec::from_iter(clauses.chain([rest]))
             }
         }
     }
 
-    /// The subjects that have `code`; none if the request as a whole has it.
-    fn failed(&self, code: i16) -> Digest {
-        let mut failed = Digest::default();
+    fn failed(&self, code: i16) -> Failed {
+        let mut failed = Failed::default();
         for (_, subject) in self.failures.iter().filter(|failure| failure.0 == code) {
             match subject.clone() {
-                Subject::Request => return Digest::default(),
-                Subject::Name(name) => failed.names.push(name),
-                Subject::Topic(topic) => failed.topics.push(topic),
+                Subject::Request => return Failed { is_everything: true, ..Failed::default() },
+                Subject::Element { position, len } => {
+                    failed.positions.push(position);
+                    failed.is_everything = failed.positions.len() == len as usize;
+                }
+                Subject::Name(name) => failed.named.names.push(name),
+                Subject::Topic(topic) => failed.named.topics.push(topic),
+                Subject::TopicConfigs(topic) => failed.configs.topics.push(topic),
                 Subject::Partition(topic, index) => {
-                    let partition = Partition { topic, index, number: None, has_records: false };
-                    failed.partitions.push(partition);
+                    failed.named.partitions.push(Partition::new(topic, index));
                 }
             }
         }
         failed
     }
 
-    fn concerns_all(&self, failed: &Digest) -> bool {
-        let request = &self.request;
-        match (&failed.names[..], &failed.topics[..], &failed.partitions[..]) {
-            ([], [], []) => true,
+    fn concerns_all(&self, failed: &Failed) -> bool {
+        let (request, named) = (&self.request, &failed.named);
+        match (&named.names[..], &named.topics[..], &named.partitions[..]) {
+            ([], [], []) => failed.is_everything,
             _ if !request.is_whole => false,
             (names @ [_, ..], ..) => request.names == names,
             (_, topics, []) => request.topics == topics,
             (.., partitions) => are_same(&request.partitions, partitions),
         }
+    }
+}
+
+impl Failed {
+    fn subjects(&self, sides: Sides<'_>, items: Items) -> Text {
+        let Failed { named, positions, configs, .. } = self;
+        let items = if positions.is_empty() { Vec::new() } else { items(sides) };
+        let paired = positions.iter().filter_map(|&position| items.get(position as usize).cloned());
+        let configs = match sides.topics(&configs.topics) {
+            topics if topics.is_empty() && !configs.topics.is_empty() => "configs".into(),
+            topics => after("configs of", topics),
+        };
+        let subjects = [
+            sides.names("entry", named.names.iter().map(AsRef::as_ref)),
+            sides.topics(&named.topics),
+            sides.exact_partitions(&named.partitions),
+            sides.several("entry", sorted(paired)),
+            configs,
+        ];
+        joined(", ", subjects)
     }
 }

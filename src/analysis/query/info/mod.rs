@@ -3,19 +3,19 @@
 //! Invariant: a line states only what the tree shows unmasked, and does not depend on the order of
 //! topics or partitions in either message. An error comes first, because the end of a cell may be cut.
 
+mod aborted;
 mod apis;
 mod digest;
 mod errors;
+mod length;
 mod phrases;
 mod reader;
 
-use crate::analysis::model::{
-    ExchangeFields, has_only_error_codes, ignored_trailing_bytes, trouble_words,
-};
-use crate::protocol::event::n_trailing_bytes;
+use crate::analysis::model::{ExchangeFields, Text, ignored_trailing_bytes, trouble_words};
+use crate::protocol::event::{MILLISECOND, duration, n_trailing_bytes};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::Kind;
-use apis::{Entry, FETCHED};
+use apis::{Entry, read_empty_fetch};
 use digest::Digest;
 use errors::Errors;
 use phrases::{Detail, Sides, joined};
@@ -23,12 +23,6 @@ use reader::Messages;
 
 /// The name of the column and of the filter variable.
 pub(crate) const INFO: &str = "info";
-
-/// The most characters of the field.
-const MAX_CHARS: usize = 200;
-
-/// The characters that are kept at each end of a name in a line that would otherwise be too long.
-const NAME_END_CHARS: usize = 24;
 
 /// The text of the field. It is not escaped.
 pub(super) fn info(row: ExchangeFields<'_>) -> String {
@@ -59,75 +53,60 @@ impl<'a> Info<'a> {
         };
         let response = match entry.response {
             [] => Digest::default(),
-            // Most fetches are empty, which the index knows without decoding them.
-            FETCHED if row.exchange.records == 0 && has_only_error_codes(row.exchange) => {
-                Digest { is_whole: row.exchange.response.is_some(), ..Digest::default() }
-            }
+            _ if api == ApiKey::FETCH && row.exchange.records == 0 => read_empty_fetch(messages),
             paths => messages.read(Direction::Response, paths),
         };
         let (errors, ignored_bytes) = (Errors::of(messages), ignored_trailing_bytes(row));
         Info { messages, forwarded, entry, request, response, errors, ignored_bytes }
     }
 
-    /// The line with all details and whole names, as far as [`MAX_CHARS`] allows.
+    /// The line with all details and whole names, as far as the length of the field allows.
     pub(crate) fn text(&self) -> String {
-        let fits = |text: &String| text.len() <= MAX_CHARS || text.chars().count() <= MAX_CHARS;
-        let mut lines = [Detail::Full, Detail::Brief].into_iter().map(|detail| self.line(detail));
-        lines.find(fits).unwrap_or_else(|| {
-            let full = self.line(Detail::Full);
-            let text = joined(" ", full.split(' ').map(without_middle));
-            if fits(&text) {
-                text
-            } else {
-                text.chars().take(MAX_CHARS - 1).chain(['…']).collect()
-            }
-        })
+        let details = [Detail::Full, Detail::Brief, Detail::Terse];
+        length::bounded(details.into_iter().map(|detail| self.line(detail, false)))
     }
 
-    /// The line for ever narrower cells, after [`Self::text`].
-    pub(crate) fn short_forms(&self) -> [String; 2] {
-        [Detail::Brief, Detail::Gist].map(|detail| self.line(detail))
+    /// The line for ever narrower cells.
+    pub(crate) fn forms(&self) -> Vec<Text> {
+        let mut forms = vec![
+            self.line(Detail::Full, false),
+            self.line(Detail::Brief, false),
+            self.line(Detail::Terse, false),
+            self.line(Detail::Terse, true),
+            self.line(Detail::Gist, false),
+        ];
+        forms.dedup();
+        forms.retain(|form| !form.is_empty());
+        forms
     }
 
-    fn line(&self, detail: Detail) -> String {
+    fn line(&self, detail: Detail, abbreviates: bool) -> Text {
         let Info { messages, entry, request, response, errors, .. } = self;
         let exchange = messages.row.exchange;
         let has_failed = !errors.is_empty();
-        let sides = Sides { messages: *messages, request, response, has_failed, detail };
+        let sides =
+            Sides { messages: *messages, request, response, has_failed, detail, abbreviates };
         let asked = match request.is_whole {
-            _ if exchange.kind != Kind::Api => "SASL token".to_owned(),
+            _ if exchange.kind != Kind::Api => "SASL token".into(),
             true => (entry.ask)(sides),
             false => sides.first_subject(),
         };
-        let asked =
-            joined(" ", [self.forwarded.map(|it| it.to_string()).unwrap_or_default(), asked]);
+        let forwarded = self.forwarded.map(|it| it.to_string()).unwrap_or_default();
+        let asked = joined(" ", [forwarded.into(), asked]);
         let has_answer = response.is_whole && (!has_failed || entry.answers_despite_errors);
-        let answer = if has_answer { (entry.answer)(sides) } else { String::new() };
-        let exchanged = match detail {
-            _ if answer.is_empty() => asked,
-            Detail::Gist => joined(" ← ", [answer, asked]),
-            Detail::Full | Detail::Brief => joined(" ", [asked, "→".to_owned(), answer]),
-        };
-        let mut clauses = errors.clauses(sides, exchanged);
+        let answer = if has_answer { (entry.answer)(sides) } else { Text::default() };
+        let mut clauses = errors.clauses(sides, entry.items, joined(" → ", [asked, answer]));
         match self.ignored_bytes {
             Some(n) => clauses.push(sides.optional(n_trailing_bytes(n))),
             // What else went wrong follows the codes that have clauses of their own.
             None => {
                 let at = usize::from(has_failed).max(clauses.len().saturating_sub(1));
-                clauses.splice(at..at, trouble_words(exchange).map(str::to_owned));
+                clauses.splice(at..at, trouble_words(exchange).map(Text::from));
             }
         }
-        joined("; ", clauses)
-    }
-}
-
-/// A word without its middle if it is long, because names differ at either end.
-fn without_middle(word: &str) -> String {
-    match word.chars().count().checked_sub(2 * NAME_END_CHARS) {
-        Some(n_dropped @ 2..) => {
-            let end = word.chars().skip(NAME_END_CHARS + n_dropped);
-            word.chars().take(NAME_END_CHARS).chain(['…']).chain(end).collect()
+        if let Some(ms @ 1..) = messages.row.index.throttle_ms(exchange) {
+            clauses.push(format!("throttled {}", duration(i64::from(ms) * MILLISECOND)).into());
         }
-        _ => word.to_owned(),
+        joined("; ", clauses)
     }
 }

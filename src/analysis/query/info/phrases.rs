@@ -1,24 +1,30 @@
 //! The short phrases that lines of `info` are made of. An empty one is left out.
 
-use std::{collections::BTreeSet, fmt::Display};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt::Display,
+};
 
 use super::{
-    digest::{Digest, Partition, are_same},
+    digest::{Digest, Partition, Topic, are_same},
     reader::Messages,
 };
-use crate::protocol::event::{counted, partition_list};
+use crate::analysis::model::Text;
+use crate::protocol::event::{self, counted};
 use crate::protocol::schema::Direction;
 
 /// The most names or partitions that are listed. More become a total.
 pub(super) const MAX_LISTED: usize = 3;
 
-/// How much a line says.
-#[derive(Clone, Copy, PartialEq, Eq)]
+/// How much a line says. Each leaves out some facts of the one before it, and keeps their order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Detail {
     Full,
     /// Without optional details, such as the offset of a Fetch.
     Brief,
-    /// As `Brief`, but the answer comes first, so that a cut takes the name.
+    /// With one name: the topic rather than its group, and the first of a list.
+    Terse,
+    /// Errors, verbs and counts.
     Gist,
 }
 
@@ -30,117 +36,212 @@ pub(super) struct Sides<'a> {
     pub response: &'a Digest,
     pub has_failed: bool,
     pub detail: Detail,
+    /// Whether to save the last few cells for a name, as in `2 rec`.
+    pub abbreviates: bool,
 }
 
 impl Sides<'_> {
     /// A detail that a narrow cell leaves out.
-    pub(super) fn optional(self, text: String) -> String {
-        if self.detail == Detail::Full { text } else { String::new() }
+    pub(super) fn optional(self, text: impl Into<Text>) -> Text {
+        self.down_to(Detail::Full, text)
+    }
+
+    /// `text` in the lines that say at least as much as `detail`.
+    pub(super) fn down_to(self, detail: Detail, text: impl Into<Text>) -> Text {
+        if self.detail <= detail { text.into() } else { Text::default() }
+    }
+
+    pub(super) fn name(self, name: &str) -> Text {
+        self.down_to(Detail::Terse, Text::name(name))
+    }
+
+    /// A few distinct names, or the first and the number of the others, or only their number.
+    pub(super) fn names<'n>(self, noun: &str, names: impl IntoIterator<Item = &'n str>) -> Text {
+        self.several(noun, Vec::from_iter(BTreeSet::from_iter(names).into_iter().map(Text::name)))
+    }
+
+    pub(super) fn topics(self, topics: &[Topic]) -> Text {
+        self.several("topic", Vec::from_iter(topics.iter().map(|topic| topic.text(""))))
+    }
+
+    /// Like [`Self::names`], for sorted and distinct `items`.
+    pub(super) fn several(self, noun: &str, mut items: Vec<Text>) -> Text {
+        match (self.detail, items.len()) {
+            (Detail::Gist, ..=1) => Text::default(),
+            (Detail::Gist, n) => counted(n, noun).into(),
+            (Detail::Terse, n @ 2..) => items.swap_remove(0) + &*format!(" +{}", n - 1),
+            _ => first_few(items),
+        }
+    }
+
+    /// Changes that each start with their verb. A line that cannot list all has every verb.
+    pub(super) fn changes(self, noun: &str, changes: Vec<(Text, Text)>) -> Text {
+        let lists_all =
+            changes.len() == 1 || changes.len() <= MAX_LISTED && self.detail < Detail::Terse;
+        let mut by_verb: BTreeMap<String, Vec<Text>> = BTreeMap::new();
+        for (verb, change) in changes {
+            by_verb.entry(verb.into()).or_default().push(change);
+        }
+        let phrases = by_verb.into_iter().map(|(verb, changes)| {
+            let n = changes.len();
+            let mut phrases =
+                sorted(changes).into_iter().map(|it| joined(" ", [verb.as_str().into(), it]));
+            match n {
+                _ if lists_all => joined(", ", phrases),
+                _ if self.detail >= Detail::Terse => joined(" ", [verb.clone(), counted(n, noun)]),
+                _ => and_more(phrases.next().unwrap_or_default(), n - 1),
+            }
+        });
+        joined(", ", phrases)
     }
 
     /// The partitions of a message, or its topics if it names no partition.
-    pub(super) fn subjects(self, message: &Digest) -> String {
+    pub(super) fn subjects(self, message: &Digest) -> Text {
         if message.partitions.is_empty() {
-            listed(&message.topics)
+            self.topics(&message.topics)
         } else {
             self.partitions(&message.partitions)
         }
     }
 
     /// The subjects of the request.
-    pub(super) fn asked(self) -> String {
+    pub(super) fn asked(self) -> Text {
         self.subjects(self.request)
     }
 
     /// `orders 0-1`, or `orders, 24 partitions`, for sorted `partitions`.
-    pub(super) fn partitions(self, partitions: &[Partition]) -> String {
-        let n_topics = partitions.chunk_by(|a, b| a.topic == b.topic).count();
-        let max_listed = match self.detail {
-            Detail::Full => MAX_LISTED,
-            Detail::Brief if n_topics == 1 => MAX_LISTED,
-            Detail::Brief | Detail::Gist => 1,
+    pub(super) fn partitions(self, partitions: &[Partition]) -> Text {
+        let n = partitions.len();
+        let is_one_topic = n_topics(partitions) == 1;
+        match (self.detail, partitions) {
+            (_, []) => Text::default(),
+            (Detail::Gist, [only]) => format!("partition {}", only.index).into(),
+            (Detail::Gist, _) => counted(n, "partition").into(),
+            (Detail::Full, _) if n <= MAX_LISTED => ranges(partitions),
+            (Detail::Brief, _) if n <= MAX_LISTED && is_one_topic => ranges(partitions),
+            (Detail::Terse, _) if n_runs(partitions) == 1 => ranges(partitions),
+            (Detail::Terse, _) => self.topics_of(partitions) + &*format!(" ({n})"),
+            _ => self.topics_of(partitions) + ", " + &*counted(n, "partition"),
+        }
+    }
+
+    /// Like [`Self::partitions`], where it matters which they are, as in an assignment.
+    pub(super) fn exact_partitions(self, partitions: &[Partition]) -> Text {
+        let is_short = n_topics(partitions) == 1 && n_runs(partitions) <= MAX_LISTED;
+        match self.detail {
+            Detail::Full => ranges(partitions),
+            Detail::Brief if is_short => ranges(partitions),
+            _ => self.partitions(partitions),
+        }
+    }
+
+    /// The first topic of sorted `partitions`, and the number of the others.
+    pub(super) fn topics_of(self, partitions: &[Partition]) -> Text {
+        let Some(first) = partitions.first().map(|it| it.topic.text("")) else {
+            return Text::default();
         };
-        let Some(Partition { topic, .. }) = partitions.get(max_listed).and(partitions.first())
-        else {
-            return ranges(partitions);
-        };
-        let topics = match (n_topics - 1, self.detail) {
-            (0, _) => topic.to_string(),
-            (n_more, Detail::Full) => format!("{topic} and {}", counted(n_more, "more topic")),
-            (n_more, _) => format!("{topic} +{n_more}"),
-        };
-        joined(", ", [topics, self.optional(counted(partitions.len(), "partition"))])
+        match (n_topics(partitions) - 1, self.detail) {
+            (_, Detail::Gist) => Text::default(),
+            (0, _) => first,
+            (n_more, Detail::Full) => first + " and " + &*counted(n_more, "more topic"),
+            (n_more, _) => first + &*format!(" +{n_more}"),
+        }
     }
 
     /// A few partitions with their offsets: `orders-0 at 23`, or `orders 0@23 1@19`. Another `word`
     /// than "at" is in both forms.
-    pub(super) fn offsets(self, partitions: &[Partition], word: &str) -> String {
-        if partitions.len() > MAX_LISTED || partitions.iter().any(|it| it.number.is_none()) {
+    pub(super) fn offsets(self, partitions: &[Partition], word: &str) -> Text {
+        let max_listed = if self.detail < Detail::Terse { MAX_LISTED } else { 1 };
+        if partitions.len() > max_listed || partitions.iter().any(|it| it.number.is_none()) {
             return self.partitions(partitions);
         }
-        let topics =
-            partitions.chunk_by(|a, b| a.topic == b.topic).map(|of_topic| match of_topic {
+        let topics = partitions.chunk_by(|a, b| a.topic == b.topic).map(|of_topic| {
+            let (subject, offsets) = match of_topic {
                 [Partition { number: Some(..0), .. }] => {
-                    format!("{} without offset", ranges(of_topic))
+                    (self.partitions(of_topic), "without offset".to_owned())
                 }
-                [only] => format!("{} {word} {}", ranges(of_topic), offset(only)),
-                [first, ..] if word == "at" => format!("{} {}", first.topic, pairs(of_topic)),
-                [first, ..] => format!("{} {word} {}", first.topic, pairs(of_topic)),
-                [] => String::new(),
-            });
+                [only] => (self.partitions(of_topic), format!("{word} {}", offset(only))),
+                _ if word == "at" => (self.topics_of(of_topic), pairs(of_topic)),
+                _ => (self.topics_of(of_topic), format!("{word} {}", pairs(of_topic))),
+            };
+            subject + " " + &*offsets
+        });
         joined(", ", topics)
     }
 
     /// The offsets in the response for a few partitions, without a topic that the request has named.
     /// A single one follows `noun`.
-    pub(super) fn answered_offsets(self, noun: &str) -> String {
+    pub(super) fn answered_offsets(self, noun: &str) -> Text {
         let answered = &self.response.partitions[..];
         let is_as_asked =
             self.request.topics.len() == 1 && are_same(&self.request.partitions, answered);
         match answered {
-            _ if answered.len() > MAX_LISTED => String::new(),
-            _ if answered.iter().any(|it| it.number.is_none()) => String::new(),
+            _ if answered.len() > MAX_LISTED => Text::default(),
+            _ if answered.iter().any(|it| it.number.is_none()) => Text::default(),
             _ if !is_as_asked => self.offsets(answered, "at"),
-            [Partition { number: Some(..0), .. }] => "no offset".to_owned(),
-            [only] => joined(" ", [noun.to_owned(), offset(only)]),
-            _ => pairs(answered),
+            [Partition { number: Some(..0), .. }] => "no offset".into(),
+            [only] => joined(" ", [noun, &offset(only)]),
+            _ => self.down_to(Detail::Brief, pairs(answered)),
         }
     }
 
     /// The length of the response's array at `path`, as in `5 groups`.
-    pub(super) fn count(self, path: &str, noun: &str) -> String {
-        amount(self.response.len(path).unwrap_or(0), noun)
+    pub(super) fn count(self, path: &str, noun: &str) -> Text {
+        amount(self.response.len(path).unwrap_or(0), noun).into()
+    }
+
+    /// The groups or transactional ids of a request, unless the line's one name is a topic.
+    pub(super) fn owners<'n>(self, noun: &str, ids: impl IntoIterator<Item = &'n str>) -> Text {
+        let has_topic = !self.request.topics.is_empty() || !self.response.topics.is_empty();
+        self.down_to(if has_topic { Detail::Brief } else { Detail::Gist }, self.names(noun, ids))
+    }
+
+    /// The group of the request.
+    pub(super) fn group(self) -> Text {
+        self.owners("group", self.request.fields.text("GroupId"))
     }
 
     /// The group of the request, followed by `details`.
-    pub(super) fn about_group(self, details: String) -> String {
-        joined(": ", [self.request.text("GroupId"), details])
+    pub(super) fn about_group(self, details: Text) -> Text {
+        joined(": ", [self.group(), details])
     }
 
     /// The group, or else a topic or partition, of a request that is cut.
-    pub(super) fn first_subject(self) -> String {
-        let group = self.messages.read(Direction::Request, &["GroupId"]).text("GroupId");
+    pub(super) fn first_subject(self) -> Text {
+        let start = self.messages.read(Direction::Request, &["GroupId"]);
         let subject = match self.request.partitions.get(..1) {
-            _ if !group.is_empty() => group,
-            Some(first) => ranges(first),
-            None => listed(self.request.topics.first()),
+            _ if !start.text("GroupId").is_empty() => self.name(start.text("GroupId")),
+            Some(first) => self.partitions(first),
+            None => self.topics(self.request.topics.get(..1).unwrap_or_default()),
         };
         if subject.is_empty() { subject } else { subject + ", …" }
     }
 }
 
+fn n_topics(partitions: &[Partition]) -> usize {
+    partitions.chunk_by(|a, b| a.topic == b.topic).count()
+}
+
+/// The number of ranges such as `0-11` that sorted `partitions` form.
+fn n_runs(partitions: &[Partition]) -> usize {
+    partitions.chunk_by(|a, b| a.topic == b.topic && a.index.abs_diff(b.index) == 1).count()
+}
+
 /// All of the sorted `partitions`, as in `audit-1, orders 0-19`.
-pub(super) fn ranges(partitions: &[Partition]) -> String {
-    let topics = partitions.chunk_by(|a, b| a.topic == b.topic).filter_map(|of_topic| {
-        let topic = of_topic.first()?.topic.to_string();
-        Some(partition_list(of_topic.iter().map(|it| (topic.as_str(), it.index))))
+fn ranges(partitions: &[Partition]) -> Text {
+    let topics = partitions.chunk_by(|a, b| a.topic == b.topic).map(|of_topic| match of_topic {
+        [] => Text::default(),
+        [only] => only.topic.text(&format!("-{}", only.index)),
+        [first, ..] => {
+            first.topic.text("") + " " + &*event::ranges(of_topic.iter().map(|it| it.index))
+        }
     });
     joined(", ", topics)
 }
 
 /// `0@23 1@19`
 fn pairs(partitions: &[Partition]) -> String {
-    joined(" ", partitions.iter().map(|it| format!("{}@{}", it.index, offset(it))))
+    joined(" ", partitions.iter().map(|it| format!("{}@{}", it.index, offset(it)))).into()
 }
 
 fn offset(partition: &Partition) -> String {
@@ -148,19 +249,25 @@ fn offset(partition: &Partition) -> String {
 }
 
 /// The parts that are not empty, with `separator` between them.
-pub(super) fn joined(separator: &str, parts: impl IntoIterator<Item = String>) -> String {
-    let parts = parts.into_iter().filter(|part| !part.is_empty());
-    parts.reduce(|text, part| text + separator + &part).unwrap_or_default()
+pub(super) fn joined(separator: &str, parts: impl IntoIterator<Item = impl Into<Text>>) -> Text {
+    let parts = parts.into_iter().map(Into::into).filter(|part: &Text| !part.is_empty());
+    parts.reduce(|text, part| text + separator + part).unwrap_or_default()
 }
 
-/// `text` if the `condition` holds.
-pub(super) fn when(condition: bool, text: &str) -> String {
-    if condition { text.to_owned() } else { String::new() }
+/// `words` if the `condition` holds.
+pub(super) fn when(condition: bool, words: &str) -> Text {
+    if condition { words.into() } else { Text::default() }
 }
 
 /// `text`, or `otherwise` if it is empty.
-pub(super) fn or(text: String, otherwise: &str) -> String {
-    if text.is_empty() { otherwise.to_owned() } else { text }
+pub(super) fn or(text: impl Into<Text>, otherwise: &str) -> Text {
+    Some(text.into()).filter(|text| !text.is_empty()).unwrap_or_else(|| otherwise.into())
+}
+
+/// `word` and `text`, unless that is empty.
+pub(super) fn after(word: &str, text: impl Into<Text>) -> Text {
+    let text = text.into();
+    if text.is_empty() { text } else { Text::from(word) + " " + text }
 }
 
 /// A number of things: `no records`, `1 record` or `3 records`.
@@ -169,26 +276,42 @@ pub(super) fn amount(n: usize, noun: &str) -> String {
 }
 
 /// `label` and the number, unless that is absent or negative, which stands for none.
-pub(super) fn numbered(label: &str, number: Option<i64>) -> String {
-    number.filter(|&number| number >= 0).map(|it| format!("{label} {it}")).unwrap_or_default()
+pub(super) fn numbered(label: &str, number: Option<i64>) -> Text {
+    let number = number.filter(|&number| number >= 0);
+    number.map(|it| format!("{label} {it}").into()).unwrap_or_default()
 }
 
-/// A few distinct names in ascending order, or else the first and the number of the others.
-pub(super) fn listed<T: Display + Ord>(names: impl IntoIterator<Item = T>) -> String {
-    let names = BTreeSet::from_iter(names);
-    match names.first() {
-        Some(first) if names.len() > MAX_LISTED => format!("{first} and {} more", names.len() - 1),
-        _ => joined(", ", names.iter().map(T::to_string)),
+/// The distinct `items` in ascending order.
+pub(super) fn sorted(items: impl IntoIterator<Item = impl Into<Text>>) -> Vec<Text> {
+    let mut items = Vec::<Text>::from_iter(items.into_iter().map(Into::into));
+    items.sort_by(|a, b| a.as_str().cmp(b.as_str()));
+    items.dedup();
+    items
+}
+
+/// A few distinct items in ascending order, or else the first and the number of the others.
+pub(super) fn listed(items: impl IntoIterator<Item = impl Into<Text>>) -> Text {
+    first_few(sorted(items))
+}
+
+fn first_few(mut items: Vec<Text>) -> Text {
+    match items.len() {
+        ..=MAX_LISTED => joined(", ", items),
+        n => and_more(items.swap_remove(0), n - 1),
     }
 }
 
+fn and_more(first: Text, n_more: usize) -> Text {
+    if n_more == 0 { first } else { first + &*format!(" and {n_more} more") }
+}
+
 /// `task a`, `tasks a, b` or `5 tasks`; empty if there is none.
-pub(super) fn labelled<T: Display + Ord>(noun: &str, names: impl IntoIterator<Item = T>) -> String {
-    let names = BTreeSet::from_iter(names);
-    match names.len() {
-        0 => String::new(),
-        1 => format!("{noun} {}", listed(names)),
-        2..=MAX_LISTED => format!("{noun}s {}", listed(names)),
-        n => counted(n, noun),
+pub(super) fn labelled<T: Display + Ord>(noun: &str, items: impl IntoIterator<Item = T>) -> Text {
+    let items = BTreeSet::from_iter(items);
+    let list = || joined(", ", items.iter().map(T::to_string));
+    match items.len() {
+        ..=1 => after(noun, list()),
+        2..=MAX_LISTED => after(&format!("{noun}s"), list()),
+        n => counted(n, noun).into(),
     }
 }

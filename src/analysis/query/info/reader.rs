@@ -21,8 +21,16 @@ use crate::protocol::wire::{BufferId, Span};
 pub(super) type Paths = &'static [&'static str];
 
 /// The strings that say what a struct is about, besides those that have a role.
-const SUBJECTS: [&str; 7] =
-    ["CoordinatorKeys", "EntityName", "Feature", "GroupId", "Key", "ResourceName", "User"];
+const SUBJECTS: [&str; 8] = [
+    "CoordinatorKeys",
+    "EntityName",
+    "Feature",
+    "GroupId",
+    "Key",
+    "LogDir",
+    "ResourceName",
+    "User",
+];
 
 /// The longest encoding of an array's length.
 const MAX_LENGTH_BYTES: usize = 5;
@@ -229,16 +237,20 @@ impl Reader<'_> {
                 self.set_topic(node, topic);
             }
             (Role::Partition, Value::Int32(index), Subject::Topic(topic)) => {
-                let partition =
-                    Partition { topic: topic.clone(), index, number: None, has_records: false };
+                let partition = Partition::new(topic.clone(), index);
                 if node.index.is_none() {
                     level.subject = Subject::Partition(topic.clone(), index);
                 }
                 self.digest.partitions.push(partition);
                 return true;
             }
-            (Role::ErrorCode, Value::Int16(code), _) if reads_all && code != 0 => {
-                level.errors.push(code);
+            (Role::ErrorCode, Value::Int16(code), subject) if reads_all && code != 0 => {
+                match (name, subject) {
+                    ("TopicConfigErrorCode", Subject::Topic(topic)) => {
+                        self.digest.failures.push((code, Subject::TopicConfigs(topic.clone())));
+                    }
+                    _ => level.errors.push(code),
+                }
             }
             (role, Value::String(bytes, _), _)
                 if reads_all
@@ -251,6 +263,19 @@ impl Reader<'_> {
             _ => {}
         }
         false
+    }
+
+    /// What a compound in the innermost one is about, until it names something.
+    fn inherited_subject(&self, node: &Node) -> Subject {
+        let Some(outer) = self.levels.last() else {
+            return Subject::Request;
+        };
+        match (&outer.subject, outer.node.shape, node.index) {
+            (Subject::Request, Shape::Array { len: Some(len), .. }, Some(position)) => {
+                Subject::Element { position, len }
+            }
+            (subject, ..) => subject.clone(),
+        }
     }
 
     /// The partition that the innermost compound belongs to.
@@ -282,6 +307,12 @@ impl Reader<'_> {
             (_, Shape::Header { .. }) => self.wants_content && self.levels.len() > 1,
             (_, Shape::Content { .. }) if self.paths.is_none() => false,
             (_, Shape::Array { of, len }) => {
+                if len.is_some()
+                    && place.paths != 0
+                    && let Some(partition) = self.partition()
+                {
+                    partition.brokers.get_or_insert_default();
+                }
                 (self.end == usize::MAX || at + MAX_LENGTH_BYTES <= self.end)
                     && self.array(place, of, len)
             }
@@ -305,7 +336,7 @@ impl Sink for Reader<'_> {
             node: Node { shape, ..*node },
             place,
             is_collected: false,
-            subject: self.levels.last().map(|outer| outer.subject.clone()).unwrap_or_default(),
+            subject: self.inherited_subject(node),
             has_own_topic: false,
             errors: Vec::new(),
         });
@@ -345,9 +376,19 @@ impl Sink for Reader<'_> {
             _ if self.paths.is_none() || self.place_of(node).paths == 0 => {}
             _ => match (self.partition(), value) {
                 (Some(partition), Value::Int64(number)) => {
-                    partition.number.get_or_insert(number);
+                    match partition.number {
+                        None => partition.number = Some(number),
+                        Some(_) => partition.next_number = partition.next_number.or(Some(number)),
+                    }
                     self.digest.number_node.get_or_insert(*node);
                 }
+                (Some(partition), Value::Int32(id))
+                    if node.index.is_some() || node.name == "BrokerId" =>
+                {
+                    partition.brokers.get_or_insert_default().push(id);
+                }
+                // It stands for no broker or epoch, and most partitions have it.
+                (Some(_), Value::Int32(-1)) => {}
                 _ => self.collect(node, value, span),
             },
         }

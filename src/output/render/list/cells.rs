@@ -5,8 +5,8 @@ use std::{io::Write, net::IpAddr};
 use serde_json::Value as Json;
 
 use crate::analysis::model::{
-    DEFAULT_COLUMNS, ExchangeField as F, ExchangeFields, FieldValue, escape_str, escape_unquoted,
-    is_plain, push_error,
+    DEFAULT_COLUMNS, ExchangeField as F, ExchangeFields, FieldValue, Text, escape_str,
+    escape_unquoted, is_plain, push_error,
 };
 use crate::analysis::query::{Bodies, Column, ColumnSource, Info, default_columns};
 use crate::output::render::text::{push_integer, push_latency, push_spaces, push_time_of_day};
@@ -86,11 +86,10 @@ impl<'a> RowCells<'a> {
     }
 }
 
-/// The escaped cell of the `info` column, and its forms for ever narrower widths.
-pub(crate) fn info_forms(fields: ExchangeFields<'_>) -> [String; 3] {
-    let info = Info::of(fields);
-    let [brief, gist] = info.short_forms();
-    [info.text(), brief, gist].map(|text| escape_str(&text))
+/// The escaped forms of the `info` column, for ever narrower widths.
+pub(crate) fn info_forms(fields: ExchangeFields<'_>) -> Vec<Text> {
+    let forms = Info::of(fields).forms();
+    Vec::from_iter(forms.iter().map(|form| form.map(|_, text| escape_str(text))))
 }
 
 /// Appends the cell for one of the default columns, or nothing for any other field.

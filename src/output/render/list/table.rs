@@ -11,7 +11,7 @@ use super::{
     cache::{ColumnGroup, table_key},
     cells::{RowCells, info_forms, push_exchange_latency, push_exchange_number, push_sizes},
 };
-use crate::analysis::model::{ExchangeField as F, ExchangeFields, RecordField};
+use crate::analysis::model::{ExchangeField as F, ExchangeFields, RecordField, Text};
 use crate::analysis::query::{Column, ListColumn, dated_columns, default_columns};
 use crate::output::render::{
     names::Names,
@@ -64,6 +64,8 @@ pub struct ColumnTable {
     /// The headings of the dropped columns.
     omitted: Vec<String>,
     names: Arc<Names>,
+    /// Whether `info` is narrower than its widest cell, and so has labels in place of long names.
+    is_info_narrowed: bool,
 }
 
 impl ColumnTable {
@@ -79,6 +81,7 @@ impl ColumnTable {
             is_chosen,
             omitted: Vec::new(),
             names: Arc::default(),
+            is_info_narrowed: false,
         }
     }
 
@@ -130,7 +133,10 @@ impl ColumnTable {
         let info_width = info_idx.and_then(|idx| self.spacing.max_width.and(self.widths.get(idx)));
         let fitted_info = info_width.map(|&width| {
             let forms = info_forms(ExchangeFields { session, index, exchange });
-            self.names.fit_longest(&forms.each_ref().map(String::as_str), width).into_owned()
+            match forms.first().map(Text::as_str) {
+                Some(whole) if !self.is_info_narrowed && whole.width() <= width => whole.to_owned(),
+                _ => self.names.cell(&forms, width),
+            }
         });
         self.push_row(out, index, exchange, |out, column| match &fitted_info {
             Some(text) if column.is_info() => out.extend_from_slice(text.as_bytes()),
@@ -167,7 +173,11 @@ impl ColumnTable {
         let is_whole = |column: &Column| {
             matches!(column.field(), Some(F::Client | F::Server)) || column.is_time()
         };
-        self.widths = self.spacing.fit(columns, &mut self.widths, droppable, omitted, is_whole);
+        let mut measured = std::mem::take(&mut self.widths);
+        self.widths = self.spacing.fit(columns, &mut measured, droppable, omitted, is_whole);
+        let info_idx = self.columns.iter().position(Column::is_info);
+        self.is_info_narrowed |=
+            info_idx.is_some_and(|idx| self.widths.get(idx) < measured.get(idx));
         if let Some(session) = session.filter(|_| self.spacing.max_width.is_some()) {
             self.names = Arc::new(Names::of_capture(session, index));
         }

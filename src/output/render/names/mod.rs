@@ -4,6 +4,7 @@
 //! Invariant: a short name depends only on the width and on the names in the capture, and two names
 //! have the same one only if the width is too small to tell them apart.
 
+mod cell;
 mod labels;
 mod pieces;
 mod scan;

@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 use uuid::Uuid;
 
 use super::Names;
-use crate::protocol::explain::base64;
+use crate::{analysis::model::Text, protocol::explain::base64};
 
 const WORDS: [&str; 14] = [
     "orders",
@@ -190,4 +190,94 @@ fn thousands_of_similar_names_stay_distinct() {
     let topics = BTreeSet::from_iter((0..2_100).map(name));
     let names = names_of(&[&topics]);
     assert_eq!(BTreeSet::from_iter(topics.iter().map(|it| names.fit(it, 22))).len(), 2_100);
+}
+
+/// The forms of a write of `n_records` to a partition.
+fn write_forms(topic: &str, index: i32, n_records: u32) -> [Text; 4] {
+    let count = format!("{n_records} records");
+    let to = |suffix: &str| Text::name(topic) + suffix + ": " + count.as_str();
+    let partition = format!("-{index}");
+    [to(&partition) + " → offset 4185219837", to(&partition), to(""), count.as_str().into()]
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(48))]
+
+    #[test]
+    fn other_names_change_no_facts_of_a_cell(
+        topics in convention(),
+        mut others in convention(),
+        (index, n_records) in (0..200_i32, 1..2000_u32),
+    ) {
+        others.extend([n_records.to_string(), index.to_string(), "records".into(), "offset".into()]);
+        let topic = topics.last().unwrap();
+        let forms = write_forms(topic, index, n_records);
+        let [alone, crowded] = [names_of(&[&topics]), names_of(&[&(&topics | &others), &others])];
+        for width in 12..90 {
+            let [first, second] = [&alone, &crowded].map(|names| {
+                let cell = names.cell(&forms, width);
+                let (place, facts) = cell.rsplit_once(": ").unwrap_or(("", &cell));
+                (cell.width() <= width, place.is_empty(), facts.to_owned())
+            });
+            prop_assert!(first.0 && first.2.starts_with(&format!("{n_records} records")), "{:?}", first);
+            prop_assert_eq!(first, second);
+        }
+    }
+
+    #[test]
+    fn a_name_has_one_label_in_a_column(topics in convention(), width in 21..90_usize) {
+        let (names, topic) = (names_of(&[&topics]), topics.last().unwrap());
+        let labels = ["", ";", ";1234567", ";123456789012345"].into_iter().filter_map(|facts| {
+            let cell = names.cell(&[Text::name(topic) + facts, "absent".into()], width);
+            Some(cell.strip_suffix(facts)?.to_owned())
+        });
+        prop_assert_eq!(BTreeSet::from_iter(labels).len(), 1);
+    }
+}
+
+#[test]
+fn a_cell_marks_the_name_as_inferred_and_drops_details_from_the_right() {
+    let names = Names::new([TOPICS.into()]);
+    let forms = [
+        Text::inferred_name(TOPICS[3], "-7") + ": 3 records → offset 690401302",
+        Text::inferred_name(TOPICS[3], "-7") + ": 3 records",
+        Text::inferred_name(TOPICS[3], "") + ": 3 records",
+        "3 records".into(),
+    ];
+    assert_eq!(
+        names.cell(&forms, 66),
+        "…eu-west-1.payments.captures.v2?-7: 3 records → offset 690401302"
+    );
+    assert_eq!(names.cell(&forms, 40), "…payments.captures.v2?-7: 3 records");
+    assert_eq!(names.cell(&forms, 38), "…payments.captures.v2?: 3 records");
+    assert_eq!(names.cell(&forms, 20), "3 records");
+    assert_eq!(names.cell(&forms, 6), "3 rec…");
+}
+
+#[test]
+fn idle_topics_take_no_word_from_those_in_use() {
+    let idle = Vec::from_iter((0..300).map(|n| {
+        format!(
+            "prod.eu-west-{}.{}.{}.v{}",
+            n % 3,
+            WORDS[n / 3 % 4],
+            ["captures", "authorizations"][n / 12 % 2],
+            n / 24
+        )
+    }));
+    let idle = Vec::from_iter(idle.iter().map(String::as_str));
+    let alone = Names::new([TOPICS.into()]);
+    let listed = Names::with_idle([TOPICS.into()], [idle.clone()]);
+    for width in 16..40 {
+        assert_eq!(TOPICS.map(|it| listed.fit(it, width)), TOPICS.map(|it| alone.fit(it, width)));
+    }
+    let all = BTreeSet::from_iter(idle.into_iter().chain(TOPICS));
+    assert_eq!(BTreeSet::from_iter(all.iter().map(|it| listed.fit(it, 28))).len(), all.len());
+}
+
+#[test]
+fn no_cell_with_text_is_blank_or_only_an_ellipsis() {
+    assert_eq!(Names::NONE.fit("[2001:db8:4:7:a1b2:c3d4:e5f6:17]:9092", 16), "…:e5f6:17]:9092");
+    assert_eq!(Names::NONE.fit(&"billing-".repeat(70), 12), "billing-bil…");
+    assert_eq!(Names::NONE.fit("4185219837.5", 8), "…");
 }

@@ -2,6 +2,7 @@
 //! a worker thread computes.
 
 mod column;
+mod info;
 mod layout;
 
 use std::collections::HashMap;
@@ -12,6 +13,7 @@ use crate::analysis::{model::ExchangeField as F, query::INFO};
 use crate::tui::{Row, source::BATCH_COLUMNS};
 
 use column::{ListColumn, MAX_WIDTH, MIN_WIDTH};
+use info::InfoCache;
 pub(crate) use layout::ColumnLayout;
 
 /// Maximum number of cached rows. At 1 kB per row this is a few tens of megabytes.
@@ -22,7 +24,7 @@ const MAX_CACHED_ROWS: usize = 20_000;
 struct ComputedCells {
     /// The message sizes at the time of computation. They change when a response arrives.
     sizes: String,
-    /// One cell per computed column, in column order, and then the short forms of `info`.
+    /// One cell per computed column, in column order.
     texts: Vec<String>,
 }
 
@@ -37,6 +39,7 @@ pub(crate) struct Columns {
     computed: HashMap<usize, ComputedCells>,
     /// The most recently requested exchanges, with their message sizes.
     requested: Vec<(usize, String)>,
+    pub info: InfoCache,
 }
 
 impl Default for Columns {
@@ -47,7 +50,14 @@ impl Default for Columns {
 
 impl Columns {
     fn new(all: Vec<ListColumn>) -> Columns {
-        Columns { all, cursor: 0, scroll: None, computed: HashMap::new(), requested: Vec::new() }
+        Columns {
+            all,
+            cursor: 0,
+            scroll: None,
+            computed: HashMap::new(),
+            requested: Vec::new(),
+            info: InfoCache::default(),
+        }
     }
 
     /// The columns for the batches of `n_partitions` partitions.
@@ -189,14 +199,17 @@ impl Columns {
         computed.texts.get(nth).map(String::as_str)
     }
 
-    /// The `info` of an exchange, and its forms for ever narrower widths. There are none while they are
-    /// being computed; `None` without that column.
-    pub(crate) fn info_forms(&self, exchange: usize) -> Option<Vec<&str>> {
-        let computed = || self.all.iter().filter(|column| column.is_computed());
-        let nth = computed().position(|column| column.name == INFO)?;
-        let texts = self.computed.get(&exchange).map_or(&[][..], |cells| &cells.texts);
-        let forms = texts.get(nth).into_iter().chain(texts.iter().skip(computed().count()));
-        Some(Vec::from_iter(forms.map(String::as_str)))
+    /// The position of `info` among the computed columns; `None` without that column.
+    pub(crate) fn info_position(&self) -> Option<usize> {
+        self.all.iter().filter(|column| column.is_computed()).position(|it| it.name == INFO)
+    }
+
+    /// The whole `info` of an exchange, which is empty while it is being computed; `None` without
+    /// that column.
+    pub(crate) fn info_text(&self, exchange: usize) -> Option<&str> {
+        let nth = self.info_position()?;
+        let text = self.computed.get(&exchange).and_then(|cells| cells.texts.get(nth));
+        Some(text.map_or("", String::as_str))
     }
 
     /// Widens the automatic widths for `rows`.
@@ -240,6 +253,7 @@ impl Columns {
     pub(crate) fn forget_cells(&mut self) {
         self.computed.clear();
         self.requested.clear();
+        self.info = InfoCache::default();
     }
 
     /// Stores computed cells, unless the columns have changed since they were requested.

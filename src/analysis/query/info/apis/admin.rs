@@ -1,8 +1,13 @@
 //! The APIs that administer topics, replicas, configurations and quotas.
 
+use std::collections::BTreeMap;
+
 use super::{Entry, answers, asks, names_subjects};
-use crate::analysis::history::fields::Fields;
-use crate::analysis::query::info::phrases::{Sides, joined, listed, or, when};
+use crate::analysis::query::info::{
+    digest::Partition,
+    phrases::{Detail, MAX_LISTED, Sides, after, joined, listed, or, sorted, when},
+};
+use crate::analysis::{history::fields::Fields, model::Text};
 use crate::protocol::event::counted;
 use crate::protocol::schema::ApiKey;
 
@@ -36,11 +41,7 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
             let kind = or(it.request.text("ElectionType"), "preferred");
             joined(": ", [kind, subjects_or_all(it, "TopicPartitions")])
         }),
-        ApiKey::ALTER_PARTITION_REASSIGNMENTS => asks(&["Topics.Partitions.Replicas"], |it| {
-            // A null list of replicas cancels a reassignment.
-            let cancels = it.request.len("Topics.Partitions.Replicas").is_none();
-            joined(" ", [when(cancels && !it.request.partitions.is_empty(), "cancel"), it.asked()])
-        }),
+        ApiKey::ALTER_PARTITION_REASSIGNMENTS => asks(&["Topics.Partitions.Replicas"], reassign),
         ApiKey::LIST_PARTITION_REASSIGNMENTS => {
             asks(&["Topics.PartitionIndexes"], |it| subjects_or_all(it, "Topics"))
                 .answers(&["Topics.Partitions"], |it| it.count("Topics.Partitions", "reassignment"))
@@ -79,67 +80,113 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
 }
 
 /// The string field `name`; empty if it is null or absent.
-pub(super) fn text(row: &Fields, name: &str) -> String {
-    row.text(name).unwrap_or_default().to_owned()
+pub(super) fn text<'r>(row: &'r Fields, name: &str) -> &'r str {
+    row.text(name).unwrap_or_default()
+}
+
+/// A null list of replicas cancels a reassignment.
+fn reassign(it: Sides<'_>) -> Text {
+    let partitions = it.request.partitions.iter().cloned();
+    let (moved, cancelled): (Vec<_>, Vec<_>) = partitions.partition(|it| it.brokers.is_some());
+    joined(", ", [with_brokers(it, &moved, "replicas"), after("cancel", it.partitions(&cancelled))])
+}
+
+/// `orders 0-1 to replicas 4,5`. Many different lists of brokers are left out.
+pub(super) fn with_brokers(it: Sides<'_>, partitions: &[Partition], noun: &str) -> Text {
+    let mut by_brokers: BTreeMap<&[i32], Vec<Partition>> = BTreeMap::new();
+    for partition in partitions {
+        let brokers = partition.brokers.as_deref().unwrap_or_default();
+        by_brokers.entry(brokers).or_default().push(partition.clone());
+    }
+    if by_brokers.len() > if it.detail < Detail::Terse { MAX_LISTED } else { 1 } {
+        return it.partitions(partitions);
+    }
+    let phrases = by_brokers.into_iter().map(|(brokers, partitions)| {
+        let brokers = joined(",", brokers.iter().map(i32::to_string));
+        joined(" to ", [it.partitions(&partitions), after(noun, brokers)])
+    });
+    joined(", ", phrases)
 }
 
 /// `change`, marked if the request only validates it.
-fn validated(it: Sides<'_>, change: String) -> String {
+fn validated(it: Sides<'_>, change: Text) -> Text {
     let is_dry_run = it.request.is_set("ValidateOnly") || it.request.is_set("validateOnly");
     joined(" ", [when(is_dry_run, "validate"), change])
 }
 
 /// The partitions in the array at `path`, which is null for all.
-fn subjects_or_all(it: Sides<'_>, path: &str) -> String {
-    it.request.len(path).map_or_else(|| "all partitions".to_owned(), |_| it.asked())
+fn subjects_or_all(it: Sides<'_>, path: &str) -> Text {
+    it.request.len(path).map_or_else(|| "all partitions".into(), |_| it.asked())
 }
 
 /// Each topic, with the number of partitions in `field` unless that is left to the broker.
-fn topic_sizes(it: Sides<'_>, field: &str) -> String {
+fn topic_sizes(it: Sides<'_>, field: &str) -> Text {
     let topics = it.request.rows("Topics").into_iter().map(|row| {
         let size = row.int(field).filter(|&size| size >= 0);
         let size = size.map(|size| format!("({})", counted(size, "partition")));
-        joined(" ", [text(row, "Name"), size.unwrap_or_default()])
+        joined(
+            " ",
+            [Text::name(text(row, "Name")), it.down_to(Detail::Brief, size.unwrap_or_default())],
+        )
     });
-    validated(it, listed(topics))
+    validated(it, it.several("topic", sorted(topics)))
 }
 
-fn resources(it: Sides<'_>) -> String {
+fn resources(it: Sides<'_>) -> Text {
     let rows = it.request.rows("Resources").into_iter();
-    listed(rows.map(|row| joined(" ", [text(row, "ResourceType"), text(row, "ResourceName")])))
+    let resources = rows.map(|row| named(text(row, "ResourceType"), text(row, "ResourceName")));
+    it.several("resource", sorted(resources))
+}
+
+/// `topic orders`
+fn named(kind: &str, name: &str) -> Text {
+    joined(" ", [kind.into(), Text::name(name)])
 }
 
 /// The configurations are named only if they belong to one resource.
-fn alter_configs(it: Sides<'_>) -> String {
+fn alter_configs(it: Sides<'_>) -> Text {
     let rows = it.request.rows("Resources.Configs").into_iter();
     let rows = rows.filter(|_| it.request.len("Resources") == Some(1));
-    let changes = rows.map(|row| joined(" ", [text(row, "ConfigOperation"), text(row, "Name")]));
-    validated(it, joined(": ", [resources(it), listed(changes)]))
+    let changes = rows.map(|row| (text(row, "ConfigOperation").into(), text(row, "Name").into()));
+    validated(it, joined(": ", [resources(it), it.changes("config", changes.collect())]))
 }
 
-fn alter_quotas(it: Sides<'_>) -> String {
-    let entries = it.request.rows("Entries").into_iter().map(|entry| {
-        let entity = entry.rows("Entity").map(|row| match row.text("EntityName") {
-            Some(name) => format!("{} {name}", text(row, "EntityType")),
-            None => format!("default {}", text(row, "EntityType")),
+/// The quotas of many entities are only counted.
+fn alter_quotas(it: Sides<'_>) -> Text {
+    let entity = |entry: &Fields| {
+        listed(entry.rows("Entity").map(|row| match row.text("EntityName") {
+            Some(name) => named(text(row, "EntityType"), name),
+            None => after("default", text(row, "EntityType")),
+        }))
+    };
+    let change = |row: &Fields| match row.flag("Remove") {
+        Some(true) => ("remove".into(), text(row, "Key").into()),
+        _ => ("set".into(), joined(" to ", [text(row, "Key"), text(row, "Value")])),
+    };
+    let entries = it.request.rows("Entries");
+    if entries.len() <= MAX_LISTED && it.detail < Detail::Terse {
+        let entries = entries.into_iter().map(|entry| {
+            joined(
+                ": ",
+                [entity(entry), it.changes("quota", entry.rows("Ops").map(change).collect())],
+            )
         });
-        let changes = entry.rows("Ops").map(|row| match row.flag("Remove") {
-            Some(true) => format!("remove {}", text(row, "Key")),
-            _ => format!("set {} to {}", text(row, "Key"), text(row, "Value")),
-        });
-        joined(": ", [listed(entity), listed(changes)])
-    });
-    validated(it, listed(entries))
+        return validated(it, listed(entries));
+    }
+    let entities = it.several("entity", sorted(entries.into_iter().map(entity)));
+    let changes = it.request.rows("Entries.Ops").into_iter().map(change);
+    let counts = Sides { detail: Detail::Gist, ..it }.changes("quota", changes.collect());
+    validated(it, joined(": ", [entities, counts]))
 }
 
-fn describe_quotas(it: Sides<'_>) -> String {
+fn describe_quotas(it: Sides<'_>) -> Text {
     listed(it.request.rows("Components").into_iter().map(|row| match row.text("Match") {
-        Some(name) => format!("{} {name}", text(row, "EntityType")),
-        None => format!("{} {}", text(row, "MatchType"), text(row, "EntityType")),
+        Some(name) => named(text(row, "EntityType"), name),
+        None => joined(" ", [text(row, "MatchType"), text(row, "EntityType")]),
     }))
 }
 
-fn update_features(it: Sides<'_>) -> String {
+fn update_features(it: Sides<'_>) -> Text {
     let updates = it.request.rows("FeatureUpdates").into_iter().map(|row| {
         format!("{} to level {}", text(row, "Feature"), row.int("MaxVersionLevel").unwrap_or(0))
     });

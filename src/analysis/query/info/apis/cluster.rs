@@ -1,8 +1,8 @@
 //! The APIs that describe a cluster, and those between its brokers and controllers.
 
-use super::{Entry, answers, asks, names_subjects};
-use crate::analysis::history::fields::Fields;
-use crate::analysis::query::info::phrases::{Sides, joined, listed, numbered, or, when};
+use super::{Entry, admin::with_brokers, answers, asks, names_subjects};
+use crate::analysis::query::info::phrases::{Detail, Sides, joined, listed, numbered, or, when};
+use crate::analysis::{history::fields::Fields, model::Text};
 use crate::protocol::event::counted;
 use crate::protocol::schema::ApiKey;
 
@@ -19,13 +19,13 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
         ApiKey::METADATA => {
             asks(&["Topics.Name"], metadata).answers(&["Brokers", "Topics.Partitions"], cluster)
         }
-        ApiKey::DESCRIBE_TOPIC_PARTITIONS => {
-            asks(&["Topics.Name"], |it| or(it.asked(), "all topics"))
-                .answers(&["Topics.Partitions"], |it| it.count("Topics.Partitions", "partition"))
-        }
+        ApiKey::DESCRIBE_TOPIC_PARTITIONS => asks(&["Topics.Name"], |it| {
+            if it.request.topics.is_empty() { "all topics".into() } else { it.asked() }
+        })
+        .answers(&["Topics.Partitions"], |it| it.count("Topics.Partitions", "partition")),
         ApiKey::DESCRIBE_CLUSTER => answers(&["EndpointType", "Brokers"], |it| {
             let endpoints = or(it.response.text("EndpointType"), "brokers");
-            it.count("Brokers", endpoints.strip_suffix('s').unwrap_or("node"))
+            it.count("Brokers", endpoints.as_str().strip_suffix('s').unwrap_or("node"))
         }),
         ApiKey::GET_TELEMETRY_SUBSCRIPTIONS => {
             answers(&["RequestedMetrics"], |it| it.count("RequestedMetrics", "metric subscription"))
@@ -73,7 +73,10 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
             .answers(&["Topics.Partitions.LeaderId", "Topics.Partitions.LeaderEpoch"], |it| {
                 leader(it.response.rows("Topics.Partitions"))
             }),
-        ApiKey::ALTER_PARTITION => names_subjects(&["Topics.Partitions.PartitionIndex"]),
+        ApiKey::ALTER_PARTITION => asks(
+            &["Topics.Partitions.NewIsr", "Topics.Partitions.NewIsrWithEpochs.BrokerId"],
+            |it| with_brokers(it, &it.request.partitions, "ISR"),
+        ),
         ApiKey::FETCH_SNAPSHOT => names_subjects(&["Topics.Partitions.Partition"]),
         ApiKey::LEADER_AND_ISR | ApiKey::UPDATE_METADATA => names_subjects(&[
             "UngroupedPartitionStates.PartitionIndex",
@@ -88,43 +91,44 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
     })
 }
 
-fn metadata(it: Sides<'_>) -> String {
+fn metadata(it: Sides<'_>) -> Text {
     match (it.request.len("Topics"), it.messages.row.exchange.api) {
         // Version 0 has no null array.
-        (None, _) | (Some(0), Some((_, 0))) => "all topics".to_owned(),
-        (Some(0), _) => "no topics".to_owned(),
+        (None, _) | (Some(0), Some((_, 0))) => "all topics".into(),
+        (Some(0), _) => "no topics".into(),
         _ => it.asked(),
     }
 }
 
-fn cluster(it: Sides<'_>) -> String {
+fn cluster(it: Sides<'_>) -> Text {
     let count = |path, noun| {
         it.response.len(path).filter(|&n| n > 0).map(|n| counted(n, noun)).unwrap_or_default()
     };
     let (brokers, partitions) =
         (count("Brokers", "broker"), count("Topics.Partitions", "partition"));
     if it.request.topics.is_empty() {
-        joined(", ", [brokers, count("Topics", "topic"), it.optional(partitions)])
+        joined(", ", [brokers.into(), count("Topics", "topic").into(), it.optional(partitions)])
     } else {
-        joined(", ", [it.optional(brokers), partitions])
+        // The topic is the news.
+        joined(", ", [it.optional(brokers), it.down_to(Detail::Brief, partitions)])
     }
 }
 
-fn heartbeat(Sides { request, .. }: Sides<'_>) -> String {
+fn heartbeat(Sides { request, .. }: Sides<'_>) -> Text {
     let broker = numbered("broker", request.int("BrokerId"));
     let offset = numbered("at offset", request.int("CurrentMetadataOffset"));
     let shutdown = when(request.is_set("WantShutDown"), "wants to shut down");
     joined(", ", [joined(" ", [broker, offset]), shutdown])
 }
 
-fn broker_state(Sides { response, .. }: Sides<'_>) -> String {
+fn broker_state(Sides { response, .. }: Sides<'_>) -> Text {
     let progress = if response.is_set("IsCaughtUp") { "caught up" } else { "behind" };
     let fenced = when(response.is_set("IsFenced"), "fenced");
     let shutdown = when(response.is_set("ShouldShutDown"), "may shut down");
-    joined(", ", [shutdown, fenced, progress.to_owned()])
+    joined(", ", [shutdown, fenced, progress.into()])
 }
 
-fn vote(it: Sides<'_>) -> String {
+fn vote(it: Sides<'_>) -> Text {
     listed(it.request.rows("Topics.Partitions").into_iter().map(|row| {
         let kind = when(row.flag("PreVote") == Some(true), "pre-vote");
         let replica = numbered("for replica", row.int("ReplicaId"));
@@ -132,7 +136,7 @@ fn vote(it: Sides<'_>) -> String {
     }))
 }
 
-fn leader(partitions: Vec<&Fields>) -> String {
+fn leader(partitions: Vec<&Fields>) -> Text {
     listed(partitions.into_iter().map(|row| {
         let leader = or(numbered("leader", row.int("LeaderId")), "no leader");
         joined(" ", [leader, numbered("in epoch", row.int("LeaderEpoch"))])

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use super::{Entry, answers, asks};
-use crate::analysis::history::groups::Workload;
 use crate::analysis::query::info::{
     digest::Digest,
-    phrases::{Detail, MAX_LISTED, Sides, joined, labelled, listed, numbered, or, ranges},
+    phrases::{Detail, MAX_LISTED, Sides, after, joined, labelled, listed, numbered, or},
 };
+use crate::analysis::{history::groups::Workload, model::Text};
 use crate::protocol::event::counted;
 use crate::protocol::schema::ApiKey;
 
@@ -54,7 +54,13 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
         }
         ApiKey::HEARTBEAT => asks(&["GroupId", "GenerationId"], group_and_generation),
         ApiKey::LEAVE_GROUP => asks(&["GroupId", "Members.Reason"], |it| {
-            it.about_group(listed(it.request.texts("Members.Reason")))
+            joined(
+                ": ",
+                [
+                    Text::name(it.request.text("GroupId")),
+                    listed(it.request.texts("Members.Reason")),
+                ],
+            )
         }),
         ApiKey::CONSUMER_GROUP_HEARTBEAT => {
             asks(&["GroupId", "MemberEpoch", "TopicPartitions.Partitions"], heartbeat)
@@ -69,16 +75,19 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
             asks(&["GroupId", "Topics.Partitions.CommittedOffset"], commit)
         }
         ApiKey::OFFSET_FETCH => {
-            asks(&["GroupId", "Groups.GroupId"], |Sides { request, .. }| {
-                listed(request.texts("GroupId").chain(request.texts("Groups.GroupId")))
-            })
-            .answers(
+            let paths = &[
+                "GroupId",
+                "Topics.PartitionIndexes",
+                "Groups.GroupId",
+                "Groups.Topics.PartitionIndexes",
+            ];
+            asks(paths, offset_fetch).answers(
                 &["Topics.Partitions.CommittedOffset", "Groups.Topics.Partitions.CommittedOffset"],
                 committed,
             )
         }
         ApiKey::DESCRIBE_SHARE_GROUP_OFFSETS => {
-            asks(&["Groups.GroupId"], |it| listed(it.request.texts("Groups.GroupId")))
+            asks(&["Groups.GroupId", "Groups.Topics.Partitions"], offset_fetch)
                 .answers(&["Groups.Topics.Partitions.StartOffset"], committed)
         }
         ApiKey::ALTER_SHARE_GROUP_OFFSETS => {
@@ -95,41 +104,47 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
         }
         ApiKey::STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE => about_group(&["GroupId"]),
         ApiKey::DESCRIBE_GROUPS => {
-            asks(&["Groups"], |it| listed(it.request.texts("Groups"))).answers(STATES, group_states)
+            asks(&["Groups"], |it| it.names("group", it.request.texts("Groups")))
+                .answers(STATES, group_states)
         }
         ApiKey::CONSUMER_GROUP_DESCRIBE
         | ApiKey::SHARE_GROUP_DESCRIBE
         | ApiKey::STREAMS_GROUP_DESCRIBE => {
-            asks(&["GroupIds"], |it| listed(it.request.texts("GroupIds")))
+            asks(&["GroupIds"], |it| it.names("group", it.request.texts("GroupIds")))
                 .answers(STATES, group_states)
         }
         ApiKey::LIST_GROUPS => answers(&["Groups"], |it| it.count("Groups", "group")),
         ApiKey::DELETE_GROUPS => {
-            asks(&["GroupsNames"], |it| listed(it.request.texts("GroupsNames")))
+            asks(&["GroupsNames"], |it| it.names("group", it.request.texts("GroupsNames")))
         }
         _ => return None,
     })
 }
 
-fn find_coordinator(Sides { request, .. }: Sides<'_>) -> String {
-    let keys = listed(request.texts("Key").chain(request.texts("CoordinatorKeys")));
-    joined(" ", [or(request.text("KeyType"), "group"), keys])
+fn find_coordinator(it: Sides<'_>) -> Text {
+    let keys = it.request.texts("Key").chain(it.request.texts("CoordinatorKeys"));
+    let key_type = match it.request.text("KeyType") {
+        "" | "group" => it.down_to(Detail::Brief, "group"),
+        other => other.into(),
+    };
+    joined(" ", [key_type, it.names("key", keys)])
 }
 
-fn generation(it: Sides<'_>) -> String {
+fn generation(it: Sides<'_>) -> Text {
     let n_members = it.response.len("Members").filter(|&n| n > 0);
     let leader = n_members.map(|n| format!("leader of {}", counted(n, "member")));
-    let details = joined(", ", [it.response.text("ProtocolName"), leader.unwrap_or_default()]);
-    joined(", ", [numbered("generation", it.response.int("GenerationId")), it.optional(details)])
+    let details = joined(", ", [it.response.text("ProtocolName"), &leader.unwrap_or_default()]);
+    let label = if it.abbreviates { "gen" } else { "generation" };
+    joined(", ", [numbered(label, it.response.int("GenerationId")), it.optional(details)])
 }
 
-fn group_and_generation(it: Sides<'_>) -> String {
+fn group_and_generation(it: Sides<'_>) -> Text {
     let generation = numbered("generation", it.request.int("GenerationId"));
-    joined(", ", [it.request.text("GroupId"), it.optional(generation)])
+    joined(", ", [it.group(), it.optional(generation)])
 }
 
 /// An assignment of an unknown protocol has nothing to name.
-fn assignment(it: Sides<'_>) -> String {
+fn assignment(it: Sides<'_>) -> Text {
     let partitions = assigned(it, it.response, "Assignment.AssignedPartitions");
     let Some(workload) = it.response.fields.inner("Assignment").and_then(Workload::of) else {
         return partitions;
@@ -146,33 +161,36 @@ fn assignment(it: Sides<'_>) -> String {
 }
 
 /// The partitions in the array at `path`; empty if that is null or absent.
-fn assigned(it: Sides<'_>, message: &Digest, path: &str) -> String {
-    match (message.len(path), it.detail) {
-        (None, _) => String::new(),
-        _ if message.partitions.is_empty() => "no partitions".to_owned(),
-        (_, Detail::Full) => ranges(&message.partitions),
-        _ => it.partitions(&message.partitions),
+fn assigned(it: Sides<'_>, message: &Digest, path: &str) -> Text {
+    match message.len(path) {
+        None => Text::default(),
+        Some(_) => or(it.exact_partitions(&message.partitions), "no partitions"),
     }
 }
 
-fn heartbeat(it: Sides<'_>) -> String {
-    let group = it.request.text("GroupId");
+fn heartbeat(it: Sides<'_>) -> Text {
     match it.request.int("MemberEpoch") {
-        Some(0) => format!("joins {group}"),
-        Some(..0) => format!("leaves {group}"),
-        _ => match assigned(it, it.request, "TopicPartitions") {
-            unchanged if unchanged.is_empty() => group,
-            owned => it.about_group(format!("owns {owned}")),
-        },
+        Some(0) => joined(" ", ["joins".into(), it.group()]),
+        Some(..0) => joined(" ", ["leaves".into(), it.group()]),
+        _ => it.about_group(after("owns", assigned(it, it.request, "TopicPartitions"))),
     }
 }
 
-fn member_epoch(it: Sides<'_>) -> String {
-    let epoch = numbered("epoch", it.response.int("MemberEpoch"));
-    joined(", ", [epoch, assigned(it, it.response, "Assignment.TopicPartitions")])
+fn member_epoch(it: Sides<'_>) -> Text {
+    with_epoch(it, assigned(it, it.response, "Assignment.TopicPartitions"))
 }
 
-fn streams_epoch(it: Sides<'_>) -> String {
+/// The member epoch and the `news` of a heartbeat. A short line has the epoch only without news.
+fn with_epoch(it: Sides<'_>, news: Text) -> Text {
+    let epoch = numbered("epoch", it.response.int("MemberEpoch"));
+    if news.is_empty() && !it.abbreviates {
+        epoch
+    } else {
+        joined(", ", [it.down_to(Detail::Brief, epoch), news])
+    }
+}
+
+fn streams_epoch(it: Sides<'_>) -> Text {
     let response = it.response;
     let tasks = |noun, array| {
         let rows = response.rows(array).into_iter();
@@ -183,33 +201,46 @@ fn streams_epoch(it: Sides<'_>) -> String {
         labelled(noun, ids)
     };
     let tasks = match response.len("ActiveTasks") {
-        None => String::new(),
+        None => Text::default(),
         Some(_) => {
             let active = or(tasks("task", "ActiveTasks"), "no active tasks");
             joined(", ", [active, tasks("standby task", "StandbyTasks")])
         }
     };
-    let epoch = numbered("epoch", response.int("MemberEpoch"));
-    joined(", ", [epoch, tasks, listed(response.texts("Status.StatusCode"))])
+    with_epoch(it, joined(", ", [tasks, listed(response.texts("Status.StatusCode"))]))
 }
 
 /// A short line has either the offsets or the group, which the client id often repeats.
-fn commit(it: Sides<'_>) -> String {
+fn commit(it: Sides<'_>) -> Text {
     let partitions = &it.request.partitions;
-    let count = || counted(partitions.len(), "partition");
     match (it.detail, partitions.len()) {
         (Detail::Full, _) | (_, 0) => it.about_group(it.offsets(partitions, "at")),
+        (_, ..=MAX_LISTED) if it.abbreviates => it.partitions(partitions),
         (_, ..=MAX_LISTED) => it.offsets(partitions, "at"),
-        (Detail::Brief, _) => it.about_group(count()),
-        (Detail::Gist, _) => joined(", ", [count(), it.request.text("GroupId")]),
+        (_, n) if it.abbreviates => it.name(it.request.text("GroupId")) + &*format!(" ({n})"),
+        (_, n) => {
+            joined(": ", [it.name(it.request.text("GroupId")), counted(n, "partition").into()])
+        }
     }
 }
 
-fn committed(it: Sides<'_>) -> String {
+/// The groups, and what they ask about unless the answer names it.
+fn offset_fetch(it: Sides<'_>) -> Text {
+    let groups = it.request.texts("GroupId").chain(it.request.texts("Groups.GroupId"));
+    let is_answered = it.response.is_whole && !it.has_failed && !has_no_offsets(it.response);
+    let asked = if is_answered { Text::default() } else { it.asked() };
+    joined(": ", [it.owners("group", groups), asked])
+}
+
+fn has_no_offsets(response: &Digest) -> bool {
+    response.partitions.iter().all(|it| matches!(it.number, Some(..0)))
+}
+
+fn committed(it: Sides<'_>) -> Text {
     let partitions = &it.response.partitions;
     let n_without = partitions.iter().filter(|it| matches!(it.number, Some(..0))).count();
     match it.response.len("Groups") {
-        _ if n_without == partitions.len() => "no offsets".to_owned(),
+        _ if has_no_offsets(it.response) => "no offsets".into(),
         // The offsets of several groups would be mixed up.
         Some(2..) => it.partitions(partitions),
         _ if n_without > 0 && partitions.len() > MAX_LISTED => joined(
@@ -220,16 +251,16 @@ fn committed(it: Sides<'_>) -> String {
     }
 }
 
-fn group_states(it: Sides<'_>) -> String {
+fn group_states(it: Sides<'_>) -> Text {
     joined(", ", [states(it.response, "Groups.GroupState"), it.count("Groups.Members", "member")])
 }
 
 /// The state at `path`, or how many there are of each: `1 Empty, 2 Stable`.
-pub(super) fn states(response: &Digest, path: &'static str) -> String {
+pub(super) fn states(response: &Digest, path: &'static str) -> Text {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     response.texts(path).for_each(|state| *counts.entry(state).or_default() += 1);
     match counts.values().sum() {
-        1_usize => listed(counts.keys()),
+        1_usize => listed(counts.into_keys()),
         _ => joined(", ", counts.iter().map(|(state, n)| format!("{n} {state}"))),
     }
 }

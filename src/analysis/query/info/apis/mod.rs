@@ -3,17 +3,22 @@
 
 mod admin;
 mod cluster;
+mod fetch;
 mod groups;
 mod records;
 mod security;
 mod transactions;
 
 use super::{phrases::Sides, reader::Paths};
+use crate::analysis::model::Text;
 use crate::protocol::schema::ApiKey;
 
-pub(super) use records::FETCHED;
+pub(super) use fetch::read_empty_fetch;
 
-type Phrase = fn(Sides<'_>) -> String;
+type Phrase = fn(Sides<'_>) -> Text;
+
+/// The entries of a request in wire order, if the response has their results in that order.
+pub(super) type Items = fn(Sides<'_>) -> Vec<Text>;
 
 pub(super) struct Entry {
     /// `None` for all topics and partitions.
@@ -24,6 +29,7 @@ pub(super) struct Entry {
     /// The phrase for a whole response.
     pub answer: Phrase,
     pub answers_despite_errors: bool,
+    pub items: Items,
 }
 
 /// The entry of `api`. That of an API from an external definition names the request's topics.
@@ -34,6 +40,7 @@ pub(super) fn entry(api: ApiKey) -> Entry {
 fn embedded(api: ApiKey) -> Option<Entry> {
     let tables = [
         records::entry,
+        fetch::entry,
         groups::entry,
         transactions::entry,
         cluster::entry,
@@ -45,8 +52,14 @@ fn embedded(api: ApiKey) -> Option<Entry> {
 
 /// An entry whose response says nothing unless it has an error.
 fn asks(paths: Paths, ask: Phrase) -> Entry {
-    let answer: Phrase = |_| String::new();
-    Entry { request: Some(paths), ask, response: &[], answer, answers_despite_errors: false }
+    Entry {
+        request: Some(paths),
+        ask,
+        response: &[],
+        answer: |_| Text::default(),
+        answers_despite_errors: false,
+        items: |_| Vec::new(),
+    }
 }
 
 /// An entry whose request only has topics or partitions to name.
@@ -56,7 +69,7 @@ fn names_subjects(paths: Paths) -> Entry {
 
 /// An entry whose request says nothing beyond its API.
 fn answers(paths: Paths, answer: Phrase) -> Entry {
-    asks(&[], |_| String::new()).answers(paths, answer)
+    asks(&[], |_| Text::default()).answers(paths, answer)
 }
 
 impl Entry {
@@ -85,6 +98,7 @@ mod tests {
             let sides = [
                 (Direction::Request, entry.request.unwrap()),
                 (Direction::Response, entry.response),
+                (Direction::Response, if api == ApiKey::FETCH { fetch::REASONS } else { &[] }),
             ];
             for (direction, paths) in sides {
                 let definition = catalogue.api(api, direction).unwrap();

@@ -1,8 +1,8 @@
 //! The APIs of logins, credentials and ACLs.
 
 use super::{Entry, admin::text, answers, asks};
-use crate::analysis::history::fields::Fields;
-use crate::analysis::query::info::phrases::{Sides, joined, listed, or};
+use crate::analysis::query::info::phrases::{Sides, after, joined, listed, when};
+use crate::analysis::{history::fields::Fields, model::Text};
 use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::schema::ApiKey;
 
@@ -38,96 +38,100 @@ const DELETE_ACLS: &[&str] = &[
 
 pub(super) fn entry(api: ApiKey) -> Option<Entry> {
     Some(match api {
-        ApiKey::SASL_HANDSHAKE => asks(&["Mechanism"], |it| it.request.text("Mechanism"))
+        ApiKey::SASL_HANDSHAKE => asks(&["Mechanism"], |it| it.request.text("Mechanism").into())
             .answers(&["Mechanisms"], offered)
             .despite_errors(),
         ApiKey::SASL_AUTHENTICATE => asks(&["AuthBytes.authcid", "AuthBytes.user"], login)
             .answers(&["SessionLifetimeMs"], session),
-        ApiKey::CREATE_ACLS => {
-            asks(CREATE_ACLS, |it| acls(it.request.rows("Creations"), CREATE_ACLS))
+        ApiKey::CREATE_ACLS => Entry {
+            items: |it| items(acls(it, "Creations", CREATE_ACLS)),
+            ..asks(CREATE_ACLS, |it| it.changes("ACL", acls(it, "Creations", CREATE_ACLS)))
+        },
+        ApiKey::DESCRIBE_ACLS => {
+            asks(DESCRIBE_ACLS, |it| it.changes("filter", acls(it, "", DESCRIBE_ACLS)))
+                .answers(&["Resources.Acls"], |it| it.count("Resources.Acls", "ACL"))
         }
-        ApiKey::DESCRIBE_ACLS => asks(DESCRIBE_ACLS, |it| acls(it.request.rows(""), DESCRIBE_ACLS))
-            .answers(&["Resources.Acls"], |it| it.count("Resources.Acls", "ACL")),
-        ApiKey::DELETE_ACLS => {
-            asks(DELETE_ACLS, |it| acls(it.request.rows("Filters"), DELETE_ACLS))
+        ApiKey::DELETE_ACLS => Entry {
+            items: |it| items(acls(it, "Filters", DELETE_ACLS)),
+            ..asks(DELETE_ACLS, |it| it.changes("filter", acls(it, "Filters", DELETE_ACLS)))
                 .answers(&["FilterResults.MatchingAcls"], |it| {
                     it.count("FilterResults.MatchingAcls", "ACL")
                 })
-        }
+        },
         ApiKey::ALTER_USER_SCRAM_CREDENTIALS => asks(
             &["Upsertions.Name", "Upsertions.Mechanism", "Deletions.Name", "Deletions.Mechanism"],
             alter_credentials,
         ),
-        ApiKey::DESCRIBE_USER_SCRAM_CREDENTIALS => {
-            asks(&["Users.Name"], |it| or(listed(it.request.texts("Users.Name")), "all users"))
-                .answers(&["Results.CredentialInfos"], |it| {
-                    it.count("Results.CredentialInfos", "credential")
-                })
-        }
+        ApiKey::DESCRIBE_USER_SCRAM_CREDENTIALS => asks(&["Users.Name"], users)
+            .answers(&["Results.CredentialInfos"], |it| {
+                it.count("Results.CredentialInfos", "credential")
+            }),
         ApiKey::CREATE_DELEGATION_TOKEN => {
             answers(&["PrincipalType", "PrincipalName"], |Sides { response, .. }| {
                 let owner = [response.text("PrincipalType"), response.text("PrincipalName")];
-                format!("token of {}", owner.join(":"))
+                after("token of", Text::name(&owner.join(":")))
             })
         }
         ApiKey::DESCRIBE_DELEGATION_TOKEN => answers(&["Tokens"], |it| it.count("Tokens", "token")),
         // The token is a secret.
         ApiKey::RENEW_DELEGATION_TOKEN | ApiKey::EXPIRE_DELEGATION_TOKEN => {
-            asks(&[], |_| String::new())
+            asks(&[], |_| Text::default())
         }
         _ => return None,
     })
 }
 
 /// What the broker offers in place of a mechanism that it refuses.
-fn offered(it: Sides<'_>) -> String {
-    match listed(it.response.texts("Mechanisms")) {
-        mechanisms if it.has_failed && !mechanisms.is_empty() => {
-            format!("offers {mechanisms}")
-        }
-        _ => String::new(),
-    }
+fn offered(it: Sides<'_>) -> Text {
+    let mechanisms = it.response.texts("Mechanisms").filter(|_| it.has_failed);
+    after("offers", listed(mechanisms))
 }
 
-fn login(Sides { request, .. }: Sides<'_>) -> String {
+fn users(it: Sides<'_>) -> Text {
+    let is_all = it.request.len("Users").unwrap_or(0) == 0;
+    when(is_all, "all users") + it.names("user", it.request.texts("Users.Name"))
+}
+
+fn login(Sides { request, .. }: Sides<'_>) -> Text {
     let user = request.texts("AuthBytes.authcid").chain(request.texts("AuthBytes.user")).next();
-    user.map_or_else(|| "SASL token".to_owned(), |user| format!("user {user}"))
+    user.map_or_else(|| "SASL token".into(), |user| after("user", Text::name(user)))
 }
 
-fn session(Sides { response, .. }: Sides<'_>) -> String {
+fn session(Sides { response, .. }: Sides<'_>) -> Text {
     let lifetime = response.int("SessionLifetimeMs").filter(|&ms| ms > 0);
     let nanos = lifetime.map(|ms| i128::from(ms) * i128::from(MILLISECOND));
-    nanos.map(|nanos| format!("session of {}", duration(nanos))).unwrap_or_default()
+    after("session of", nanos.map(duration).unwrap_or_default())
 }
 
-/// ACLs or filters for them, as in `allow User:alice read on topic orders`. The fields are in the
-/// order of [`CREATE_ACLS`].
-fn acls(rows: Vec<&Fields>, paths: &[&str]) -> String {
-    listed(rows.into_iter().map(|row| {
+/// The ACLs or filters at `path`, as in `allow` and `User:alice read on topic orders`. The `fields` are
+/// in the order of [`CREATE_ACLS`].
+fn acls(it: Sides<'_>, path: &str, fields: &[&str]) -> Vec<(Text, Text)> {
+    let acl = |row: &Fields| {
         let mut values =
-            paths.iter().map(|path| text(row, path.rsplit('.').next().unwrap_or(path)));
+            fields.iter().map(|path| text(row, path.rsplit('.').next().unwrap_or(path)));
         // Each field has a value that restricts nothing, which goes without saying.
         let [permission, principal, host, operation, resource, pattern, name] =
             [&["any"][..], &[], &["*"], &["any"], &["any"], &["any", "literal"], &[]].map(
-                |implied| {
-                    values
-                        .next()
-                        .filter(|value| !implied.contains(&value.as_str()))
-                        .unwrap_or_default()
-                },
+                |implied| values.next().filter(|it| !implied.contains(it)).unwrap_or_default(),
             );
-        let after = |word: &str, text: String| {
-            if text.is_empty() { text } else { format!("{word} {text}") }
-        };
-        let who = joined(" ", [permission, principal, after("from", host), operation]);
-        joined(" ", [or(who, "any ACL"), after("on", joined(" ", [pattern, resource, name]))])
-    }))
+        let who = joined(" ", [Text::name(principal), after("from", host), operation.into()]);
+        let anyone = when(who.is_empty() && permission.is_empty(), "any ACL");
+        let what = joined(" ", [pattern.into(), resource.into(), Text::name(name)]);
+        (permission.into(), joined(" ", [who, anyone, after("on", what)]))
+    };
+    Vec::from_iter(it.request.rows(path).into_iter().map(acl))
 }
 
-fn alter_credentials(it: Sides<'_>) -> String {
+fn items(acls: Vec<(Text, Text)>) -> Vec<Text> {
+    Vec::from_iter(acls.into_iter().map(|(permission, rest)| joined(" ", [permission, rest])))
+}
+
+fn alter_credentials(it: Sides<'_>) -> Text {
     let changes = [("delete", "Deletions"), ("set", "Upsertions")].map(|(verb, array)| {
-        let rows = it.request.rows(array).into_iter();
-        rows.map(move |row| format!("{verb} {} of {}", text(row, "Mechanism"), text(row, "Name")))
+        it.request.rows(array).into_iter().map(move |row| {
+            let user = Text::name(text(row, "Name"));
+            (verb.into(), joined(" of ", [text(row, "Mechanism").into(), user]))
+        })
     });
-    listed(changes.into_iter().flatten())
+    it.changes("credential", changes.into_iter().flatten().collect())
 }

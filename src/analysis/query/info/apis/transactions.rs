@@ -1,13 +1,16 @@
 //! The APIs of producer ids and transactions.
 
 use super::{Entry, answers, asks, groups::states, names_subjects};
-use crate::analysis::query::info::phrases::{Sides, joined, labelled, listed, numbered, when};
+use crate::analysis::model::Text;
+use crate::analysis::query::info::phrases::{
+    Detail, Sides, after, joined, labelled, listed, numbered, when,
+};
 use crate::protocol::schema::ApiKey;
 
 pub(super) fn entry(api: ApiKey) -> Option<Entry> {
     Some(match api {
         ApiKey::INIT_PRODUCER_ID => {
-            asks(&["TransactionalId"], |it| it.request.text("TransactionalId")).answers(
+            asks(&["TransactionalId"], |it| it.name(it.request.text("TransactionalId"))).answers(
                 &["ProducerId", "ProducerEpoch"],
                 |Sides { response, .. }| {
                     let id = numbered("producer", response.int("ProducerId"));
@@ -25,20 +28,20 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
             ];
             asks(paths, add_partitions)
         }
-        ApiKey::ADD_OFFSETS_TO_TXN => {
-            asks(&["TransactionalId", "GroupId"], |Sides { request, .. }| {
-                format!("{}: group {}", request.text("TransactionalId"), request.text("GroupId"))
-            })
-        }
-        ApiKey::END_TXN => asks(&["TransactionalId", "Committed"], |Sides { request, .. }| {
-            joined(" ", [request.text("Committed"), request.text("TransactionalId")])
+        ApiKey::ADD_OFFSETS_TO_TXN => asks(&["TransactionalId", "GroupId"], |it| {
+            let id = it.down_to(Detail::Brief, it.name(it.request.text("TransactionalId")));
+            joined(": ", [id, after("group", it.name(it.request.text("GroupId")))])
+        }),
+        ApiKey::END_TXN => asks(&["TransactionalId", "Committed"], |it| {
+            let id = it.name(it.request.text("TransactionalId"));
+            joined(" ", [it.request.text("Committed").into(), id])
         }),
         ApiKey::WRITE_TXN_MARKERS => asks(
             &["Markers.TransactionResult", "Markers.ProducerId", "Markers.Topics.PartitionIndexes"],
             write_markers,
         ),
         ApiKey::DESCRIBE_TRANSACTIONS => {
-            asks(&["TransactionalIds"], |it| listed(it.request.texts("TransactionalIds")))
+            asks(&["TransactionalIds"], |it| it.names("id", it.request.texts("TransactionalIds")))
                 .answers(&["TransactionStates.TransactionState"], |it| {
                     states(it.response, "TransactionStates.TransactionState")
                 })
@@ -51,23 +54,23 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
             |it| {
                 // A producer is listed for each partition that it writes to.
                 let count = it.count("Topics.Partitions.ActiveProducers", "producer");
-                when(it.response.partitions.len() == 1, &count)
+                when(it.response.partitions.len() == 1, count.as_str())
             },
         ),
         _ => return None,
     })
 }
 
-fn add_partitions(it: Sides<'_>) -> String {
+fn add_partitions(it: Sides<'_>) -> Text {
     let request = it.request;
     let ids = request.texts("V3AndBelowTransactionalId");
-    let ids = listed(ids.chain(request.texts("Transactions.TransactionalId")));
+    let ids = it.owners("id", ids.chain(request.texts("Transactions.TransactionalId")));
     let rows = request.rows("Transactions");
     let verifies = !rows.is_empty() && rows.iter().all(|row| row.flag("VerifyOnly") == Some(true));
     joined(" ", [when(verifies, "verify"), joined(": ", [ids, it.asked()])])
 }
 
-fn write_markers(it: Sides<'_>) -> String {
+fn write_markers(it: Sides<'_>) -> Text {
     let results = listed(it.request.texts("Markers.TransactionResult"));
     let producers = labelled("producer", it.request.ints("Markers.ProducerId"));
     joined(": ", [joined(" for ", [results, it.optional(producers)]), it.asked()])
