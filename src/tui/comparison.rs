@@ -152,7 +152,7 @@ impl Comparison {
     fn nothing_to_compare(&self, missing: &Operand) -> TableData {
         let (label, side) = (&missing.label, self.side.name());
         TableData {
-            title: "nothing to compare".to_owned(),
+            title: "nothing to compare".into(),
             placeholder: format!("{label} has no {side} in the capture"),
             ..TableData::default()
         }

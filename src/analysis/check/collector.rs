@@ -13,6 +13,7 @@ use super::{
     incidents::Causes,
     routine::Routine,
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::SECOND;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::Direction;
@@ -64,7 +65,7 @@ impl From<Evidence> for CitedOccurrence {
     fn from(evidence: Evidence) -> CitedOccurrence {
         let Evidence { n, connection, batch, time, detail, pointer } = evidence;
         CitedOccurrence {
-            occurrence: Occurrence { n, connection, batch, time, detail },
+            occurrence: Occurrence { n, connection, batch, time, detail: detail.into() },
             pointer: Some(pointer),
         }
     }
@@ -300,12 +301,12 @@ impl Findings {
                     connection: occurrence.connection,
                     batch: occurrence.batch,
                     time: occurrence.time,
-                    detail: match occurrence.detail.as_str() {
+                    detail: Text::from(match occurrence.detail.as_str() {
                         "" => {
                             code().map_or_else(|| finding.detail.clone(), |code| code.to_string())
                         }
                         detail => detail.to_owned(),
-                    },
+                    }),
                     pointer,
                 }));
                 finding.occurrences.push(occurrence);

@@ -140,7 +140,7 @@ impl From<&Evidence> for Occurrence {
             connection: evidence.connection,
             batch: evidence.batch,
             time: evidence.time,
-            detail: evidence.detail.clone(),
+            detail: evidence.detail.to_string(),
         }
     }
 }

@@ -73,7 +73,7 @@ pub(crate) fn check_redacted(
 
 impl Headline {
     pub(crate) fn of(entry: &Entry) -> Headline {
-        headline(entry.kind(), entry.subject())
+        headline(entry.kind(), &entry.subject())
     }
 }
 

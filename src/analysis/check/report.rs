@@ -12,6 +12,7 @@ use super::{
     routine::Routine,
 };
 use crate::analysis::history::{History, periods::Period};
+use crate::analysis::model::Text;
 use crate::protocol::event::counted;
 
 /// What a report says if it has no notable entry. That is not proof of health.
@@ -81,10 +82,10 @@ impl Entry {
         }
     }
 
-    pub(crate) fn subject(&self) -> &str {
+    pub(crate) fn subject(&self) -> Text {
         match &self.root {
-            Root::Incident(incident) => &incident.subject,
-            Root::Finding(finding) => &finding.subject,
+            Root::Incident(incident) => incident.subject.clone(),
+            Root::Finding(finding) => finding.subject.as_str().into(),
         }
     }
 
@@ -110,12 +111,12 @@ impl Entry {
     }
 
     /// The subject and what happened to it. Strings from the wire are not escaped.
-    pub(crate) fn description(&self) -> String {
-        format!("{}: {}", self.subject(), self.summary())
+    pub(crate) fn description(&self) -> Text {
+        self.subject() + ": " + self.summary()
     }
 
     /// The first line of the entry: the harm that an incident did, or else the description.
-    pub(crate) fn headline(&self) -> String {
+    pub(crate) fn headline(&self) -> Text {
         match &self.root {
             Root::Incident(incident) => incident.headline().unwrap_or_else(|| self.description()),
             Root::Finding(_) => self.description(),

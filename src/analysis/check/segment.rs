@@ -76,7 +76,7 @@ fn name_files(Cited { finding, evidence }: &mut Cited, starts: &[StoredBatch<'_>
                 finding.detail += &suffix;
             }
             occurrence.detail += &suffix;
-            piece.detail += &suffix;
+            piece.detail += suffix;
         }
     }
 }
@@ -268,7 +268,7 @@ fn cite(batch: &Batch, field: FieldRef, detail: String) -> Evidence {
         connection: None,
         batch: Some(batch.n),
         time: ms.filter(|&ms| ms >= 0).map(|ms| ms.saturating_mul(1_000_000)),
-        detail,
+        detail: detail.into(),
         pointer: Pointer::Field(field),
     }
 }

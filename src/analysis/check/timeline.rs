@@ -39,7 +39,7 @@ pub(crate) fn spans(entries: &[Entry]) -> Vec<Span> {
         Span {
             severity: entry.severity(),
             kind: entry.kind(),
-            subject: entry.subject().to_owned(),
+            subject: entry.subject(),
             periods: periods.within(Period::ALWAYS).collect(),
             clients: scope
                 .client_ids()

@@ -2,7 +2,6 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    fmt,
     sync::Arc,
 };
 
@@ -13,6 +12,7 @@ use super::{
     offsets::Offsets,
     topology::{AdminOperation, Node, PartitionState, Topic, TopicPartition, Topology},
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::SECOND;
 
 /// All changes to brokers, topics, partitions and groups, in time order.
@@ -317,49 +317,50 @@ impl ChangeKind {
     }
 }
 
-impl fmt::Display for Subject {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Subject {
+    pub(crate) fn text(&self) -> Text {
         match self {
-            Subject::Broker(node) => write!(f, "broker {}", node.id),
-            Subject::Topic(topic) => write!(f, "topic {}", topic.name),
-            Subject::Partition(partition) => write!(f, "partition {partition}"),
-            Subject::Group(id) => write!(f, "group {id}"),
+            Subject::Broker(node) => format!("broker {}", node.id).into(),
+            Subject::Topic(topic) => Text::named("topic", &topic.name),
+            Subject::Partition(partition) => "partition " + partition.text(),
+            Subject::Group(id) => Text::named("group", id),
         }
     }
 }
 
-/// Describes a change in the words that follow the name of what changed, such as `grew from 3 to 6
-/// partitions`.
-impl fmt::Display for ChangeKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl ChangeKind {
+    /// The words that follow the name of what changed, such as `grew from 3 to 6 partitions`.
+    pub(crate) fn text(&self) -> Text {
         use {AdminOperation::*, ChangeKind::*};
-        match self {
-            BrokerJoined => f.write_str("appeared in Metadata"),
-            BrokerLeft => f.write_str("disappeared from Metadata"),
-            Admin(CreateTopic) => f.write_str("was created"),
-            Admin(DeleteTopic) => f.write_str("was deleted"),
-            Admin(DeleteRecords) => f.write_str("had its oldest records deleted on request"),
-            Admin(AlterTopic(names) | AlterBroker(names)) => {
-                write!(f, "was reconfigured ({})", names.join(", "))
+        Text::from(match self {
+            MemberJoined(member) => return "was joined by " + Text::name(member),
+            MemberLeft(member) => return "was left by " + Text::name(member),
+            MemberVanished(member) => {
+                return "lost " + Text::name(member) + ", which did not leave";
             }
-            Recreated => f.write_str("was created again"),
-            PartitionsAdded { from, to } => write!(f, "grew from {from} to {to} partitions"),
-            NameInferred(id) => write!(f, "is inferred to have the id {id}"),
-            LeaderMoved { from, to: ..0 } => write!(f, "lost its leader, broker {from}"),
-            LeaderMoved { from: ..0, to } => write!(f, "got broker {to} as its leader"),
-            LeaderMoved { from, to } => write!(f, "changed its leader from broker {from} to {to}"),
-            Reassigned(replicas) => write!(f, "was reassigned to the replicas {replicas:?}"),
-            IsrChanged(isr) => write!(f, "changed its in-sync replicas to {isr:?}"),
-            MemberJoined(member) => write!(f, "was joined by {member}"),
-            MemberLeft(member) => write!(f, "was left by {member}"),
-            MemberVanished(member) => write!(f, "lost {member}, which did not leave"),
-            Rebalanced(number) => write!(f, "rebalanced to generation or epoch {number}"),
-        }
+            BrokerJoined => "appeared in Metadata".to_owned(),
+            BrokerLeft => "disappeared from Metadata".to_owned(),
+            Admin(CreateTopic) => "was created".to_owned(),
+            Admin(DeleteTopic) => "was deleted".to_owned(),
+            Admin(DeleteRecords) => "had its oldest records deleted on request".to_owned(),
+            Admin(AlterTopic(names) | AlterBroker(names)) => {
+                format!("was reconfigured ({})", names.join(", "))
+            }
+            Recreated => "was created again".to_owned(),
+            PartitionsAdded { from, to } => format!("grew from {from} to {to} partitions"),
+            NameInferred(id) => format!("is inferred to have the id {id}"),
+            LeaderMoved { from, to: ..0 } => format!("lost its leader, broker {from}"),
+            LeaderMoved { from: ..0, to } => format!("got broker {to} as its leader"),
+            LeaderMoved { from, to } => format!("changed its leader from broker {from} to {to}"),
+            Reassigned(replicas) => format!("was reassigned to the replicas {replicas:?}"),
+            IsrChanged(isr) => format!("changed its in-sync replicas to {isr:?}"),
+            Rebalanced(number) => format!("rebalanced to generation or epoch {number}"),
+        })
     }
 }
 
-impl fmt::Display for Change {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.subject, self.kind)
+impl Change {
+    pub(crate) fn text(&self) -> Text {
+        self.subject.text() + " " + self.kind.text()
     }
 }

@@ -76,6 +76,11 @@ impl Sort {
         self.column.is_provisional()
     }
 
+    /// The member of the column to sort by.
+    pub(crate) fn member(&self) -> &str {
+        self.column.member()
+    }
+
     /// The sort key of `exchange`.
     fn key(&self, session: &Session, index: &Index, exchange: &Exchange) -> Key {
         let fields = ExchangeFields { session, index, exchange };
@@ -124,6 +129,11 @@ impl RecordSort {
     pub(crate) fn parse(text: &str) -> Result<RecordSort, QueryError> {
         let (column, descends) = parse_order(text)?;
         Ok(RecordSort { column, descends })
+    }
+
+    /// The member of the column to sort by.
+    pub(crate) fn member(&self) -> &str {
+        self.column.member()
     }
 
     /// The sort key of a record. Lists sort by their first element.

@@ -9,7 +9,7 @@ use crate::analysis::history::{
     offsets::{Consumer, Detail, Ends, Offsets, Position, Progress},
     topology::{Topic, TopicPartition, Topology},
 };
-use crate::protocol::event::INFERRED_MARK;
+use crate::analysis::model::Text;
 use crate::source::session::{Endpoint, Partition};
 
 /// The owners and offsets of one group's partitions at the end of the capture.
@@ -17,7 +17,7 @@ pub(crate) struct GroupOffsets {
     pub(crate) id: Box<str>,
     coordinators: Vec<Endpoint>,
     /// The topics that the group subscribes to, reads or commits.
-    pub(crate) topics: BTreeSet<String>,
+    pub(crate) topics: BTreeSet<Text>,
     /// The group's partitions, the highest lag first. Empty for a share group, whose members
     /// neither own partitions nor commit offsets.
     pub(crate) partitions: Vec<PartitionOffsets>,
@@ -27,7 +27,7 @@ pub(crate) struct GroupOffsets {
 #[derive(Default)]
 pub(crate) struct PartitionOffsets {
     /// The topic and the partition index, as in `orders-0`.
-    pub(crate) label: String,
+    pub(crate) label: Text,
     pub(crate) owner: Owner,
     pub(crate) progress: Progress,
     /// The lag at the group's first commit in the partition, and at its last.
@@ -41,9 +41,9 @@ pub(crate) enum Owner {
     Unknown,
     /// The owner's name and state. For a partition without an owner, the name is that of the last
     /// owner or of a subscriber to the topic.
-    Current(String, OwnershipState),
+    Current(Text, OwnershipState),
     /// The last known owner. Its successor may not have been captured.
-    Former(String),
+    Former(Text),
 }
 
 impl GroupOffsets {
@@ -120,8 +120,7 @@ impl GroupDescriber<'_, '_> {
         topics.extend(last_assigned.keys().map(|partition| partition.topic.name.to_string()));
         let marked = |name: String| {
             let instance = self.topology.topic(cluster, &name, i64::MAX).instance;
-            let mark = self.mark(self.offsets.reader.number(&name, instance));
-            name + mark
+            Text::topic(&name, "", self.is_inferred(self.offsets.reader.number(&name, instance)))
         };
         let topics = topics.into_iter().map(marked).collect();
         if group.kind == Some(GroupKind::Share) {
@@ -132,8 +131,9 @@ impl GroupDescriber<'_, '_> {
             .map(|(partition, owner)| {
                 let topic =
                     self.offsets.reader.number(&partition.topic.name, partition.topic.instance);
-                let label = partition.to_string() + self.mark(topic);
                 let index = partition.index;
+                let suffix = format!("-{index}");
+                let label = Text::topic(&partition.topic.name, &suffix, self.is_inferred(topic));
                 let Some(partition) = topic.map(|topic| Partition { topic, index }) else {
                     return PartitionOffsets { label, owner, ..PartitionOffsets::default() };
                 };
@@ -150,9 +150,8 @@ impl GroupDescriber<'_, '_> {
         GroupOffsets { id: group.id.clone(), coordinators, topics, partitions }
     }
 
-    /// What follows the name of the topic with this number.
-    fn mark(&self, topic: Option<usize>) -> &'static str {
-        if topic.is_some_and(|topic| self.offsets.is_inferred(topic)) { INFERRED_MARK } else { "" }
+    fn is_inferred(&self, topic: Option<usize>) -> bool {
+        topic.is_some_and(|topic| self.offsets.is_inferred(topic))
     }
 
     /// The partitions that a group reads or should read, with their owners in the last assignments.
@@ -180,7 +179,7 @@ impl GroupDescriber<'_, '_> {
             for (name, index) in assignment.partitions() {
                 let topic = current(name);
                 let member = analysis.member_name(assignment.member);
-                let owner = Owner::Current(member.to_owned(), OwnershipState::Assigned);
+                let owner = Owner::Current(member, OwnershipState::Assigned);
                 all.insert(TopicPartition { topic, index }, owner);
             }
         }
@@ -218,7 +217,7 @@ impl GroupDescriber<'_, '_> {
         partition: Partition,
     ) -> Option<Owner> {
         let last = owners?.of(partition, self.attribution).pop()?;
-        let name = analysis.member_name(last.member).to_owned();
+        let name = analysis.member_name(last.member);
         match last.state {
             state if last.period.end > self.end => Some(Owner::Current(name, state)),
             OwnershipState::Unassigned => None,

@@ -38,9 +38,9 @@ use crate::output::render::{
     changes_table,
     clients::{Length, RowAccounts, clients_text},
     encrypted_json, encrypted_text, endings_table, entity_table_json, entity_table_text,
-    group_json, groups_text, offsets_table, table_json, table_text,
+    group_json, groups_text, named_transactions_text, offsets_table, table_json, table_text,
     timeline::{timeline_json, timeline_text},
-    topic_clients_table, total_json, total_text, transactions_json, transactions_text, waits_table,
+    topic_clients_table, total_json, total_text, transactions_json, waits_table,
 };
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Entity, Exchange, Index, Session};
@@ -144,7 +144,7 @@ fn run_on_capture(
         LineWidth::Bound(_) if !args.json => &Names::of_capture(&session, &index),
         _ => Names::NONE,
     };
-    let fit = Fit { width, names };
+    let fit = Fit { width, names, sort: args.sort.map(sort) };
     let scope =
         Scope { session: &session, index: &index, filter: filter.as_ref(), keep: &keep, fit };
     if args.timeline {
@@ -157,11 +157,7 @@ fn run_on_capture(
         return print_groups(args, &groups, fit, output);
     }
     if args.transactions {
-        let timelines = match selected_transactions(scope) {
-            timelines if args.json => timelines,
-            timelines => timelines.with_inferred_names(&index),
-        };
-        return print_transactions(args, &timelines, output);
+        return print_transactions(args, scope, output);
     }
     let mut has_output = !by.is_empty() && !index.is_empty();
     if has_output {
@@ -276,9 +272,10 @@ fn selected_transactions(scope: Scope<'_>) -> Transactions {
 
 fn print_transactions(
     args: &StatsArgs,
-    timelines: &Transactions,
+    scope: Scope<'_>,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
+    let timelines = &selected_transactions(scope);
     if timelines.ids.is_empty() && timelines.producers.is_empty() {
         output.note("the capture contains no transactions or idempotent producers");
         return Ok(Outcome::Failure);
@@ -291,7 +288,9 @@ fn print_transactions(
     }
     let (palette, marks) = (output.palette(), screen::marks());
     let extent = args.top.map_or(RowLimit::All, RowLimit::Top);
-    output.stream(|out| transactions_text(out, timelines, palette, marks, extent))?;
+    output.stream(|out| {
+        named_transactions_text(out, timelines, Some(scope.index), palette, marks, extent)
+    })?;
     Ok(Outcome::Success)
 }
 

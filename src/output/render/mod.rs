@@ -22,7 +22,7 @@ pub use list::{
     cell_cache_key, push_cell,
 };
 pub(crate) use list::{RecordParquet, RecordTable, RecordText};
-pub(crate) use list::{batch_cells, index_json, index_table, info_forms};
+pub(crate) use list::{batch_cells, index_json, index_table, info_forms, typed_cell};
 pub use message::{
     BYTES_PER_ROW, LEGEND, Parts, UNCAPTURED_BYTE, ascii, grid, label_width, legend, message,
     notes, object_tree, problems, provenance, sections,
@@ -31,14 +31,14 @@ pub(crate) use message::{
     EQUALS, NeededWidths, RowText, TreeColumn, TreeFormat, ValueText, fitted_grid, number_line,
     problem_label, reading_lines, receiver_lines,
 };
-pub(crate) use names::{NameScan, NameSets, Names};
+pub(crate) use names::{CellRoom, ColumnContent, NameScan, NameSets, Names};
 pub(crate) use reference::{Nesting, Prose, layout_tree, wire_text};
 pub use reference::{
     PlanPair, VersionDiff, VersionDiffPart, WireDiagram, WireField, WireGroup, definition_text,
     framed_tree, layout, layout_facts, layout_intro, notations, schema_notation, schema_text,
     smallest_frame, smallest_tree, value_notation, version_fact, wire,
 };
-pub(crate) use report::stats::{AccountTable, Fit, clients, timeline};
+pub(crate) use report::stats::{AccountTable, Fit, clients, named_transactions_text, timeline};
 pub(crate) use report::{
     AccountBuilder, account_text, changes_table, ending_cells, ending_text, endings_table,
     offsets_table, topic_clients_table, waits_table,

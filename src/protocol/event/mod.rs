@@ -19,7 +19,7 @@ pub use compat::*;
 pub use context::{Assignor, Context, GroupType, Topic};
 pub use meaning::{Attributes, Meaning, Names};
 pub use node::{Node, Role, Section, Shape};
-pub(crate) use partitions::{INFERRED_MARK, by_topic, partition_list, ranges};
+pub(crate) use partitions::ranges;
 pub use problem::{Code, FieldRef, Problem, RejectedAt, Severity};
 pub(crate) use sinks::{DynSink, FieldSink, OnField, ProblemSink, Scope};
 pub use units::n_bytes;

@@ -1,11 +1,10 @@
 //! A record with its provenance, outcome and marks.
 
-use std::{borrow::Cow, hash::BuildHasher, ops::Range, sync::Arc};
+use std::{hash::BuildHasher, ops::Range, sync::Arc};
 
 use foldhash::fast::FixedState;
 
 use crate::message::tree::{NodeId, Tree};
-use crate::protocol::event::INFERRED_MARK;
 use crate::protocol::event::Role;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Endpoint;
@@ -86,14 +85,6 @@ impl Provenance {
             topic: topic.map(Arc::from),
             partition,
             ..Provenance::default()
-        }
-    }
-
-    /// The topic as tables show it, with an inferred name marked as such.
-    pub(crate) fn topic_label(&self) -> Option<Cow<'_, str>> {
-        match &self.inferred_topic {
-            Some(name) => Some(format!("{name}{INFERRED_MARK}").into()),
-            None => self.topic.as_deref().map(Cow::from),
         }
     }
 

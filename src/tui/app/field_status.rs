@@ -4,7 +4,7 @@ use ratatui::{layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::App;
-use crate::analysis::model::{ExchangeField, Truncation, escape_str, node_text};
+use crate::analysis::model::{ExchangeField, Text, Truncation, escape_str, node_text};
 use crate::message::tree::NodeId;
 use crate::output::render::problem_label;
 use crate::protocol::event::{Problem, Role, Value};
@@ -97,9 +97,9 @@ pub(super) fn row_problems(app: &App, areas: &Areas) -> Vec<Part> {
 /// What to draw in `area` about the selected row of the list: its `info`, with names as long as they
 /// can be, and its `problems`. What TCP did, the meaning of an error and the client id follow if
 /// there is room.
-pub(super) fn row_parts(app: &App, info: &str, problems: &[Part], area: Rect) -> Vec<Part> {
+pub(super) fn row_parts(app: &App, info: &Text, problems: &[Part], area: Rect) -> Vec<Part> {
     let with_info = |width| {
-        let info = (app.traffic.names().shorten(info, width).into_owned(), Style::new());
+        let info = (app.traffic.names().shorten(info, width), Style::new());
         [problems, &[info]].concat()
     };
     let mut candidates = (0..=info.width()).rev().step_by(NAME_STEP).map(with_info);

@@ -48,7 +48,7 @@ pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
     };
     let parts = if let Some(info) = app.list.selected_info().filter(|_| is_in_list) {
         let problems = row_problems(app, areas);
-        row_parts(app, info, &problems, make_room(&|area| fits(&problems, area)))
+        row_parts(app, &info, &problems, make_room(&|area| fits(&problems, area)))
     } else if let Some(field) = field_status(app, areas) {
         field.parts(make_room(&|area| field.fits(area)))
     } else {
@@ -117,7 +117,7 @@ fn messages(app: &App) -> Vec<Part> {
     }
     if let Some(link) = app.origin() {
         let headline = app.traffic.names().fit(&link.list.headline, app.layout.size.0.into());
-        parts.push((headline.into(), app.theme.mark()));
+        parts.push((headline, app.theme.mark()));
     }
     parts
 }

@@ -12,7 +12,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
 use crate::analysis::model::{ExchangeField, Text, escape_unquoted};
 use crate::analysis::query::INFO;
-use crate::output::render::{cut_to_width, latency_text, time_of_day};
+use crate::output::render::{CellRoom, cut_to_width, latency_text, time_of_day};
 use crate::tui::{
     Pane, Row,
     widgets::{
@@ -111,7 +111,10 @@ impl ListWidget<'_> {
                 let forms = exchange.and_then(|exchange| self.list.columns.info.forms(exchange));
                 match forms {
                     Some(forms) => info_cell(ui, row, forms, shows_errors, visible.width),
-                    None => text.unwrap_or_else(|| pending_info(row)).to_owned(),
+                    None => {
+                        let info = text.map_or_else(|| pending_info(row), Text::from);
+                        ui.names.cell(&[info], CellRoom::for_info(visible.width))
+                    }
                 }
             });
             let text = info.as_deref().or(text);
@@ -124,7 +127,13 @@ impl ListWidget<'_> {
                 ("latency", _) => Tone::of_latency(row.slow_latency.unwrap_or(0)).style(ui.theme),
                 _ => Style::new(),
             };
-            let text = ui.names.fit(text.unwrap_or(PENDING_CELL), visible.width);
+            let text = match (&info, text) {
+                (Some(info), _) => info.clone(),
+                (_, Some(text)) => {
+                    ui.names.cell(&[column.typed(text, row)], column.content.room(visible.width))
+                }
+                (_, None) => PENDING_CELL.to_owned(),
+            };
             let text = aligned(&text, visible.width, column.is_right_aligned());
             let end = text_at(buffer, line, to_u16(visible.x), 0, &text, style);
             // Marks are characters in the gap, so that they survive the selection's colour.
@@ -173,16 +182,16 @@ fn info_cell(
     match forms.first().filter(|_| !shows_errors && !row.tcp_analysis.is_empty()) {
         Some(full) => {
             let with_trouble = full.clone() + "; " + row.tcp_analysis.as_str();
-            ui.names.cell(&[&[with_trouble], forms].concat(), width)
+            ui.names.cell(&[&[with_trouble], forms].concat(), CellRoom::for_info(width))
         }
-        None => ui.names.cell(forms, width),
+        None => ui.names.cell(forms, CellRoom::for_info(width)),
     }
 }
 
 /// What stands for `info` until it has been computed.
-fn pending_info(row: &Row) -> &str {
+fn pending_info(row: &Row) -> Text {
     let errors = row.text(ExchangeField::Errors);
-    if errors.is_empty() { row.text(ExchangeField::Topics) } else { errors }
+    if errors.is_empty() { row.topics.clone() } else { errors.into() }
 }
 
 fn trouble_style(ui: DrawContext<'_>, row: &Row) -> Style {

@@ -21,6 +21,7 @@ use super::{
     Effect, History, Query, QueryResult, Row, Work,
     widgets::{scroll_to_show, scrollbar},
 };
+use crate::analysis::model::Text;
 use active_query::ActiveQuery;
 use columns::ColumnLayout;
 
@@ -104,7 +105,7 @@ impl ExchangeList {
 
     /// The `info` of the selected exchange, which is empty until it has been computed; `None` without
     /// that column.
-    pub(super) fn selected_info(&self) -> Option<&str> {
+    pub(super) fn selected_info(&self) -> Option<Text> {
         self.columns.info_text(self.selected_exchange()?)
     }
 

@@ -1,13 +1,14 @@
 //! Names the nodes that enclose the selection in one line: `orders-0 › batch 3-4, zstd › record 1`.
 
 use super::{open_message::OpenMessage, summary::Summariser};
+use crate::analysis::model::Text;
 use crate::message::tree::NodeId;
 use crate::protocol::event::{Role, Shape};
 
 pub(super) const SEPARATOR: &str = " › ";
 
 /// The ancestors of node `id` below the body, without those that the next step implies.
-pub(super) fn ancestors_line(message: &OpenMessage, id: NodeId) -> String {
+pub(super) fn ancestors_line(message: &OpenMessage, id: NodeId) -> Text {
     let tree = message.tree.as_ref();
     let summariser = Summariser { tree, leaves: &message.leaves };
     let mut labels = Vec::new();
@@ -24,22 +25,22 @@ pub(super) fn ancestors_line(message: &OpenMessage, id: NodeId) -> String {
         let subject = node.index.and_then(|_| summariser.subject(step, NodeId::ROOT));
         labels.push(match (node.role, node.index, subject) {
             (_, None, _) if is_implied => continue,
-            (_, None, _) => tree.name(step).to_owned(),
-            (Role::Batch, ..) => batch_label(summariser, step),
-            (Role::Record, Some(index), _) => format!("record {index}"),
+            (_, None, _) => tree.name(step).into(),
+            (Role::Batch, ..) => batch_label(summariser, step).into(),
+            (Role::Record, Some(index), _) => format!("record {index}").into(),
             (.., Some(subject)) => {
                 // A partition is named with its topic.
-                let has_topic = |inner: &String| inner.starts_with(&format!("{subject}-"));
+                let has_topic = |inner: &Text| inner.names().any(|name| *name == *subject);
                 if labels.iter().any(has_topic) {
                     continue;
                 }
                 subject
             }
-            (_, Some(index), None) => format!("{}[{index}]", tree.name(step)),
+            (_, Some(index), None) => format!("{}[{index}]", tree.name(step)).into(),
         });
     }
     labels.reverse();
-    labels.join(SEPARATOR)
+    Text::joined(SEPARATOR, labels)
 }
 
 fn batch_label(summariser: Summariser<'_>, id: NodeId) -> String {

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::{leaf_index::LeafIndex, summary_line::Summary};
-use crate::analysis::model::{MAX_WHOLE_STRING_BYTES, escape, hex};
+use crate::analysis::model::{MAX_WHOLE_STRING_BYTES, Text, escape, hex};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::cut_to_width;
 use crate::protocol::event::{Attributes, Meaning, Node, Role, Shape, Value, ranges};
@@ -31,14 +31,14 @@ const MAX_RANGED_PARTITIONS: usize = 1_024;
 
 /// The fields that say most about a partition, and what precedes their values.
 const PARTITION_FACTS: [(&str, &str); 8] = [
-    ("LeaderId", " leader="),
-    ("IsrNodes", " isr="),
-    ("Isr", " isr="),
-    ("FetchOffset", " from "),
-    ("CommittedOffset", " at "),
-    ("BaseOffset", " at "),
-    ("Offset", " at "),
-    ("HighWatermark", " hw="),
+    ("LeaderId", "leader="),
+    ("IsrNodes", "isr="),
+    ("Isr", "isr="),
+    ("FetchOffset", "from "),
+    ("CommittedOffset", "at "),
+    ("BaseOffset", "at "),
+    ("Offset", "at "),
+    ("HighWatermark", "hw="),
 ];
 
 /// What the header of a batch says, as far as it was decoded.
@@ -71,7 +71,7 @@ impl<'a> Summariser<'a> {
                 match self.error(id, has_subject) {
                     Some(error) => (summary.essence, summary.has_error) = (error, true),
                     None if has_subject => {}
-                    None => summary.push(&self.subject(id, id).unwrap_or_default()),
+                    None => summary.push(self.subject(id, id).unwrap_or_default()),
                 }
                 self.add_fields(id, has_topic, &mut summary);
                 if has_topic {
@@ -82,7 +82,7 @@ impl<'a> Summariser<'a> {
                 summary.push(size);
                 match self.error(id, false) {
                     Some(error) if size.is_empty() => summary.essence = error,
-                    Some(error) => summary.essence = format!("{size}: {error}"),
+                    Some(error) => summary.essence += ": " + error,
                     None => {
                         summary.details = self.contents(id, node, size);
                         return summary;
@@ -96,59 +96,57 @@ impl<'a> Summariser<'a> {
 
     /// The first error code within node `id`, after the subject that it concerns unless the line
     /// `has_subject` already.
-    fn error(self, id: NodeId, has_subject: bool) -> Option<String> {
+    fn error(self, id: NodeId, has_subject: bool) -> Option<Text> {
         let (&first, others) = self.leaves.errors_in(self.tree, id).split_first()?;
         let Some(Value::Int16(code)) = self.tree.value(first) else {
             return None;
         };
         let mut enclosing = self.tree.ancestors(first).take_while(|&outer| outer >= id);
+        let subject = enclosing.find_map(|outer| self.subject(outer, id)).filter(|_| !has_subject);
         let mut text =
-            match enclosing.find_map(|outer| self.subject(outer, id)).filter(|_| !has_subject) {
-                Some(subject) => format!("{subject} {}", ErrorCode(code)),
-                None => ErrorCode(code).to_string(),
-            };
+            Text::joined(" ", subject.into_iter().chain([ErrorCode(code).to_string().into()]));
         if !others.is_empty() {
-            text.push_str(&format!(" (+{} more)", others.len()));
+            text += format!(" (+{} more)", others.len());
         }
         Some(text)
     }
 
     /// The partition, topic, broker or API that a struct is about. A partition has its topic if node
     /// `outermost` contains that.
-    pub(super) fn subject(self, id: NodeId, outermost: NodeId) -> Option<String> {
+    pub(super) fn subject(self, id: NodeId, outermost: NodeId) -> Option<Text> {
         let text = |role| self.bare_text(self.with_role(id, role)?);
         if let Some(partition) = self.partition(id) {
             let enclosing = std::iter::once(id).chain(self.tree.ancestors(id));
             let mut enclosing = enclosing.take_while(|&outer| outer >= outermost);
             return Some(match enclosing.find_map(|outer| self.topic(outer)) {
-                Some(topic) => format!("{topic}-{partition}"),
-                None => format!("partition {partition}"),
+                Some(topic) => topic + "-" + partition,
+                None => "partition " + partition,
             });
         }
         let broker = || {
             let (host, port) = (text(Role::Host)?, text(Role::Port)?);
             let broker = text(Role::BrokerId).filter(|_| !host.is_empty())?;
-            Some(format!("broker {broker} at {host}:{port}"))
+            Some("broker " + broker + " at " + host + ":" + port)
         };
         self.topic(id).or_else(broker).or_else(|| text(Role::ApiKey))
     }
 
-    fn partition(self, id: NodeId) -> Option<String> {
+    fn partition(self, id: NodeId) -> Option<Text> {
         self.bare_text(self.with_role(id, Role::Partition)?)
     }
 
     /// The topic that a struct names, or else gives the id of.
-    fn topic(self, id: NodeId) -> Option<String> {
+    fn topic(self, id: NodeId) -> Option<Text> {
         let text = |role| self.bare_text(self.with_role(id, role)?);
         let name = text(Role::TopicName).filter(|name| !name.is_empty());
-        name.or_else(|| text(Role::TopicId))
+        name.or_else(|| text(Role::TopicId)).map(|name| Text::name(&name))
     }
 
     /// Adds the fields of a struct that its subject and error do not cover.
     fn add_fields(self, id: NodeId, has_topic: bool, summary: &mut Summary) {
         let role = self.tree.node(id).map(|node| node.role);
         if role == Some(Role::Batch) {
-            return summary.push(&self.batch(id));
+            return summary.push(self.batch(id));
         }
         let is_record = matches!(role, Some(Role::Record | Role::Message));
         let has_address = self.with_role(id, Role::Host).is_some();
@@ -164,7 +162,7 @@ impl<'a> Summariser<'a> {
             let value = self.tree.value(child);
             let is_essential = match node.role {
                 Role::Offset { absolute } => {
-                    summary.details.push(format!(" offset={absolute}"));
+                    summary.details.push(format!("offset={absolute}").into());
                     continue;
                 }
                 Role::Payload | Role::Compressed => true,
@@ -180,28 +178,30 @@ impl<'a> Summariser<'a> {
                 _ => matches!(value, Some(Value::String(..))) && std::mem::take(&mut wants_name),
             };
             match (self.field(child, true), is_essential) {
-                (Some(field), true) => summary.push(&field),
-                (Some(field), false) => summary.details.push(format!(" {field}")),
+                (Some(field), true) => summary.push(field),
+                (Some(field), false) => summary.details.push(field),
                 (None, _) => {}
             }
         }
         if summary.partition.is_none() && summary.essence.is_empty() && !summary.details.is_empty()
         {
-            let first = summary.details.remove(0);
-            summary.push(first.trim_start());
+            summary.essence = summary.details.remove(0);
+        }
+        for detail in &mut summary.details {
+            *detail = " " + std::mem::take(detail);
         }
     }
 
-    /// One of the [`PARTITION_FACTS`] in its short form, as in ` isr=1,2,3`. An offset counts only in
+    /// One of the [`PARTITION_FACTS`] in its short form, as in `isr=1,2,3`. An offset counts only in
     /// a struct that `is_partition`, and if it is not negative.
-    fn partition_fact(self, id: NodeId, node: &Node, is_partition: bool) -> Option<String> {
+    fn partition_fact(self, id: NodeId, node: &Node, is_partition: bool) -> Option<Text> {
         let (_, label) = PARTITION_FACTS.iter().find(|(name, _)| *name == node.name)?;
         if matches!(self.tree.value(id), Some(Value::Int64(offset)) if offset < 0 || !is_partition)
         {
             return None;
         }
-        let value = self.value_text(id).unwrap_or_else(|| self.elements(id).join(","));
-        Some(format!("{label}{value}"))
+        let value = self.value_text(id).unwrap_or_else(|| Text::joined(",", self.elements(id)));
+        Some(*label + value)
     }
 
     /// The offsets, record count and attributes of a batch.
@@ -237,34 +237,34 @@ impl<'a> Summariser<'a> {
     }
 
     /// The start of what an array, bytes field or tagged field contains, to follow its `size`.
-    fn contents(self, id: NodeId, node: &Node, size: &str) -> Vec<String> {
+    fn contents(self, id: NodeId, node: &Node, size: &str) -> Vec<Text> {
         let (items, separator) = match node.shape {
             Shape::Message { .. } | Shape::Frame => return Vec::new(),
             Shape::Array { .. } => (self.elements(id), ", "),
             _ if node.role == Role::Records => (self.elements(id), "; "),
             _ if node.role == Role::Compressed => return Vec::new(),
             _ => match self.payload_text(id, node) {
-                Some(text) => (vec![text], " "),
+                Some(text) => (vec![text.into()], " "),
                 None => (self.nested_fields(id), " "),
             },
         };
         let first = if size.is_empty() { "" } else { ": " };
         let separators = std::iter::once(first).chain(std::iter::repeat(separator));
         let parts = separators.zip(items);
-        parts.map(|(lead, item)| format!("{lead}{item}")).collect()
+        parts.map(|(lead, item)| lead + item).collect()
     }
 
     /// A short label for each of the first elements of an array.
-    fn elements(self, id: NodeId) -> Vec<String> {
+    fn elements(self, id: NodeId) -> Vec<Text> {
         if let Some(indexes) = self.partition_indexes(id).filter(|all| !all.is_empty()) {
-            return vec![ranges(indexes)];
+            return vec![ranges(indexes).into()];
         }
         listed(self.fields(id).filter_map(|(element, node)| {
             if self.tree.value(element).is_some() {
                 return self.value_text(element);
             }
             if node.role == Role::Batch {
-                return Some(self.batch(element));
+                return Some(self.batch(element).into());
             }
             self.subject(element, id).or_else(|| {
                 let mut fields = self.fields(element);
@@ -297,7 +297,7 @@ impl<'a> Summariser<'a> {
     }
 
     /// The first leaves at any depth below node `id`, as `name=value`.
-    fn nested_fields(self, id: NodeId) -> Vec<String> {
+    fn nested_fields(self, id: NodeId) -> Vec<Text> {
         let nodes =
             self.tree.descendants(id).take(MAX_NODES).filter(|&id| !self.tree.is_missing(id));
         listed(nodes.filter_map(|leaf| {
@@ -307,28 +307,29 @@ impl<'a> Summariser<'a> {
     }
 
     /// A field as `name=value`. A compound is omitted unless `may_nest`.
-    fn field(self, id: NodeId, may_nest: bool) -> Option<String> {
+    fn field(self, id: NodeId, may_nest: bool) -> Option<Text> {
         let node = self.tree.node(id)?;
         let value = match node.shape {
             _ if self.tree.value(id).is_some() => self.value_text(id)?,
             _ if !may_nest => return None,
             Shape::Array { len, .. } => match self.elements(id) {
-                labels if labels.is_empty() => format!("({})", len?),
-                labels => format!("[{}]", labels.join(", ")),
+                labels if labels.is_empty() => format!("({})", len?).into(),
+                labels => "[" + Text::joined(", ", labels) + "]",
             },
             Shape::Content { ty, len } if node.role == Role::Compressed => {
-                format!("({ty}, {len} bytes)")
+                format!("({ty}, {len} bytes)").into()
             }
-            Shape::Content { .. } if node.role == Role::Payload => {
-                self.payload_text(id, node).unwrap_or_else(|| {
-                    let fields = self.nested_fields(id).join(" ");
+            Shape::Content { .. } if node.role == Role::Payload => self
+                .payload_text(id, node)
+                .unwrap_or_else(|| {
+                    let fields = Text::joined(" ", self.nested_fields(id));
                     format!("{{{}}}", cut_to_width(&fields, MAX_VALUE_WIDTH))
                 })
-            }
-            Shape::Content { len, .. } => format!("({len} bytes)"),
+                .into(),
+            Shape::Content { len, .. } => format!("({len} bytes)").into(),
             _ => return None,
         };
-        Some(format!("{}={value}", self.tree.name(id)))
+        Some(Text::from(self.tree.name(id)) + "=" + value)
     }
 
     /// A key or value that was decoded from text, such as JSON, as that text.
@@ -344,28 +345,30 @@ impl<'a> Summariser<'a> {
     }
 
     /// The value of a leaf, without quotes; `None` if it is null or the nil UUID.
-    fn bare_text(self, id: NodeId) -> Option<String> {
+    fn bare_text(self, id: NodeId) -> Option<Text> {
         match self.tree.value(id)? {
             Value::Null(_) => None,
             Value::Uuid(uuid) if uuid.is_nil() => None,
-            Value::String(text, _) if !self.tree.is_hidden(id) => Some(string_text(text)),
+            Value::String(text, _) if !self.tree.is_hidden(id) => {
+                Some(Text::value(&string_text(text)))
+            }
             _ => self.value_text(id),
         }
     }
 
     /// The value of a leaf, by its name if it has one.
-    fn value_text(self, id: NodeId) -> Option<String> {
+    fn value_text(self, id: NodeId) -> Option<Text> {
         let (node, value) = (self.tree.node(id)?, self.tree.value(id)?);
         if self.tree.is_hidden(id) {
-            return Some(HIDDEN.to_owned());
+            return Some(HIDDEN.into());
         }
         if (node.role == Role::ApiKey || matches!(node.meaning, Meaning::Choice(_)))
             && let Some(name) = explain::meaning(node, &value, self.tree.cluster())
             && name != "unknown"
         {
-            return Some(name.into_owned());
+            return Some((*name).into());
         }
-        Some(match value {
+        let text = match value {
             Value::Null(_) => "null".to_owned(),
             Value::String(text, _) => format!("\"{}\"", string_text(text)),
             Value::Bytes(bytes, _) => bytes_text(bytes),
@@ -376,7 +379,9 @@ impl<'a> Summariser<'a> {
             Value::Bool(value) => value.to_string(),
             Value::Float64(value) => value.to_string(),
             _ => integer(value)?.to_string(),
-        })
+        };
+        let may_be_name = matches!(value, Value::String(..) | Value::Uuid(_));
+        Some(if may_be_name { Text::value(&text) } else { text.into() })
     }
 
     /// Whether a field says nothing: it is null or empty, or holds the usual sentinel.
@@ -435,9 +440,9 @@ fn is_content(node: &Node) -> bool {
 }
 
 /// The first items, and an ellipsis if there are more.
-fn listed(mut items: impl Iterator<Item = String>) -> Vec<String> {
-    let mut first: Vec<String> = items.by_ref().take(MAX_LISTED).collect();
-    first.extend(items.next().map(|_| "…".to_owned()));
+fn listed(mut items: impl Iterator<Item = Text>) -> Vec<Text> {
+    let mut first: Vec<Text> = items.by_ref().take(MAX_LISTED).collect();
+    first.extend(items.next().map(|_| "…".into()));
     first
 }
 

@@ -2,16 +2,15 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::analysis::model::timestamp;
-use crate::output::render::latency_text;
+use crate::analysis::model::{Text, timestamp};
+use crate::output::render::{ColumnContent, latency_text};
 use crate::tui::{
     list::Unit,
     source::records::{Overview, RecordColumn, RecordId, RecordRow},
     widgets::scrollbar,
     widgets::table::{
-        Cell,
-        Sizing::{self, Number, Text},
-        TableColumn, Tone,
+        Sizing::{self, Number},
+        TableCell, TableColumn, Tone,
     },
 };
 
@@ -21,23 +20,20 @@ const GAP: usize = 2;
 /// Each cell of the screen beyond this width widens a column, until the text has enough.
 const GROWTH_FROM: usize = 100;
 
-/// The least width for names of more than twice this length, which need two words to differ.
-const LONG_NAME_WIDTH: usize = 14;
-
 /// The columns at their narrowest, in the order of [`cells`] and of `RecordColumn`.
 pub(super) fn columns(unit: Unit) -> [TableColumn; 11] {
     [
         column(unit.singular(), "n", Number, 4),
-        column("time", "time", Text { min: 15 }, 3),
-        column("direction", "dir", Text { min: 8 }, 2),
-        column("client", "client", Text { min: 9 }, 9),
-        column("topic", "topic", Text { min: 8 }, 5),
+        column("time", "time", Sizing::Text { min: 15 }, 3),
+        column("direction", "dir", Sizing::Text { min: 8 }, 2),
+        column("client", "client", Sizing::Text { min: 9 }, 9),
+        column("topic", "topic", Sizing::Text { min: 8 }, 5),
         column("partition", "p", Number, 6),
         column("offset", "offset", Number, 7),
-        column("key", "key", Text { min: 10 }, 0),
-        column("value", "value", Text { min: 16 }, 1),
-        column("headers", "headers", Text { min: 24 }, 10),
-        column("outcome", "outcome", Text { min: 7 }, 8),
+        column("key", "key", Sizing::Text { min: 10 }, 0),
+        column("value", "value", Sizing::Text { min: 16 }, 1),
+        column("headers", "headers", Sizing::Text { min: 24 }, 10),
+        column("outcome", "outcome", Sizing::Text { min: 7 }, 8),
     ]
 }
 
@@ -69,7 +65,7 @@ impl Presentation {
         unit: Unit,
         overview: &Overview,
         width: usize,
-    ) -> ([TableColumn; 11], Vec<Cell>) {
+    ) -> ([TableColumn; 11], Vec<TableCell>) {
         use RecordColumn::{Client, Direction, Key, Outcome, Topic, Value};
         let mut columns = columns(unit);
         self.hides_microseconds = false;
@@ -80,13 +76,13 @@ impl Presentation {
             widths.sum::<usize>() + usize::from(scrollbar::WIDTH) > width + GAP;
 
         let mut spare = width.saturating_sub(GROWTH_FROM);
-        for column in [Client, Topic] {
-            let is_long =
-                cells.get(column as usize).is_some_and(|it| it.text.width() > 2 * LONG_NAME_WIDTH);
-            let column = columns.get_mut(column as usize).filter(|_| is_long);
-            if let Some(Text { min }) = column.map(|it| &mut it.sizing) {
-                spare = spare.saturating_sub(LONG_NAME_WIDTH - *min);
-                *min = LONG_NAME_WIDTH;
+        for (column, cell) in columns.iter_mut().zip(&cells) {
+            let mut content = ColumnContent::default();
+            content.add(&cell.text);
+            if let Sizing::Text { min } = &mut column.sizing {
+                let growth = content.name_width(width.min(GROWTH_FROM), 0).saturating_sub(*min);
+                *min += growth;
+                spare = spare.saturating_sub(growth);
             }
         }
 
@@ -109,7 +105,9 @@ impl Presentation {
             (Value, value),
         ] {
             let content = cells.get(column as usize).map_or(0, |cell| cell.text.width());
-            if let Some(Text { min }) = columns.get_mut(column as usize).map(|it| &mut it.sizing) {
+            if let Some(Sizing::Text { min }) =
+                columns.get_mut(column as usize).map(|it| &mut it.sizing)
+            {
                 let growth = wanted.min(content).saturating_sub(*min).min(spare);
                 *min += growth;
                 spare -= growth;
@@ -119,34 +117,34 @@ impl Presentation {
             && self.origin.is_some()
         {
             // The delay is what a trace is for, so it is never cut.
-            direction.sizing = Text { min: usize::MAX };
+            direction.sizing = Sizing::Text { min: usize::MAX };
         }
         (columns, self.cells(overview.last, &overview.widest))
     }
 
     /// The cells of a row. Those of constant columns are empty, which hides the columns.
-    pub(super) fn cells(&self, id: RecordId, row: &RecordRow) -> Vec<Cell> {
+    pub(super) fn cells(&self, id: RecordId, row: &RecordRow) -> Vec<TableCell> {
         let mut cells = cells(id, row, self);
         for &column in &self.constant {
             if let Some(cell) = cells.get_mut(column as usize) {
-                cell.text.clear();
+                *cell = TableCell::default();
             }
         }
         cells
     }
 
     /// The values of the constant columns in any `row`, such as `topic orders`.
-    pub(super) fn constants(&self, row: &RecordRow) -> impl Iterator<Item = String> {
+    pub(super) fn constants(&self, row: &RecordRow) -> impl Iterator<Item = Text> {
         self.constant.iter().filter_map(|column| match column {
-            RecordColumn::Direction => Some(row.direction.to_owned()),
-            RecordColumn::Client => Some(format!("client {}", row.client_id.as_ref()?)),
-            RecordColumn::Topic => Some(format!("topic {}", row.topic.as_ref()?)),
-            _ => Some(format!("partition {}", row.partition?)),
+            RecordColumn::Direction => Some(row.direction.into()),
+            RecordColumn::Client => Some(Text::named("client", row.client_id.as_ref()?)),
+            RecordColumn::Topic => Some("topic " + row.topic.clone()?),
+            _ => Some(format!("partition {}", row.partition?).into()),
         })
     }
 }
 
-fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Cell> {
+fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<TableCell> {
     let format = if presentation.hides_microseconds { "%T%.3f" } else { "%T%.6f" };
     let time = row.time.map(|nanos| timestamp(nanos).strftime(format).to_string());
     let direction = match row.time.zip(presentation.origin) {
@@ -156,23 +154,23 @@ fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Cell
         }
         _ => row.direction.to_owned(),
     };
-    let plain = |text: &str| Cell::new(text, Tone::Normal);
-    let or_dim = |text: Option<String>, absent: &str| match text {
-        Some(text) => Cell::new(text, Tone::Normal),
-        None => Cell::new(absent, Tone::Dim),
+    let data = |content: Option<&str>| match content {
+        Some(content) => TableCell::text(Text::data(content)),
+        None => TableCell::text("null").toned(Tone::Dim),
     };
+    let offset = row.offset.map(|offset| TableCell::text(offset.to_string()));
     let outcome = if row.is_failed { Tone::Error } else { Tone::Normal };
     vec![
-        plain(&(id.idx + 1).to_string()),
-        Cell::new(time.unwrap_or_default(), Tone::Dim),
-        plain(&direction),
-        or_dim(row.client_id.clone(), ""),
-        or_dim(row.topic.clone(), ""),
-        or_dim(row.partition.map(|index| index.to_string()), ""),
-        or_dim(row.offset.map(|offset| offset.to_string()), "-"),
-        or_dim(row.key.clone(), "null"),
-        or_dim(row.value.clone(), "null"),
-        plain(&row.headers),
-        Cell::new(&row.outcome, outcome),
+        TableCell::text((id.idx + 1).to_string()),
+        TableCell::text(time.unwrap_or_default()).toned(Tone::Dim),
+        TableCell::text(direction),
+        TableCell::text(Text::name(row.client_id.as_deref().unwrap_or_default())),
+        TableCell::text(row.topic.clone().unwrap_or_default()),
+        TableCell::text(row.partition.map(|index| index.to_string()).unwrap_or_default()),
+        offset.unwrap_or_else(|| TableCell::text("-").toned(Tone::Dim)),
+        data(row.key.as_deref()),
+        data(row.value.as_deref()),
+        data(Some(&row.headers)),
+        TableCell::text(&row.outcome).toned(outcome),
     ]
 }

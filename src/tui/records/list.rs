@@ -5,6 +5,7 @@ use std::{collections::HashMap, sync::Arc};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::columns::{Presentation, columns};
+use crate::analysis::model::Text;
 use crate::tui::{
     list::Unit,
     source::records::{
@@ -15,7 +16,7 @@ use crate::tui::{
     task::TaskRequest,
     widgets::{
         DrawContext,
-        table::{Cell, Table},
+        table::{Table, TableCell},
     },
 };
 
@@ -48,7 +49,7 @@ pub(super) struct RecordList {
     has_caught_up: bool,
     /// Whether the input has changed since the last scan started.
     is_outdated: bool,
-    rows: HashMap<RecordId, (RecordRow, Vec<Cell>)>,
+    rows: HashMap<RecordId, (RecordRow, Vec<TableCell>)>,
     /// Whether a scan has finished since `rows` were requested, which may have changed them.
     are_rows_outdated: bool,
     /// The ticket and records of the running request for rows.
@@ -84,8 +85,6 @@ impl RecordList {
         unit: Unit,
     ) -> RecordList {
         let mut table = Table::new(&columns(unit));
-        let data = [RecordColumn::Key, RecordColumn::Value, RecordColumn::Headers];
-        table.verbatim = data.map(|column| column as usize).into();
         table.sorted = sort.map(header_mark);
         RecordList {
             selection,
@@ -166,7 +165,7 @@ impl RecordList {
     }
 
     /// The values that all records share, for the title.
-    pub(super) fn constants(&self) -> Vec<String> {
+    pub(super) fn constants(&self) -> Vec<Text> {
         let mut rows = self.rows.values().map(|(row, _)| row);
         let row = rows.find(|row| row.location.is_some());
         Vec::from_iter(row.into_iter().flat_map(|row| self.presentation.constants(row)))
@@ -289,12 +288,12 @@ impl RecordList {
         });
         let (columns, widest) = presentation.fit(self.unit, &self.overview, self.available);
         self.table.set_columns(&columns);
-        self.table.measure_texts(widest.iter().map(|cell| cell.text.as_str()));
+        self.table.measure(&widest);
         for (&id, (row, cells)) in &mut self.rows {
             *cells = presentation.cells(id, row);
             // The longest delay need not have the widest text.
             if is_trace {
-                self.table.measure_texts(cells.iter().map(|cell| cell.text.as_str()));
+                self.table.measure(cells);
             }
         }
     }
@@ -302,7 +301,7 @@ impl RecordList {
     pub(super) fn draw(
         &self,
         ui: DrawContext<'_>,
-        texts: (&str, &str),
+        texts: (&Text, &str),
         area: Rect,
         buffer: &mut Buffer,
     ) {

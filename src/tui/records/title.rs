@@ -1,12 +1,12 @@
 //! The title of a list of records.
 
 use super::list::{Anchor, RecordList};
-use crate::analysis::model::escape_user_input;
+use crate::analysis::model::{Text, escape_user_input};
 use crate::protocol::event::counted;
 use crate::tui::source::records::RecordSelection;
 
 /// The position, state and filter of `list`, then the values that all its records share.
-pub(super) fn title(list: &RecordList, n_exchanges: usize) -> String {
+pub(super) fn title(list: &RecordList, n_exchanges: usize) -> Text {
     let (name, noun) = match list.selection {
         RecordSelection::SameAs(_) => ("record trace", "occurrence"),
         _ => ("records", "record"),
@@ -36,8 +36,5 @@ pub(super) fn title(list: &RecordList, n_exchanges: usize) -> String {
     if let RecordSelection::Filter(filter) = &list.selection {
         title.push_str(&format!(", filter {}", escape_user_input(filter)));
     }
-    match list.constants().as_slice() {
-        [] => title,
-        constants => format!("{title}; {}", constants.join(", ")),
-    }
+    Text::joined("; ", [title.into(), Text::joined(", ", list.constants())])
 }

@@ -58,8 +58,7 @@ impl OpenTable {
         };
         self.grid.set_columns(&data.columns);
         for row in &data.rows {
-            let texts = row.cells.iter().map(|cell| cell.text.as_str());
-            self.grid.measure_texts(texts);
+            self.grid.measure(&row.cells);
         }
         self.is_centring = self.data.is_none() && data.initial_row.is_some();
         self.data = Some(data);
@@ -133,7 +132,7 @@ impl OpenTable {
             return Vec::new();
         };
         let cells = data.columns.iter().zip(&row.cells);
-        let cells = cells.map(|(column, cell)| (column.title.to_owned(), cell.text.clone()));
+        let cells = cells.map(|(column, cell)| (column.title.to_owned(), cell.text.to_string()));
         let details = row.details.iter().map(|it| match it.label.as_str() {
             "" => it.text.clone(),
             label => format!("{label}: {}", it.text),

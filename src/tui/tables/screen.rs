@@ -11,16 +11,12 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{details, open_table::OpenTable};
-use crate::analysis::model::escape_user_input;
+use crate::analysis::model::{Text, escape_user_input};
 use crate::tui::{
     keys::Action,
     list::Unit,
     source::tables::model::{TableId, TableRow},
-    widgets::{
-        DrawContext, draw_title,
-        table::{Cell, HEADER_ROWS},
-        text_at,
-    },
+    widgets::{DrawContext, draw_title, table::HEADER_ROWS, text_at},
 };
 
 /// Rows whose details decide the height of the detail area, so that it stays put while scrolling.
@@ -132,17 +128,13 @@ impl<'a> Screen<'a> {
             };
             text_at(buffer, areas.siblings, span.start + 1, 0, label.trim(), style);
         }
-        let visible = table.grid.visible(areas.grid);
-        let rows = visible.clone().filter_map(|position| table.row(position));
-        let rows = rows.map(|row| row.cells.iter().map(|it| Cell::new(&it.text, it.tone)));
-        let rows: Vec<Vec<Cell>> = rows.map(Iterator::collect).collect();
-        let cells = |position: usize| Some(rows.get(position - visible.start)?.as_slice());
+        let cells = |position| Some(table.row(position)?.cells.as_slice());
         let placeholder = match &table.data {
             Some(data) if data.rows.is_empty() => &data.placeholder,
             Some(_) => "no rows contain this text",
             None => "",
         };
-        let texts = (&*self.title(total), placeholder);
+        let texts = (&self.title(total), placeholder);
         table.grid.draw(ui, texts, cells, areas.grid, buffer);
         if let Some(view) = &table.timeline {
             view.draw(ui, table.selected_index(), areas.timeline, buffer);
@@ -166,24 +158,24 @@ impl<'a> Screen<'a> {
         details::lines(note, row.map_or(&[], |row| &row.details), width)
     }
 
-    fn title(self, total: usize) -> String {
+    fn title(self, total: usize) -> Text {
         let table = self.table;
         let mut title = match (&table.data, table.progress) {
             (Some(data), _) => data.title.clone(),
-            (None, 0) => "loading ...".to_owned(),
-            (None, n) => format!("loading, at {} {n} of {total}", self.unit.singular()),
+            (None, 0) => "loading ...".into(),
+            (None, n) => format!("loading, at {} {n} of {total}", self.unit.singular()).into(),
         };
         if !table.filter.is_empty() {
-            title.push_str(&format!(", filter {}", escape_user_input(&table.filter)));
+            title += format!(", filter {}", escape_user_input(&table.filter));
         }
         if !table.wanted.is_empty() {
-            title.push_str(&format!(", containing {}", escape_user_input(&table.wanted)));
+            title += format!(", containing {}", escape_user_input(&table.wanted));
         }
         if table.refresh.is_partial() {
-            title.push_str(", updating");
+            title += ", updating";
         }
         if let Some(position) = table.grid.selected() {
-            title.push_str(&format!(", row {} of {}", position + 1, table.len()));
+            title += format!(", row {} of {}", position + 1, table.len());
         }
         title
     }

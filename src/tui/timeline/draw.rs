@@ -9,6 +9,7 @@ use ratatui::{
 };
 
 use super::{FIXED_ROWS, TimelineView};
+use crate::analysis::model::Text;
 use crate::analysis::stats::timeline::Axis;
 use crate::output::render::timeline::{Chart, ChartRow, wording};
 use crate::tui::{
@@ -38,7 +39,7 @@ impl TimelineView {
         let title = if self.has_focus {
             self.describe_cursor(&chart.axis, finding)
         } else {
-            format!("timeline{position}; {}", chart.legend(visible))
+            format!("timeline{position}; {}", chart.legend(visible)).into()
         };
         let area = area.intersection(buffer.area);
         let title = ui.names.shorten(&title, usize::from(area.width.saturating_sub(1)));
@@ -82,14 +83,14 @@ impl TimelineView {
         }
     }
 
-    fn describe_cursor(&self, axis: &Axis, finding: Option<usize>) -> String {
+    fn describe_cursor(&self, axis: &Axis, finding: Option<usize>) -> Text {
         let period = self.selected_period(axis);
         let time = wording::clock(period.start, axis.step);
         let whole = Axis::covering(period, 1);
         if let Some(lane) = self.lane() {
             let reading = lane.readings(&whole).pop().unwrap_or_default();
             let (name, what) = (wording::lane_name(lane), wording::reading_text(&reading));
-            return format!("{time} {name}: {what}");
+            return Text::from(time) + " " + name + ": " + what;
         }
         let selected = finding.and_then(|span_idx| self.timeline.spans.get(span_idx));
         let alarms = self.timeline.alarms().map(|(_, span)| span);
@@ -98,7 +99,7 @@ impl TimelineView {
             let period = periods.find(|&period| !whole.cells_of(period).is_empty())?;
             Some(wording::span_text(span, period))
         });
-        described.unwrap_or_else(|| format!("{time} no finding"))
+        described.unwrap_or_else(|| format!("{time} no finding").into())
     }
 }
 

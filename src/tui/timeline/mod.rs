@@ -176,7 +176,7 @@ impl TimelineView {
     pub(crate) fn selection(&self, width: u16) -> Cursor {
         let axis = self.chart(width).axis;
         let (period, lane) = (self.selected_period(&axis), self.lane());
-        let whose = lane.map_or("all exchanges".to_owned(), wording::lane_name);
+        let whose = lane.map_or("all exchanges".into(), wording::lane_name);
         let [start, end] = [period.start, period.end].map(|time| wording::clock(time, axis.step));
         let whole = Axis::covering(period, 1);
         let reading = lane.and_then(|lane| lane.readings(&whole).pop());

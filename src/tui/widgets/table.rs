@@ -3,7 +3,7 @@
 //! The table owns its cursor, scroll position and column widths, but no rows: it asks its owner for
 //! the visible ones when it draws, so there can be any number of them.
 
-use std::{borrow::Cow, ops::Range};
+use std::ops::Range;
 
 use ratatui::{
     buffer::Buffer,
@@ -14,23 +14,20 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at};
-use crate::output::render::{ColumnWidth, cut_to_width, fit_columns};
+use crate::analysis::model::Text;
+use crate::output::render::{
+    ColumnWidth, cut_to_width,
+    wording::{Slot, TextTable},
+};
 use crate::tui::{Theme, keys::Action};
 
-pub(crate) use crate::tui::source::tables::model::{Sizing, TableColumn, Tone};
+pub(crate) use crate::tui::source::tables::model::{Sizing, TableCell, TableColumn, Tone};
 
 /// Rows above the first data row: the title bar and the column headers.
 pub(crate) const HEADER_ROWS: u16 = 2;
 
 /// From this width, columns are two cells apart instead of one, unless that would hide a column.
 const WIDE_GAP_FROM: usize = 120;
-
-/// The content of a cell. The text must already be escaped.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Cell {
-    pub text: String,
-    pub tone: Tone,
-}
 
 impl Tone {
     pub(crate) fn style(self, theme: Theme) -> Style {
@@ -43,17 +40,10 @@ impl Tone {
     }
 }
 
-impl Cell {
-    pub(crate) fn new(text: impl Into<String>, tone: Tone) -> Cell {
-        Cell { text: text.into(), tone }
-    }
-}
-
 /// The state of a table. Every `area` is that of the entire table, including its title bar.
 #[derive(Clone, Debug)]
 pub(crate) struct Table {
-    /// Each column and the width of its widest cell.
-    columns: Vec<(TableColumn, usize)>,
+    columns: TextTable,
     len: usize,
     cursor: usize,
     /// The first visible row.
@@ -62,55 +52,44 @@ pub(crate) struct Table {
     n_skipped: usize,
     /// The column that the rows are sorted by, which is never hidden, and whether they descend.
     pub sorted: Option<(usize, bool)>,
-    /// The columns of record data, which lose their end even if they contain a name.
-    pub verbatim: Vec<usize>,
 }
 
 /// A visible column.
 #[derive(Clone, Copy, Debug)]
-struct Slot {
-    idx: usize,
-    column: TableColumn,
+struct Placed {
+    slot: Slot,
     /// Offset from the left edge of the table.
     x: usize,
-    width: usize,
     /// Cells before the next column.
     gap: usize,
 }
 
-impl Slot {
-    /// The offset at which `text` starts. Numbers are right-aligned.
+impl Placed {
     fn start_of(&self, text: &str) -> u16 {
-        let indent = match self.column.sizing {
-            Sizing::Number => self.width.saturating_sub(text.width()),
-            Sizing::Text { .. } | Sizing::Address => 0,
-        };
-        u16::try_from(self.x + indent).unwrap_or(u16::MAX)
+        u16::try_from(self.x + self.slot.indent(text)).unwrap_or(u16::MAX)
     }
 }
 
 impl Table {
     pub(crate) fn new(columns: &[TableColumn]) -> Table {
         Table {
-            columns: columns.iter().map(|&column| (column, 0)).collect(),
+            columns: TextTable::measured(columns, &[]),
             len: 0,
             cursor: 0,
             scroll: 0,
             n_skipped: 0,
             sorted: None,
-            verbatim: Vec::new(),
         }
     }
 
     /// Replaces the columns and forgets their widths.
     pub(crate) fn set_columns(&mut self, columns: &[TableColumn]) {
-        self.columns = columns.iter().map(|&column| (column, 0)).collect();
+        self.columns = TextTable::measured(columns, &[]);
     }
 
     /// The indexes of the columns that have content.
     pub(crate) fn filled_columns(&self) -> impl Iterator<Item = usize> {
-        let columns = self.columns.iter().enumerate();
-        columns.filter(|(_, it)| it.1 > 0).map(|(idx, _)| idx)
+        self.columns.filled().map(|(idx, ..)| idx)
     }
 
     /// Whether scrolling right would reveal a column.
@@ -121,10 +100,10 @@ impl Table {
 
     /// The column whose header is at this screen position.
     pub(crate) fn header_at(&self, at: Position, area: Rect) -> Option<usize> {
-        let mut slots = self.layout(self.width_for_columns(area)).into_iter();
+        let mut columns = self.layout(self.width_for_columns(area)).into_iter();
         let x = usize::from(at.x.saturating_sub(area.x));
-        let slot = slots.find(|slot| x < slot.x + slot.width + slot.gap);
-        slot.filter(|_| at.y == area.y + 1).map(|slot| slot.idx)
+        let placed = columns.find(|it| x < it.x + it.slot.room.width + it.gap);
+        placed.filter(|_| at.y == area.y + 1).map(|it| it.slot.idx)
     }
 
     /// Sets the number of rows.
@@ -148,10 +127,8 @@ impl Table {
     }
 
     /// Widens the columns for a row.
-    pub(crate) fn measure_texts<'a>(&mut self, texts: impl Iterator<Item = &'a str>) {
-        for ((_, width), text) in self.columns.iter_mut().zip(texts) {
-            *width = text.width().max(*width);
-        }
+    pub(crate) fn measure(&mut self, row: &[TableCell]) {
+        self.columns.measure(row);
     }
 
     /// Performs a movement action. Returns false for any other.
@@ -166,7 +143,8 @@ impl Table {
             Action::Bottom => self.select(usize::MAX),
             Action::Left | Action::ScrollLeft => self.n_skipped = self.n_skipped.saturating_sub(1),
             Action::Right | Action::ScrollRight => {
-                self.n_skipped = (self.n_skipped + 1).min(self.columns.len().saturating_sub(1));
+                self.n_skipped =
+                    (self.n_skipped + 1).min(self.filled_columns().last().unwrap_or(0));
             }
             _ => return false,
         }
@@ -196,23 +174,23 @@ impl Table {
     pub(crate) fn draw<'a>(
         &self,
         ui: DrawContext<'_>,
-        (title, placeholder): (&str, &str),
-        cells: impl Fn(usize) -> Option<&'a [Cell]>,
+        (title, placeholder): (&Text, &str),
+        cells: impl Fn(usize) -> Option<&'a [TableCell]>,
         area: Rect,
         buffer: &mut Buffer,
     ) {
         let visible = self.visible(area);
         let area = area.intersection(buffer.area);
         Clear.render(area, buffer);
-        let title = ui.names.shorten_title(title, usize::from(area.width.saturating_sub(1)));
+        let title = ui.names.shorten(title, usize::from(area.width.saturating_sub(1)));
         let mut body = draw_title(ui.theme, true, &title, area, buffer);
         if self.len == 0 {
             draw_wrapped(buffer, body, &[(placeholder, Style::new())], "");
             return;
         }
-        let slots = self.layout(self.width_for_columns(area));
-        for slot in &slots {
-            self.draw_heading(ui.theme, slot, body, buffer);
+        let columns = self.layout(self.width_for_columns(area));
+        for placed in &columns {
+            self.draw_heading(ui.theme, placed, body, buffer);
         }
         if self.len > height(area) {
             let scrolled = scrollbar::Scrolled { len: self.len, first: self.scroll, marks: &[] };
@@ -222,19 +200,15 @@ impl Table {
             body.width = body.width.saturating_sub(scrollbar::WIDTH);
         }
         for (y, row) in (1..body.height).zip(visible) {
-            let (cells, is_selected) = (cells(row), row == self.cursor);
-            draw_line(&slots, body, y, buffer, |slot| {
-                let Some(cell) = cells.and_then(|cells| cells.get(slot.idx)) else {
-                    return ("…".into(), Style::new());
+            let cells = cells(row);
+            for placed in &columns {
+                let (text, style) = match cells.and_then(|cells| cells.get(placed.slot.idx)) {
+                    Some(cell) => (placed.slot.text(cell, ui.names), cell.tone.style(ui.theme)),
+                    None => ("…".to_owned(), Style::new()),
                 };
-                let text = if self.verbatim.contains(&slot.idx) {
-                    cut_to_width(&cell.text, slot.width).into()
-                } else {
-                    ui.names.fit(&cell.text, slot.width)
-                };
-                (text, cell.tone.style(ui.theme))
-            });
-            if is_selected {
+                text_at(buffer, body, placed.start_of(&text), y, &text, style);
+            }
+            if row == self.cursor {
                 let line = Rect::new(body.x, body.y + y, body.width, 1);
                 ui.theme.paint_selection(true, line, buffer);
             }
@@ -242,19 +216,17 @@ impl Table {
     }
 
     /// Draws the title of a column. The sort arrow may use the gap, so that sorting moves nothing.
-    fn draw_heading(&self, theme: Theme, slot: &Slot, area: Rect, buffer: &mut Buffer) {
-        let arrow = self.arrow(slot.idx);
-        let to_edge = usize::from(area.width).saturating_sub(slot.x + arrow.width());
+    fn draw_heading(&self, theme: Theme, placed: &Placed, area: Rect, buffer: &mut Buffer) {
+        let Slot { idx, column, room } = placed.slot;
+        let arrow = self.arrow(idx);
+        let to_edge = usize::from(area.width).saturating_sub(placed.x + arrow.width());
         // The full title leaves a blank before the next one.
-        let room = slot.width.min(slot.width + slot.gap - 1 - arrow.width().min(slot.width));
-        let title = if slot.column.title.width() <= room.min(to_edge) {
-            slot.column.title
-        } else {
-            slot.column.short_title
-        };
+        let room = room.width.min(room.width + placed.gap - 1 - arrow.width().min(room.width));
+        let fits = column.title.width() <= room.min(to_edge);
+        let title = if fits { column.title } else { column.short_title };
         let text = format!("{}{arrow}", cut_to_width(title, to_edge));
         let style = if arrow.is_empty() { theme.dim() } else { theme.notice() };
-        text_at(buffer, area, slot.start_of(&text), 0, &text, style);
+        text_at(buffer, area, placed.start_of(&text), 0, &text, style);
     }
 
     /// The mark after the title of a column.
@@ -276,65 +248,41 @@ impl Table {
     }
 
     /// Fits the columns that have content into `available` cells.
-    fn layout(&self, available: usize) -> Vec<Slot> {
-        let columns = self.columns.iter().enumerate().skip(self.n_skipped);
-        let filled = Vec::from_iter(columns.filter(|(_, (_, content))| *content > 0));
-        let key_width = TableColumn::key_width(&self.columns, available);
-        let widths = filled.iter().map(|&(idx, &(column, content))| {
+    fn layout(&self, available: usize) -> Vec<Placed> {
+        let wanted = |idx: usize, column: TableColumn, widest: usize| {
             let is_sorted = self.sorted.is_some_and(|(sorted, _)| sorted == idx);
-            let full = content.max(column.title.width());
+            let full = widest.max(column.title.width());
             let (min, preferred) = match column.sizing {
                 // On a narrow screen, content needs the space more than the titles of numbers do.
-                Sizing::Number if available < WIDE_GAP_FROM => (content, content),
-                Sizing::Number | Sizing::Address => (content, full),
-                Sizing::Text { min }
-                    if column.is_long_key(content) && !self.verbatim.contains(&idx) =>
-                {
-                    (content.min(min.max(key_width)), full)
-                }
-                Sizing::Text { min } => (content.min(min), full),
+                Sizing::Number if available < WIDE_GAP_FROM => (widest, widest),
+                Sizing::Number | Sizing::Address => (widest, full),
+                Sizing::Text { min } => (widest.min(min), full),
             };
-            ColumnWidth {
+            (idx >= self.n_skipped).then(|| ColumnWidth {
                 min: min.max(column.short_title.width()),
                 preferred,
                 full,
                 hide_rank: if is_sorted { 0 } else { column.hide_rank.saturating_add(1) },
                 is_optional: false,
-            }
-        });
-        let widths = Vec::from_iter(widths);
-        let [tight, loose] = [1, 2].map(|gap| fit_columns(&widths, gap, available));
-        let (shown, gap) = if available >= WIDE_GAP_FROM && loose.len() == tight.len() {
+            })
+        };
+        let [tight, loose] = [1, 2].map(|gap| self.columns.slots(gap, available, wanted));
+        let (slots, gap) = if available >= WIDE_GAP_FROM && loose.len() == tight.len() {
             (loose, 2)
         } else {
             (tight, 1)
         };
         let mut next = 0;
-        let slots = shown.into_iter().filter_map(|(nth, width)| {
-            let &(idx, &(column, _)) = filled.get(nth)?;
+        let placed = slots.into_iter().map(|slot| {
             let x = next;
-            next += width + gap;
-            Some(Slot { idx, column, x, width, gap })
+            next += slot.room.width + gap;
+            Placed { slot, x, gap }
         });
-        slots.collect()
+        placed.collect()
     }
 }
 
 /// The number of data rows that fit in `area`.
 fn height(area: Rect) -> usize {
     usize::from(area.height.saturating_sub(HEADER_ROWS))
-}
-
-/// Draws row `y` of `area` with the text and style that `content` returns for each column.
-fn draw_line<'a>(
-    slots: &[Slot],
-    area: Rect,
-    y: u16,
-    buffer: &mut Buffer,
-    content: impl Fn(&Slot) -> (Cow<'a, str>, Style),
-) {
-    for slot in slots {
-        let (text, style) = content(slot);
-        text_at(buffer, area, slot.start_of(&text), y, &text, style);
-    }
 }

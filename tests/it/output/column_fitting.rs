@@ -68,6 +68,20 @@ fn records_keep_filled_and_chosen_columns() {
 }
 
 #[test]
+fn the_sort_column_is_never_hidden() {
+    for (command, sort, title) in [
+        ("list --limit 9", "-bytes", " bytes"),
+        ("list --limit 9", "client", " client "),
+        ("records --limit 9", "client_id", " client id "),
+        ("stats --by client", "bytes", " response B"),
+    ] {
+        let lines = on_terminal(&format!("{command} {CLUSTER} --sort={sort}"), 60);
+        let has_title = |line: &String| line.contains(title) && !line.contains("narrow");
+        assert!(lines.iter().any(has_title), "{lines:?}");
+    }
+}
+
+#[test]
 fn list_drops_only_default_columns() {
     let narrow = on_terminal(&format!("list {CLUSTER} --limit 9"), 50);
     assert!(narrow[0].starts_with("n API v "), "{narrow:?}");

@@ -117,3 +117,17 @@ fn a_topic_has_one_label_and_comes_before_its_count() {
         assert_eq!(labels.len(), 1, "{text}");
     }
 }
+
+#[test]
+fn an_offset_keeps_its_topic_at_80_columns() {
+    let mut traffic = Traffic::new();
+    for topic in ["prod.eu-west-1.payments.captures.v2", "prod.eu-west-1.payments.refunds.v2"] {
+        let topics = |partition| json!({"Topics": [{"Name": topic, "Partitions": [partition]}]});
+        let request = topics(json!({"PartitionIndex": 1, "Timestamp": -1}));
+        let response = topics(json!({"PartitionIndex": 1, "Offset": 3}));
+        traffic.exchange(1, "app", ("ListOffsets", 1), &request, &response);
+    }
+    let tui = Tui::open(&traffic, 80, 24);
+    tui.find("…captures.v2-1 → 3");
+    tui.find("…refunds.v2-1 → 3");
+}

@@ -13,6 +13,7 @@ pub(crate) use places::{Places, places};
 pub(crate) use segment::SegmentRef;
 pub(super) use segment::Sign;
 
+use crate::analysis::model::Text;
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::schema::Direction;
 use crate::source::session::Exchange;
@@ -30,7 +31,7 @@ pub(crate) struct Evidence {
     /// Nanoseconds since 1970.
     pub(crate) time: Option<i64>,
     /// A few words on what the evidence shows, such as `committed 120, log end 640`.
-    pub(crate) detail: String,
+    pub(crate) detail: Text,
     pub(crate) pointer: Pointer,
 }
 
@@ -53,7 +54,7 @@ pub(crate) enum Place {
 impl Evidence {
     /// Cites a field of a request or response. If that message was not captured, cites the header
     /// of the exchange's other message.
-    pub(super) fn field(exchange: &Exchange, field: FieldRef, detail: String) -> Evidence {
+    pub(super) fn field(exchange: &Exchange, field: FieldRef, detail: impl Into<Text>) -> Evidence {
         let field = match exchange.message(field.side()) {
             Some(_) => field,
             None => FieldRef::identity(exchange),
@@ -63,26 +64,30 @@ impl Evidence {
             connection: Some(exchange.connection),
             batch: None,
             time: Some(exchange.time()),
-            detail,
+            detail: detail.into(),
             pointer: Pointer::Field(field),
         }
     }
 
     /// Cites a TCP segment, with its time if that is known.
-    pub(super) fn segment(segment: SegmentRef, time: Option<i64>, detail: String) -> Evidence {
+    pub(super) fn segment(
+        segment: SegmentRef,
+        time: Option<i64>,
+        detail: impl Into<Text>,
+    ) -> Evidence {
         Evidence {
             n: None,
             connection: segment.connection(),
             batch: None,
             time,
-            detail,
+            detail: detail.into(),
             pointer: Pointer::Segment(segment),
         }
     }
 
     /// Cites the TCP segment with which a late response arrived. For an unanswered request, cites
     /// the request's first segment.
-    pub(super) fn wait(exchange: &Exchange, detail: String) -> Evidence {
+    pub(super) fn wait(exchange: &Exchange, detail: impl Into<Text>) -> Evidence {
         let field = Evidence::field(exchange, FieldRef::identity(exchange), detail);
         let sides = [Direction::Response, Direction::Request];
         match sides.into_iter().find_map(|side| SegmentRef::of_message(exchange, side)) {

@@ -26,7 +26,7 @@ impl Evidence {
         };
         Some(Evidence {
             pointer: Pointer::Field(field),
-            detail: format!("the value that was refused with {}", ErrorCode(code)),
+            detail: format!("the value that was refused with {}", ErrorCode(code)).into(),
             ..self.clone()
         })
     }

@@ -24,7 +24,7 @@ impl Incident {
         let change = traffic.history.changes().last_before(subjects, cluster.unwrap_or(0), onset);
         self.last_change = change.map(|change| {
             let lead = duration(onset.saturating_sub(change.time));
-            let text = format!("the last change, {lead} before it began: {change}");
+            let text = format!("the last change, {lead} before it began: {}", change.text());
             Circumstance { text, n: Some(change.n) }
         });
         self

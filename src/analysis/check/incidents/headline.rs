@@ -7,17 +7,18 @@ use super::{
     incident::{Incident, RecordHarm},
     kind::{Impact, IncidentKind::*},
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::counted;
 
 impl Incident {
     /// The worst harm that the incident or its symptoms did, such as `355 records of orders were
     /// lost`; `None` if the summary serves as the headline. Strings from the wire are not escaped.
-    pub(crate) fn headline(&self) -> Option<String> {
+    pub(crate) fn headline(&self) -> Option<Text> {
         record_harm(self.worse_symptom().unwrap_or(self)).or_else(|| client_harm(self))
     }
 }
 
-fn record_harm(incident: &Incident) -> Option<String> {
+fn record_harm(incident: &Incident) -> Option<Text> {
     if incident.records == RecordHarm::Intact {
         return None;
     }
@@ -30,74 +31,68 @@ fn record_harm(incident: &Incident) -> Option<String> {
     let verb = if figure == Some(1) { "was" } else { "were" };
     let topics = &incident.scope.topics;
     Some(match topics.first().filter(|_| topics.len() == 1) {
-        Some(topic) => format!("{records} of {topic} {verb} {fate}"),
-        None => format!("{records} {verb} {fate}"),
+        Some(topic) => Text::from(records) + " of " + Text::name(topic) + format!(" {verb} {fate}"),
+        None => format!("{records} {verb} {fate}").into(),
     })
 }
 
 /// A subject is omitted where it can be a long list of addresses.
-fn client_harm(incident: &Incident) -> Option<String> {
-    let subject = &incident.subject;
+fn client_harm(incident: &Incident) -> Option<Text> {
+    let subject = incident.subject.clone();
     Some(match incident.kind {
-        Tls => format!("connections of {subject} failed"),
-        SecurityMismatch => "connections were rejected".to_owned(),
+        Tls => "connections of " + subject + " failed",
+        SecurityMismatch => "connections were rejected".into(),
         AdvertisedListener if incident.impact == Impact::Waste => {
-            format!("{subject} may not have reached its brokers")
+            subject + " may not have reached its brokers"
         }
-        AdvertisedListener => "requests did not reach their broker".to_owned(),
-        NotForwarded => format!("connections to {subject} failed"),
-        SkippedBroker => format!("a broker behind {subject} was not used"),
-        AuthFailures => format!("access was denied to {subject}"),
-        SaslSessionExpiry | RequestTooLarge | IdleTimeout => {
-            format!("requests of {subject} failed")
-        }
-        BrokerUnavailable => format!("{subject} left clients unserved"),
-        SlowBroker => format!("{subject} kept clients waiting"),
-        SlowReplication => "writes were acknowledged late".to_owned(),
-        Throttled => format!("requests of {subject} were delayed"),
-        NetworkStall => "messages were held up in TCP".to_owned(),
-        LongWait => "clients waited long for responses".to_owned(),
-        OfflinePartition => format!("reads and writes of {subject} were blocked"),
-        BrokenGuarantee => format!("responses about {subject} were inconsistent"),
-        TransactionTimeout => format!("writes of {subject} failed"),
-        ProducerFenced => format!("a producer lost {subject}"),
-        UnknownTopic => format!("requests for {subject} failed"),
-        StaleLeader => "requests to a former leader failed".to_owned(),
-        ProduceFailures => format!("writes to {subject} failed"),
-        HangingTransaction => "records were withheld from read_committed consumers".to_owned(),
-        OffsetOutOfRange => format!("a consumer lost its position in {subject}"),
-        InconsistentAssignors => format!("a member of {subject} could not do its work"),
-        StuckConsumer => format!("{subject} got stuck"),
-        PollTimeout | SessionTimeout => format!("{subject} lost a member"),
-        NonMemberCommits | NoCommits => format!("progress was not saved in {subject}"),
-        RebalanceLoop => format!("{subject} kept being interrupted"),
-        RebalanceWait => format!("{subject} was held up"),
+        AdvertisedListener => "requests did not reach their broker".into(),
+        NotForwarded => "connections to " + subject + " failed",
+        SkippedBroker => "a broker behind " + subject + " was not used",
+        AuthFailures => "access was denied to " + subject,
+        SaslSessionExpiry | RequestTooLarge | IdleTimeout => "requests of " + subject + " failed",
+        BrokerUnavailable => subject + " left clients unserved",
+        SlowBroker => subject + " kept clients waiting",
+        SlowReplication => "writes were acknowledged late".into(),
+        Throttled => "requests of " + subject + " were delayed",
+        NetworkStall => "messages were held up in TCP".into(),
+        LongWait => "clients waited long for responses".into(),
+        OfflinePartition => "reads and writes of " + subject + " were blocked",
+        BrokenGuarantee => "responses about " + subject + " were inconsistent",
+        TransactionTimeout => "writes of " + subject + " failed",
+        ProducerFenced => "a producer lost " + subject,
+        UnknownTopic => "requests for " + subject + " failed",
+        StaleLeader => "requests to a former leader failed".into(),
+        ProduceFailures => "writes to " + subject + " failed",
+        HangingTransaction => "records were withheld from read_committed consumers".into(),
+        OffsetOutOfRange => "a consumer lost its position in " + subject,
+        InconsistentAssignors => "a member of " + subject + " could not do its work",
+        StuckConsumer => subject + " got stuck",
+        PollTimeout | SessionTimeout => subject + " lost a member",
+        NonMemberCommits | NoCommits => "progress was not saved in " + subject,
+        RebalanceLoop => subject + " kept being interrupted",
+        RebalanceWait => subject + " was held up",
         PersistentError => match Vec::from_iter(incident.scope.client_ids()).as_slice() {
-            [] => "requests failed".to_owned(),
-            [only] => format!("requests of client {only} failed"),
-            several => format!("requests of {} clients failed", several.len()),
+            [] => "requests failed".into(),
+            [only] => "requests of " + Text::named("client", only) + " failed",
+            several => format!("requests of {} clients failed", several.len()).into(),
         },
-        NoProgress if incident.figure("replaced").is_some() => {
-            format!("{subject} had to connect again")
-        }
-        NoProgress if incident.impact == Impact::Waste => {
-            format!("{subject} may have got nothing done")
-        }
+        NoProgress if incident.figure("replaced").is_some() => subject + " had to connect again",
+        NoProgress if incident.impact == Impact::Waste => subject + " may have got nothing done",
         NoProgress if incident.figure("timeout_ms").is_some() => {
-            format!("requests of {subject} kept timing out")
+            "requests of " + subject + " kept timing out"
         }
-        NoProgress => format!("{subject} got nothing done"),
-        UnreadRecords => format!("{subject} left records waiting"),
-        HotPartition => format!("a consumer of {subject} fell behind"),
-        ConsumerLag => format!("{subject} fell behind"),
-        PartitionerMismatch => format!("per-key order was lost in {subject}"),
-        CommitOffByOne => format!("{subject} will repeat records on resuming"),
-        AbortedReads => format!("{subject} read uncommitted data"),
-        MinBytesWait => format!("records reached {subject} late"),
-        LingerWait => format!("records left {subject} late"),
-        IdleConsumers => format!("{subject} had capacity unused"),
+        NoProgress => subject + " got nothing done",
+        UnreadRecords => subject + " left records waiting",
+        HotPartition => "a consumer of " + subject + " fell behind",
+        ConsumerLag => subject + " fell behind",
+        PartitionerMismatch => "per-key order was lost in " + subject,
+        CommitOffByOne => subject + " will repeat records on resuming",
+        AbortedReads => subject + " read uncommitted data",
+        MinBytesWait => "records reached " + subject + " late",
+        LingerWait => "records left " + subject + " late",
+        IdleConsumers => subject + " had capacity unused",
         ConnectionChurn | MetadataStorm | CommitPerRecord | BusyPolling | TinyBatches => {
-            format!("{subject} added load to brokers")
+            subject + " added load to brokers"
         }
         _ => return None,
     })

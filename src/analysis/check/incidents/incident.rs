@@ -13,13 +13,14 @@ use crate::analysis::history::{
     offsets::ClientKey,
     periods::{Period, Periods},
 };
+use crate::analysis::model::Text;
 
 /// A failure or wasteful pattern, with its evidence. Strings from the wire are not escaped.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Incident {
     pub(crate) kind: IncidentKind,
     /// What the incident affects, such as `topic orders` or `group billing`.
-    pub(crate) subject: String,
+    pub(crate) subject: Text,
     /// What happened, with the numbers: a clause without a final full stop.
     pub(crate) summary: String,
     /// The setting or action that usually fixes the incident, as an imperative clause.
@@ -92,10 +93,14 @@ pub(crate) struct Scope {
 
 impl Incident {
     /// An incident to be completed with struct update syntax.
-    pub(super) fn new(kind: IncidentKind, subject: String, evidence: Vec<Evidence>) -> Incident {
+    pub(super) fn new(
+        kind: IncidentKind,
+        subject: impl Into<Text>,
+        evidence: Vec<Evidence>,
+    ) -> Incident {
         Incident {
             kind,
-            subject,
+            subject: subject.into(),
             summary: String::new(),
             advice: String::new(),
             scope: Scope::default(),

@@ -1,6 +1,7 @@
 //! The wording of repetitions and lists in incident summaries.
 
-use crate::protocol::event::{MILLISECOND, SECOND, by_topic, duration, listed, times};
+use crate::analysis::model::Text;
+use crate::protocol::event::{MILLISECOND, SECOND, duration, times};
 
 /// How often and for how long, e.g. `once, for 7.2 s` or `twice, for about 6 s each`.
 pub(super) fn occasions(lengths: &[i64]) -> String {
@@ -19,21 +20,25 @@ pub(super) fn occasions(lengths: &[i64]) -> String {
     format!("{how_often}, for about {} each", duration(rounded))
 }
 
-/// Lists the first three names and counts the rest, e.g. `a, b, c and 2 more`.
-pub(crate) fn list(names: impl IntoIterator<Item = impl ToString>) -> String {
+/// Lists items that are not names, e.g. addresses.
+pub(crate) fn list(items: impl IntoIterator<Item = impl ToString>) -> String {
+    list_of(items.into_iter().map(|item| item.to_string().into())).into()
+}
+
+/// A list in a sentence: `a, b and c`, or `a, b, c and 2 more`.
+pub(crate) fn list_of(items: impl IntoIterator<Item = Text>) -> Text {
     const MAX_LISTED: usize = 3;
-    let mut names = names.into_iter();
-    let mut items = Vec::from_iter(names.by_ref().take(MAX_LISTED).map(|name| name.to_string()));
-    match names.count() {
-        0 => {}
-        more => items.push(format!("{more} more")),
+    match Vec::from_iter(items).as_slice() {
+        [others @ .., last] if (1..MAX_LISTED).contains(&others.len()) => {
+            Text::joined(", ", others) + " and " + last
+        }
+        items => Text::list(MAX_LISTED, items),
     }
-    listed(&items)
 }
 
 /// Lists partitions by topic, e.g. `audit-1 and orders 0-2,5`.
 pub(super) fn list_partitions<'t>(partitions: impl IntoIterator<Item = (&'t str, i32)>) -> String {
-    list(by_topic(partitions))
+    list_of(Text::by_topic(partitions, |_| false)).into()
 }
 
 /// Joins the clauses that are not empty, e.g. `a, b, or c`.

@@ -19,6 +19,7 @@ use crate::analysis::history::{
     groups::Group,
     usable::usable_exchange,
 };
+use crate::analysis::model::Text;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Index, Session};
 
@@ -158,7 +159,12 @@ impl<'a> Traffic<'a> {
     }
 
     /// Cites a field of exchange `n` as evidence.
-    pub(super) fn cite(&self, n: u32, field: FieldRef, detail: String) -> Option<Evidence> {
+    pub(super) fn cite(
+        &self,
+        n: u32,
+        field: FieldRef,
+        detail: impl Into<Text>,
+    ) -> Option<Evidence> {
         Some(Evidence::field(&self.index.exchange(n as usize)?, field, detail))
     }
 
@@ -167,7 +173,7 @@ impl<'a> Traffic<'a> {
         &self,
         n: u32,
         field: FieldRef,
-        detail: String,
+        detail: impl Into<Text>,
     ) -> Option<Evidence> {
         let time = Some(self.index.exchange(n as usize)?.response?.time);
         Some(Evidence { time, ..self.cite(n, field, detail)? })

@@ -10,6 +10,7 @@ use super::{
     waits::{MemberWait, waits},
 };
 use crate::analysis::history::periods::{Period, Periods};
+use crate::analysis::model::Text;
 use crate::source::session::Index;
 
 /// The rebalances and faults of a group. Strings from the wire are not escaped.
@@ -22,7 +23,7 @@ pub(crate) struct GroupAnalysis<'g> {
     pub(crate) loops: Vec<Range<usize>>,
     /// The occasions on which a member exceeded `max.poll.interval.ms`, in time order.
     pub(crate) poll_timeouts: Vec<PollTimeout>,
-    member_names: Vec<String>,
+    member_names: Vec<Text>,
 }
 
 impl<'g> GroupAnalysis<'g> {
@@ -71,23 +72,23 @@ impl<'g> GroupAnalysis<'g> {
     }
 
     /// A member's client id, followed by `#1`, `#2` and so on if several members share it.
-    pub(crate) fn member_name(&self, member: usize) -> &str {
-        self.member_names.get(member).map_or("", String::as_str)
+    pub(crate) fn member_name(&self, member: usize) -> Text {
+        self.member_names.get(member).cloned().unwrap_or_default()
     }
 
     /// A one-line description of what triggered the rebalance.
-    pub(crate) fn cause(&self, rebalance: &Rebalance) -> String {
-        let member = rebalance.member.map_or("", |member_idx| self.member_name(member_idx));
-        rebalance.trigger.describe(member)
+    pub(crate) fn cause(&self, rebalance: &Rebalance) -> Text {
+        let member = rebalance.member.map(|member_idx| self.member_name(member_idx));
+        rebalance.trigger.describe(member.unwrap_or_default())
     }
 
     /// Counts rebalances by trigger and client id, the most frequent first.
-    pub(crate) fn count_causes(&self, rebalances: &[Rebalance]) -> Vec<(String, usize)> {
-        let mut counts: HashMap<String, usize> = HashMap::new();
+    pub(crate) fn count_causes(&self, rebalances: &[Rebalance]) -> Vec<(Text, usize)> {
+        let mut counts: HashMap<Text, usize> = HashMap::new();
         for rebalance in rebalances {
             let member = rebalance.member.and_then(|member_idx| self.group.members.get(member_idx));
             let client = member.map_or("", |member| member.client());
-            *counts.entry(rebalance.trigger.describe(client)).or_default() += 1;
+            *counts.entry(rebalance.trigger.describe(Text::name(client))).or_default() += 1;
         }
         let mut counts: Vec<_> = counts.into_iter().collect();
         counts.sort_by(|a, b| (Reverse(a.1), &a.0).cmp(&(Reverse(b.1), &b.0)));
@@ -109,7 +110,7 @@ impl<'g> GroupAnalysis<'g> {
     }
 }
 
-fn member_names(group: &Group) -> Vec<String> {
+fn member_names(group: &Group) -> Vec<Text> {
     // For each client id: how many members have that id, and how many of them are named so far.
     let mut counts: HashMap<&str, (usize, usize)> = HashMap::new();
     for member in &group.members {
@@ -120,9 +121,9 @@ fn member_names(group: &Group) -> Vec<String> {
         .map(|client| match counts.get_mut(client) {
             Some((2.., nth)) => {
                 *nth += 1;
-                format!("{client}#{nth}")
+                Text::name(client) + format!("#{nth}")
             }
-            _ => client.to_owned(),
+            _ => Text::name(client),
         })
         .collect()
 }

@@ -1,6 +1,7 @@
 //! A rebalance and its trigger.
 
 use super::{Assigned, Group, GroupKind};
+use crate::analysis::model::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 
@@ -94,26 +95,26 @@ impl Trigger {
     }
 
     /// A one-line description of the trigger, with `member` as its subject. Nothing is escaped.
-    pub(super) fn describe(&self, member: &str) -> String {
+    pub(super) fn describe(&self, member: Text) -> Text {
         match self {
-            Self::Joined => format!("{member} joined"),
-            Self::Restarted => format!("{member} joined again"),
-            Self::Left { reason: None } => format!("{member} left"),
-            Self::Left { reason: Some(reason) } => format!("{member} left ({reason})"),
-            Self::PollTimeout => format!("{member} exceeded its poll interval"),
-            Self::SessionExpired => format!("the session of {member} expired"),
-            Self::Dropped => format!("{member} dropped out"),
+            Self::Joined => member + " joined",
+            Self::Restarted => member + " joined again",
+            Self::Left { reason: None } => member + " left",
+            Self::Left { reason: Some(reason) } => member + format!(" left ({reason})"),
+            Self::PollTimeout => member + " exceeded its poll interval",
+            Self::SessionExpired => "the session of " + member + " expired",
+            Self::Dropped => member + " dropped out",
             Self::Rejected { api, code } => {
-                format!("{member} received {} from {}", ErrorCode(*code), ApiKey(*api))
+                member + format!(" received {} from {}", ErrorCode(*code), ApiKey(*api))
             }
-            Self::SubscriptionChanged => format!("{member} changed its subscription"),
-            Self::MetadataChanged => format!("{member} saw the topic metadata change"),
-            Self::ConfigChanged => format!("{member} saw the Connect configuration change"),
-            Self::Scheduled => "the leader had scheduled a delayed rebalance".to_owned(),
-            Self::SecondRound => "second round of a cooperative rebalance".to_owned(),
-            Self::Requested { reason: None } => format!("{member} rejoined without a reason"),
-            Self::Requested { reason: Some(reason) } => format!("{member} rejoined ({reason})"),
-            Self::Unknown => "no trigger in the captured requests".to_owned(),
+            Self::SubscriptionChanged => member + " changed its subscription",
+            Self::MetadataChanged => member + " saw the topic metadata change",
+            Self::ConfigChanged => member + " saw the Connect configuration change",
+            Self::Scheduled => "the leader had scheduled a delayed rebalance".into(),
+            Self::SecondRound => "second round of a cooperative rebalance".into(),
+            Self::Requested { reason: None } => member + " rejoined without a reason",
+            Self::Requested { reason: Some(reason) } => member + format!(" rejoined ({reason})"),
+            Self::Unknown => "no trigger in the captured requests".into(),
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::{fmt, net::IpAddr};
 
+use crate::analysis::model::Text;
 use crate::source::session::{Exchange, Index};
 
 /// A client application, identified by its client id and address.
@@ -34,13 +35,19 @@ impl<'a> ClientKey<'a> {
     }
 }
 
+impl ClientKey<'_> {
+    pub(crate) fn text(&self) -> Text {
+        match (self.id, self.address) {
+            ("", None) => "an unnamed client".into(),
+            ("", Some(address)) => format!("the client at {address}").into(),
+            (id, _) => Text::named("client", id),
+        }
+    }
+}
+
 impl fmt::Display for ClientKey<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match (self.id, self.address) {
-            ("", None) => f.write_str("an unnamed client"),
-            ("", Some(address)) => write!(f, "the client at {address}"),
-            (id, _) => write!(f, "client {id}"),
-        }
+        self.text().fmt(f)
     }
 }
 
@@ -51,13 +58,11 @@ impl Consumer<'_> {
             Consumer::Client(_) => None,
         }
     }
-}
 
-impl fmt::Display for Consumer<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    pub(crate) fn text(&self) -> Text {
         match self {
-            Consumer::Group(group) => write!(f, "group {group}"),
-            Consumer::Client(client) => client.fmt(f),
+            Consumer::Group(group) => Text::named("group", group),
+            Consumer::Client(client) => client.text(),
         }
     }
 }

@@ -13,6 +13,7 @@ use super::{
     collect::Offsets,
     log::{Position, latest},
 };
+use crate::analysis::model::Text;
 use crate::source::session::Partition;
 
 /// How many committed offsets of a topic name must equal fetch offsets of a topic id to pair the
@@ -46,6 +47,11 @@ struct Fetches {
 }
 
 impl Offsets<'_> {
+    /// A partition as Kafka writes it, e.g. `orders-0`.
+    pub(crate) fn label(&self, partition: Partition) -> Text {
+        Text::partition(self.reader.topic(partition), partition.index)
+    }
+
     /// Whether the name of the topic with this number was inferred for its id.
     pub(crate) fn is_inferred(&self, topic: usize) -> bool {
         self.inferred.iter().any(|name| name.topic == topic)

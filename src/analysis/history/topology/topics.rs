@@ -1,6 +1,6 @@
 //! Follows topics through deletion and creation, and partitions through their leaders and replicas.
 
-use std::{fmt, sync::Arc};
+use std::sync::Arc;
 
 use foldhash::HashMap;
 use uuid::Uuid;
@@ -9,6 +9,7 @@ use super::{
     admin::{AdminAction, AdminOperation},
     metadata::{MetadataSnapshot, Node, PartitionRow, TopicRow},
 };
+use crate::analysis::model::Text;
 use crate::source::session::{TopicInstance, TopicInstances};
 
 /// A topic of one cluster, from its creation to its deletion.
@@ -30,9 +31,9 @@ impl TopicPartition {
     }
 }
 
-impl fmt::Display for TopicPartition {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}-{}", self.topic.name, self.index)
+impl TopicPartition {
+    pub(crate) fn text(&self) -> Text {
+        Text::partition(&self.topic.name, self.index)
     }
 }
 

@@ -9,7 +9,6 @@
 mod builder;
 mod epochs;
 mod gaps;
-mod inferred;
 mod markers;
 mod produce;
 mod requests;

@@ -4,6 +4,7 @@ use std::sync::OnceLock;
 
 use serde_json::Value as Json;
 
+use crate::analysis::model::Text;
 use crate::analysis::model::json::{DecodedAs, json_message};
 use crate::message::tree::{Builder, Secrecy};
 use crate::protocol::decode::{control_value_format, structure};
@@ -147,6 +148,12 @@ impl<'a> RecordRow<'a> {
         let topic = provenance.topic.as_deref();
         let cell = || interpret::cell(topic, payload, bytes, headers.iter()).map(Box::new);
         cache.get_or_init(cell).as_deref()
+    }
+
+    /// The topic as tables show it, with an inferred name marked as such.
+    pub(crate) fn topic_text(&self) -> Option<Text> {
+        let provenance = self.record.provenance;
+        Some(Text::topic(provenance.topic_name()?, "", provenance.inferred_topic.is_some()))
     }
 
     /// The unescaped note that precedes the value of a retry or dead letter in a table.

@@ -168,7 +168,7 @@ impl Topic {
     pub(super) fn text(&self, suffix: &str) -> Text {
         match self {
             Topic::Named(name) => Text::name(name) + suffix,
-            Topic::Inferred(name) => Text::inferred_name(name, suffix),
+            Topic::Inferred(name) => Text::topic(name, suffix, true),
             Topic::Id(id) => format!("{:.ID_CHARS$}…{suffix}", explain::base64(*id)).into(),
         }
     }

@@ -5,7 +5,7 @@
 use super::{
     apis::Items,
     digest::{Digest, Partition, Subject, are_same},
-    phrases::{Sides, after, joined, sorted},
+    phrases::{Sides, after, sorted},
     reader::Messages,
 };
 use crate::analysis::model::Text;
@@ -55,7 +55,8 @@ impl Errors {
     /// A clause for each code, and last the `rest` of the line. That shares the clause of a code
     /// which concerns the whole request, so that no subject is named twice.
     pub(super) fn clauses(&self, sides: Sides<'_>, items: Items, rest: Text) -> Vec<Text> {
-        let clause = |code, subject| joined(": ", [ErrorCode(code).to_string().into(), subject]);
+        let clause =
+            |code, subject| Text::joined(": ", [ErrorCode(code).to_string().into(), subject]);
         match self.codes[..] {
             [code] if self.concerns_all(&self.failed(code)) => vec![clause(code, rest)],
             _ => {
@@ -114,6 +115,6 @@ impl Failed {
             sides.several("entry", sorted(paired)),
             configs,
         ];
-        joined(", ", subjects)
+        Text::joined(", ", subjects)
     }
 }

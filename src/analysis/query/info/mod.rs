@@ -18,7 +18,7 @@ use crate::source::session::Kind;
 use apis::{Entry, read_empty_fetch};
 use digest::Digest;
 use errors::Errors;
-use phrases::{Detail, Sides, joined};
+use phrases::{Detail, Sides};
 use reader::Messages;
 
 /// The name of the column and of the filter variable.
@@ -92,10 +92,10 @@ impl<'a> Info<'a> {
             false => sides.first_subject(),
         };
         let forwarded = self.forwarded.map(|it| it.to_string()).unwrap_or_default();
-        let asked = joined(" ", [forwarded.into(), asked]);
+        let asked = Text::joined(" ", [forwarded.into(), asked]);
         let has_answer = response.is_whole && (!has_failed || entry.answers_despite_errors);
         let answer = if has_answer { (entry.answer)(sides) } else { Text::default() };
-        let mut clauses = errors.clauses(sides, entry.items, joined(" → ", [asked, answer]));
+        let mut clauses = errors.clauses(sides, entry.items, Text::joined(" → ", [asked, answer]));
         match self.ignored_bytes {
             Some(n) => clauses.push(sides.optional(n_trailing_bytes(n))),
             // What else went wrong follows the codes that have clauses of their own.
@@ -107,6 +107,6 @@ impl<'a> Info<'a> {
         if let Some(ms @ 1..) = messages.row.index.throttle_ms(exchange) {
             clauses.push(format!("throttled {}", duration(i64::from(ms) * MILLISECOND)).into());
         }
-        joined("; ", clauses)
+        Text::joined("; ", clauses)
     }
 }

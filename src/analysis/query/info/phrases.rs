@@ -69,7 +69,7 @@ impl Sides<'_> {
         match (self.detail, items.len()) {
             (Detail::Gist, ..=1) => Text::default(),
             (Detail::Gist, n) => counted(n, noun).into(),
-            (Detail::Terse, n @ 2..) => items.swap_remove(0) + &*format!(" +{}", n - 1),
+            (Detail::Terse, n @ 2..) => items.swap_remove(0) + format!(" +{}", n - 1),
             _ => first_few(items),
         }
     }
@@ -84,15 +84,17 @@ impl Sides<'_> {
         }
         let phrases = by_verb.into_iter().map(|(verb, changes)| {
             let n = changes.len();
-            let mut phrases =
-                sorted(changes).into_iter().map(|it| joined(" ", [verb.as_str().into(), it]));
+            let phrases =
+                sorted(changes).into_iter().map(|it| Text::joined(" ", [verb.as_str().into(), it]));
             match n {
-                _ if lists_all => joined(", ", phrases),
-                _ if self.detail >= Detail::Terse => joined(" ", [verb.clone(), counted(n, noun)]),
-                _ => and_more(phrases.next().unwrap_or_default(), n - 1),
+                _ if lists_all => Text::joined(", ", phrases),
+                _ if self.detail >= Detail::Terse => {
+                    Text::joined(" ", [verb.clone(), counted(n, noun)])
+                }
+                _ => Text::list(1, phrases),
             }
         });
-        joined(", ", phrases)
+        Text::joined(", ", phrases)
     }
 
     /// The partitions of a message, or its topics if it names no partition.
@@ -120,8 +122,8 @@ impl Sides<'_> {
             (Detail::Full, _) if n <= MAX_LISTED => ranges(partitions),
             (Detail::Brief, _) if n <= MAX_LISTED && is_one_topic => ranges(partitions),
             (Detail::Terse, _) if n_runs(partitions) == 1 => ranges(partitions),
-            (Detail::Terse, _) => self.topics_of(partitions) + &*format!(" ({n})"),
-            _ => self.topics_of(partitions) + ", " + &*counted(n, "partition"),
+            (Detail::Terse, _) => self.topics_of(partitions) + format!(" ({n})"),
+            _ => self.topics_of(partitions) + ", " + counted(n, "partition"),
         }
     }
 
@@ -143,13 +145,13 @@ impl Sides<'_> {
         match (n_topics(partitions) - 1, self.detail) {
             (_, Detail::Gist) => Text::default(),
             (0, _) => first,
-            (n_more, Detail::Full) => first + " and " + &*counted(n_more, "more topic"),
-            (n_more, _) => first + &*format!(" +{n_more}"),
+            (n_more, Detail::Full) => first + " and " + counted(n_more, "more topic"),
+            (n_more, _) => first + format!(" +{n_more}"),
         }
     }
 
-    /// A few partitions with their offsets: `orders-0 at 23`, or `orders 0@23 1@19`. Another `word`
-    /// than "at" is in both forms.
+    /// A few partitions with their offsets: `orders-0 at 23`, or `orders 0@23 1@19`. The second
+    /// form omits `word` only if it is "at", which `@` already says.
     pub(super) fn offsets(self, partitions: &[Partition], word: &str) -> Text {
         let max_listed = if self.detail < Detail::Terse { MAX_LISTED } else { 1 };
         if partitions.len() > max_listed || partitions.iter().any(|it| it.number.is_none()) {
@@ -164,9 +166,9 @@ impl Sides<'_> {
                 _ if word == "at" => (self.topics_of(of_topic), pairs(of_topic)),
                 _ => (self.topics_of(of_topic), format!("{word} {}", pairs(of_topic))),
             };
-            subject + " " + &*offsets
+            subject + " " + offsets
         });
-        joined(", ", topics)
+        Text::joined(", ", topics)
     }
 
     /// The offsets in the response for a few partitions, without a topic that the request has named.
@@ -180,7 +182,7 @@ impl Sides<'_> {
             _ if answered.iter().any(|it| it.number.is_none()) => Text::default(),
             _ if !is_as_asked => self.offsets(answered, "at"),
             [Partition { number: Some(..0), .. }] => "no offset".into(),
-            [only] => joined(" ", [noun, &offset(only)]),
+            [only] => Text::joined(" ", [noun, &offset(only)]),
             _ => self.down_to(Detail::Brief, pairs(answered)),
         }
     }
@@ -203,7 +205,7 @@ impl Sides<'_> {
 
     /// The group of the request, followed by `details`.
     pub(super) fn about_group(self, details: Text) -> Text {
-        joined(": ", [self.group(), details])
+        Text::joined(": ", [self.group(), details])
     }
 
     /// The group, or else a topic or partition, of a request that is cut.
@@ -233,25 +235,19 @@ fn ranges(partitions: &[Partition]) -> Text {
         [] => Text::default(),
         [only] => only.topic.text(&format!("-{}", only.index)),
         [first, ..] => {
-            first.topic.text("") + " " + &*event::ranges(of_topic.iter().map(|it| it.index))
+            first.topic.text("") + " " + event::ranges(of_topic.iter().map(|it| it.index))
         }
     });
-    joined(", ", topics)
+    Text::joined(", ", topics)
 }
 
 /// `0@23 1@19`
 fn pairs(partitions: &[Partition]) -> String {
-    joined(" ", partitions.iter().map(|it| format!("{}@{}", it.index, offset(it)))).into()
+    Text::joined(" ", partitions.iter().map(|it| format!("{}@{}", it.index, offset(it)))).into()
 }
 
 fn offset(partition: &Partition) -> String {
     partition.number.filter(|&it| it >= 0).map_or_else(|| "none".to_owned(), |it| it.to_string())
-}
-
-/// The parts that are not empty, with `separator` between them.
-pub(super) fn joined(separator: &str, parts: impl IntoIterator<Item = impl Into<Text>>) -> Text {
-    let parts = parts.into_iter().map(Into::into).filter(|part: &Text| !part.is_empty());
-    parts.reduce(|text, part| text + separator + part).unwrap_or_default()
 }
 
 /// `words` if the `condition` holds.
@@ -284,7 +280,7 @@ pub(super) fn numbered(label: &str, number: Option<i64>) -> Text {
 /// The distinct `items` in ascending order.
 pub(super) fn sorted(items: impl IntoIterator<Item = impl Into<Text>>) -> Vec<Text> {
     let mut items = Vec::<Text>::from_iter(items.into_iter().map(Into::into));
-    items.sort_by(|a, b| a.as_str().cmp(b.as_str()));
+    items.sort();
     items.dedup();
     items
 }
@@ -294,21 +290,14 @@ pub(super) fn listed(items: impl IntoIterator<Item = impl Into<Text>>) -> Text {
     first_few(sorted(items))
 }
 
-fn first_few(mut items: Vec<Text>) -> Text {
-    match items.len() {
-        ..=MAX_LISTED => joined(", ", items),
-        n => and_more(items.swap_remove(0), n - 1),
-    }
-}
-
-fn and_more(first: Text, n_more: usize) -> Text {
-    if n_more == 0 { first } else { first + &*format!(" and {n_more} more") }
+fn first_few(items: Vec<Text>) -> Text {
+    Text::list(if items.len() > MAX_LISTED { 1 } else { MAX_LISTED }, items)
 }
 
 /// `task a`, `tasks a, b` or `5 tasks`; empty if there is none.
 pub(super) fn labelled<T: Display + Ord>(noun: &str, items: impl IntoIterator<Item = T>) -> Text {
     let items = BTreeSet::from_iter(items);
-    let list = || joined(", ", items.iter().map(T::to_string));
+    let list = || Text::joined(", ", items.iter().map(T::to_string));
     match items.len() {
         ..=1 => after(noun, list()),
         2..=MAX_LISTED => after(&format!("{noun}s"), list()),

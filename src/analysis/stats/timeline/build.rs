@@ -21,6 +21,7 @@ use crate::analysis::history::{
     groups::Group,
     periods::{Period, Periods},
 };
+use crate::analysis::model::Text;
 use crate::analysis::stats::tally::failures;
 use crate::protocol::{explain::ErrorCode, schema::error_codes::is_protocol_step};
 use crate::source::session::{Endpoint, Exchange};
@@ -174,7 +175,7 @@ impl Builder<'_, '_> {
             if let Some(code) = failures(connection.index, &exchange).min_by_key(is_harmless)
                 && let Some(response) = exchange.response
             {
-                let text = || format!("{} got {}", exchange.api_key(), ErrorCode(code));
+                let text = || format!("{} got {}", exchange.api_key(), ErrorCode(code)).into();
                 let (period, n) = (Period::at(response.time), Some(exchange.n));
                 let is_harmless = is_harmless(&code);
                 let new = || Mark { period, kind: MarkKind::Error, text: text(), n, is_harmless };
@@ -236,7 +237,7 @@ impl Builder<'_, '_> {
         };
         let period =
             Period::new(connection.tcp.start, connection.tcp.end.max(connection.tcp.start));
-        self.mark(id, period, None, MarkKind::Unreachable, || text.to_owned());
+        self.mark(id, period, None, MarkKind::Unreachable, || text.into());
     }
 
     fn add_groups(&mut self) {
@@ -283,7 +284,7 @@ impl Builder<'_, '_> {
         for epoch in &group.epochs {
             let start = epoch.asked.unwrap_or(epoch.start).min(epoch.start);
             let period = Period::new(start, epoch.start);
-            let text = || ChangeKind::Rebalanced(epoch.number).to_string();
+            let text = || ChangeKind::Rebalanced(epoch.number).text();
             let id = LaneId::Group(group.id.to_string());
             self.mark(id, period, Some(epoch.n), MarkKind::Rebalance, text);
         }
@@ -305,7 +306,7 @@ impl Builder<'_, '_> {
             Subject::Topic(_) | Subject::Partition(_) => LaneId::Topics,
         };
         let is_named_by_lane = id != LaneId::Topics;
-        let text = || if is_named_by_lane { change.kind.to_string() } else { change.to_string() };
+        let text = || if is_named_by_lane { change.kind.text() } else { change.text() };
         self.mark(id, Period::at(change.time), Some(change.n), kind, text);
     }
 
@@ -315,7 +316,7 @@ impl Builder<'_, '_> {
         period: Period,
         n: Option<u32>,
         kind: MarkKind,
-        text: impl FnOnce() -> String,
+        text: impl FnOnce() -> Text,
     ) {
         if let Some(slot) = self.slot(id, period, n, kind) {
             slot.or_insert_with(|| Mark { period, kind, text: text(), n, is_harmless: false });

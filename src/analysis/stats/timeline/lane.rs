@@ -1,12 +1,13 @@
 //! One row of the timeline, and what it shows in each cell of an axis.
 
-use std::{collections::BTreeMap, fmt};
+use std::collections::BTreeMap;
 
 use super::axis::Axis;
 use crate::analysis::history::{
     periods::{Period, Periods},
     topology::Node,
 };
+use crate::analysis::model::Text;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Endpoint;
 
@@ -64,7 +65,7 @@ pub(crate) struct Mark {
     pub(crate) period: Period,
     pub(crate) kind: MarkKind,
     /// The description of the first change that the mark stands for.
-    pub(crate) text: String,
+    pub(crate) text: Text,
     /// The number of the exchange that shows the mark's first change.
     pub(crate) n: Option<u32>,
     /// Whether it stands only for error codes that healthy clients get too.
@@ -154,18 +155,18 @@ impl LaneId {
     }
 }
 
-impl fmt::Display for LaneId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl LaneId {
+    pub(crate) fn text(&self) -> Text {
         match self {
-            LaneId::Broker(Node { cluster: 0, id }) => write!(f, "broker {id}"),
+            LaneId::Broker(Node { cluster: 0, id }) => format!("broker {id}").into(),
             LaneId::Broker(Node { cluster, id }) => {
-                write!(f, "broker {id} of cluster {}", cluster + 1)
+                format!("broker {id} of cluster {}", cluster + 1).into()
             }
-            LaneId::Server(address) => address.fmt(f),
-            LaneId::Group(id) => write!(f, "group {id}"),
-            LaneId::Client(id) => write!(f, "client {id}"),
-            LaneId::Flat(n_lanes) => write!(f, "{n_lanes} more, quiet"),
-            LaneId::Topics => f.write_str("topics"),
+            LaneId::Server(address) => address.to_string().into(),
+            LaneId::Group(id) => Text::named("group", id),
+            LaneId::Client(id) => Text::named("client", id),
+            LaneId::Flat(n_lanes) => format!("{n_lanes} more, quiet").into(),
+            LaneId::Topics => "topics".into(),
         }
     }
 }

@@ -20,6 +20,7 @@ pub(crate) use selection::Selection;
 use std::collections::BTreeSet;
 
 use crate::analysis::history::periods::Period;
+use crate::analysis::model::Text;
 use crate::protocol::event::{SECOND, Severity};
 
 /// The number of heights that a bar can have.
@@ -52,7 +53,7 @@ pub(crate) struct Timeline {
 pub(crate) struct Span {
     pub(crate) severity: Severity,
     pub(crate) kind: &'static str,
-    pub(crate) subject: String,
+    pub(crate) subject: Text,
     /// The finding's periods, sorted and disjoint; empty if the finding has no time.
     pub(crate) periods: Vec<Period>,
     pub(crate) groups: BTreeSet<String>,
@@ -61,7 +62,7 @@ pub(crate) struct Span {
     /// The client ids that get a lane if the finding is a warning or an error.
     pub(crate) clients: BTreeSet<String>,
     /// The exchange number, time and description of each piece of evidence.
-    pub(crate) evidence: Vec<(u32, i64, String)>,
+    pub(crate) evidence: Vec<(u32, i64, Text)>,
 }
 
 impl Timeline {

@@ -325,6 +325,7 @@ impl RowWriter {
                 table.head(out)?;
             }
             RowFormat::ColumnTable(table) => {
+                table.sorted = self.selection.sort.as_ref().map(|sort| sort.member().to_owned());
                 table.measure(session, index, numbers.len(), nth);
                 table.head(out)?;
             }

@@ -101,6 +101,9 @@ fn write(
         has_schemas,
     };
     let mut writer = Writer::new(args, defaults, output)?;
+    if let Writer::Text(RecordText::Table(table), _) = &mut writer {
+        table.sorted = sort.as_ref().map(|sort| sort.member().to_owned());
+    }
     let (totals, why_empty) = match input {
         RecordInput::Logs(logs) => {
             let options = args.exchange_options.without(&ExchangeOptions::ROWS);

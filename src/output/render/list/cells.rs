@@ -10,7 +10,7 @@ use crate::analysis::model::{
 };
 use crate::analysis::query::{Bodies, Column, ColumnSource, Info, default_columns};
 use crate::output::render::text::{push_integer, push_latency, push_spaces, push_time_of_day};
-use crate::protocol::{event::INFERRED_MARK, schema::ApiKey};
+use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange, Index, Kind, Message, Session};
 
 /// Further topics in a cell are only counted.
@@ -36,13 +36,7 @@ impl ColumnCells {
     /// The escaped cells of `exchange`.
     pub fn cells(&self, session: &Session, index: &Index, exchange: &Exchange) -> Vec<String> {
         let mut row = RowCells::new(Some(session), index, exchange);
-        let cell = |column| {
-            let mut text = Vec::new();
-            row.push(&mut text, column);
-            // Cells are valid UTF-8, because invalid bytes have been escaped.
-            String::from_utf8(text).unwrap_or_default()
-        };
-        self.columns.iter().map(cell).collect()
+        self.columns.iter().map(|column| row.string(column)).collect()
     }
 }
 
@@ -65,6 +59,22 @@ impl<'a> RowCells<'a> {
         RowCells { index, exchange, bodies: fields.map(Bodies::new) }
     }
 
+    /// The cell for `column` as a fitted table needs it, in forms for ever narrower widths.
+    pub(super) fn forms(&mut self, column: &Column) -> Vec<Text> {
+        match &self.bodies {
+            Some(bodies) if column.is_info() => info_forms(bodies.fields),
+            _ if column.field() == Some(F::Topics) => vec![topics_text(self.index, self.exchange)],
+            _ => vec![typed_cell(column.field(), &self.string(column))],
+        }
+    }
+
+    fn string(&mut self, column: &Column) -> String {
+        let mut text = Vec::new();
+        self.push(&mut text, column);
+        // Cells are valid UTF-8, because invalid bytes have been escaped.
+        String::from_utf8(text).unwrap_or_default()
+    }
+
     /// Appends the unpadded cell for `column`.
     pub(super) fn push(&mut self, out: &mut Vec<u8>, column: &Column) {
         match (&column.source, &mut self.bodies) {
@@ -83,6 +93,15 @@ impl<'a> RowCells<'a> {
             }
             (_, None) => {}
         }
+    }
+}
+
+/// Says what the escaped `cell` of a column is: that of `field`, or else one with decoded values.
+pub(crate) fn typed_cell(field: Option<F>, cell: &str) -> Text {
+    match field {
+        Some(F::ClientId) => Text::name(cell),
+        Some(_) => cell.into(),
+        None => Text::value(cell),
     }
 }
 
@@ -115,7 +134,7 @@ pub fn push_cell(out: &mut Vec<u8>, field: F, index: &Index, exchange: &Exchange
                 push_escaped(out, index.name(id));
             }
         }
-        F::Topics => push_topics(out, index, exchange),
+        F::Topics => out.extend_from_slice(topics_text(index, exchange).as_bytes()),
         F::Bytes => push_sizes(out, exchange, 0),
         F::LatencyMs => push_exchange_latency(out, exchange, 0),
         F::Errors => push_error(out, index, exchange),
@@ -181,27 +200,18 @@ fn push_api(out: &mut Vec<u8>, exchange: &Exchange) {
     }
 }
 
-fn push_topics(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) {
-    let from = out.len();
+/// The escaped cell of the topics.
+pub(super) fn topics_text(index: &Index, exchange: &Exchange) -> Text {
     let mut names = index.topics(exchange);
-    for name in names.by_ref().take(MAX_NAMED_TOPICS) {
-        if out.len() > from {
-            out.push(b',');
-        }
+    let named = names.by_ref().take(MAX_NAMED_TOPICS).map(|name| {
         let inferred = index.inferred_name(name);
-        push_escaped(out, inferred.unwrap_or(name));
-        if inferred.is_some() {
-            out.extend_from_slice(INFERRED_MARK.as_bytes());
-        }
+        Text::topic(&escape_str(inferred.unwrap_or(name)), "", inferred.is_some())
+    });
+    let mut text = Text::joined(",", named);
+    if let n_more @ 1.. = names.count() {
+        text += format!(",+{n_more}");
     }
-    let more = names.count();
-    if more > 0 {
-        out.extend_from_slice(b",+");
-        push_integer(out, more);
-    }
-    if exchange.topics_cut {
-        out.extend_from_slice(b" or more");
-    }
+    text + if exchange.topics_cut { " or more" } else { "" }
 }
 
 /// Appends the cell for a field that is not a default column.

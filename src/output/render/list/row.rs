@@ -1,7 +1,7 @@
 //! The default cells of one exchange as owned strings, for the TUI and for titles.
 
-use super::cells::push_cell;
-use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeField};
+use super::cells::{push_cell, topics_text};
+use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeField, Text};
 use crate::analysis::stats::Stalls;
 use crate::source::session::{Exchange, Index, Status};
 
@@ -12,6 +12,8 @@ use ExchangeField as F;
 pub struct ExchangeRow {
     /// One cell for each default column.
     cells: [String; DEFAULT_COLUMNS.len()],
+    /// The cell of the topics, which says what in it is a name.
+    pub(crate) topics: Text,
     /// The cells of a row that stands for a stored batch instead.
     batch_cells: Vec<String>,
     /// The TLS version and cipher suite in parentheses, or empty for a plaintext connection.
@@ -74,6 +76,7 @@ impl ExchangeRow {
         });
         self.has_request = exchange.request.is_some();
         self.has_response = exchange.response.is_some();
+        self.topics = topics_text(index, exchange);
         self.time = Some(exchange.time());
         let mut stalls = Stalls::default();
         stalls.add(exchange);
@@ -104,6 +107,9 @@ impl ExchangeRow {
             if column == field {
                 *cell = text.to_owned();
             }
+        }
+        if field == F::Topics {
+            self.topics = Text::value(text);
         }
         self
     }

@@ -9,18 +9,18 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     cache::{ColumnGroup, table_key},
-    cells::{RowCells, info_forms, push_exchange_latency, push_exchange_number, push_sizes},
+    cells::{RowCells, push_exchange_latency, push_exchange_number, push_sizes},
 };
-use crate::analysis::model::{ExchangeField as F, ExchangeFields, RecordField, Text};
+use crate::analysis::model::ExchangeField as F;
 use crate::analysis::query::{Column, ListColumn, dated_columns, default_columns};
 use crate::output::render::{
-    names::Names,
+    names::{CellRoom, ColumnContent, Names},
     text::{
         ColumnWidth, MAX_ALIGNED_WIDTH, cut_between_facts, cut_to_width, fit_columns, indent,
         push_spaces, push_time_of_day, width_of,
     },
 };
-use crate::source::session::{Entity, Exchange, Index, Session};
+use crate::source::session::{Exchange, Index, Session};
 
 /// Rows sampled to measure the columns. A wider cell elsewhere shifts its row, or is truncated.
 const MAX_SAMPLED_ROWS: usize = 4_000;
@@ -33,10 +33,6 @@ const MIN_TEXT_WIDTH: usize = 6;
 
 /// Default columns are dropped rather than shrinking text columns below this.
 const LEGIBLE_WIDTH: usize = 12;
-
-/// The legible width of a column of long names is a seventh of the line, within these limits.
-const MIN_NAME_WIDTH: usize = 16;
-const MAX_NAME_WIDTH: usize = 24;
 
 /// The legible width of the error column, up to a third of the line. Most error names fit.
 const ERROR_WIDTH: usize = 40;
@@ -64,8 +60,10 @@ pub struct ColumnTable {
     /// The headings of the dropped columns.
     omitted: Vec<String>,
     names: Arc<Names>,
-    /// Whether `info` is narrower than its widest cell, and so has labels in place of long names.
-    is_info_narrowed: bool,
+    /// The room in each column, if the table has a maximum width.
+    rooms: Vec<CellRoom>,
+    /// The member that the rows are sorted by, whose column is never dropped.
+    pub(crate) sorted: Option<String>,
 }
 
 impl ColumnTable {
@@ -81,7 +79,8 @@ impl ColumnTable {
             is_chosen,
             omitted: Vec::new(),
             names: Arc::default(),
-            is_info_narrowed: false,
+            rooms: Vec::new(),
+            sorted: None,
         }
     }
 
@@ -129,17 +128,10 @@ impl ColumnTable {
         exchange: &Exchange,
     ) {
         let mut cells = RowCells::new(Some(session), index, exchange);
-        let info_idx = self.columns.iter().position(Column::is_info);
-        let info_width = info_idx.and_then(|idx| self.spacing.max_width.and(self.widths.get(idx)));
-        let fitted_info = info_width.map(|&width| {
-            let forms = info_forms(ExchangeFields { session, index, exchange });
-            match forms.first().map(Text::as_str) {
-                Some(whole) if !self.is_info_narrowed && whole.width() <= width => whole.to_owned(),
-                _ => self.names.cell(&forms, width),
+        self.push_row(out, index, exchange, |out, column, fit| match fit {
+            Some((names, room)) if !column.is_number() => {
+                out.extend_from_slice(names.cell(&cells.forms(column), room).as_bytes());
             }
-        });
-        self.push_row(out, index, exchange, |out, column| match &fitted_info {
-            Some(text) if column.is_info() => out.extend_from_slice(text.as_bytes()),
             _ => cells.push(out, column),
         });
     }
@@ -156,30 +148,37 @@ impl ColumnTable {
         } else {
             MAX_SAMPLED_ROWS
         };
-        let widest = self.spacing.max_width.map_or(MAX_ALIGNED_WIDTH, |_| usize::MAX);
+        let is_fitted = self.spacing.max_width.is_some();
+        let mut contents =
+            Vec::from_iter(self.widths.iter().map(|&it| ColumnContent::of_width(it)));
         let mut cell = Vec::new();
         for exchange in (0..len).step_by(len / max_rows + 1).filter_map(nth) {
             let mut row = RowCells::new(session, index, &exchange);
-            for (width, column) in self.widths.iter_mut().zip(&self.columns) {
-                cell.clear();
-                row.push(&mut cell, column);
-                *width = width_of(&cell).min(widest).max(*width);
+            for (content, column) in contents.iter_mut().zip(&self.columns) {
+                if is_fitted {
+                    row.forms(column).first().into_iter().for_each(|whole| content.add(whole));
+                } else {
+                    cell.clear();
+                    row.push(&mut cell, column);
+                    content.widest = width_of(&cell).min(MAX_ALIGNED_WIDTH).max(content.widest);
+                }
             }
         }
-        let droppable = DROPPABLE_COLUMNS.map(F::name);
-        let droppable = if self.is_chosen { &[][..] } else { &droppable };
+        let mut droppable = Vec::from(DROPPABLE_COLUMNS.map(F::name));
+        droppable.retain(|&member| !self.is_chosen && self.sorted.as_deref() != Some(member));
         let (columns, omitted) = (&mut self.columns, &mut self.omitted);
         // An address without its port tells nothing, so it is dropped rather than truncated.
         let is_whole = |column: &Column| {
             matches!(column.field(), Some(F::Client | F::Server)) || column.is_time()
         };
-        let mut measured = std::mem::take(&mut self.widths);
-        self.widths = self.spacing.fit(columns, &mut measured, droppable, omitted, is_whole);
-        let info_idx = self.columns.iter().position(Column::is_info);
-        self.is_info_narrowed |=
-            info_idx.is_some_and(|idx| self.widths.get(idx) < measured.get(idx));
-        if let Some(session) = session.filter(|_| self.spacing.max_width.is_some()) {
+        self.widths = self.spacing.fit(columns, &mut contents, &droppable, omitted, is_whole);
+        if let Some(session) = session.filter(|_| is_fitted) {
             self.names = Arc::new(Names::of_capture(session, index));
+            let columns = self.columns.iter().zip(&contents).zip(&self.widths);
+            self.rooms = Vec::from_iter(columns.map(|((column, content), &width)| {
+                let is_narrowed_info = column.is_info() && content.widest > width;
+                if is_narrowed_info { CellRoom::for_info(width) } else { content.room(width) }
+            }));
         }
         // Cached cells are padded to the old widths.
         self.groups = ColumnGroup::partition(&self.columns);
@@ -190,7 +189,7 @@ impl ColumnTable {
         for (column, &width) in self.columns.iter().zip(&self.widths) {
             let from = line.len();
             line.extend_from_slice(column.heading.as_bytes());
-            self.spacing.align(&mut line, from, column, width, false, None);
+            self.spacing.align(&mut line, from, column, width, false);
             push_spaces(&mut line, self.spacing.gap);
         }
         self.spacing.end_line(&mut line, 0);
@@ -204,7 +203,7 @@ impl ColumnTable {
         out: &mut Vec<u8>,
         index: &Index,
         exchange: &Exchange,
-        mut push_cell: impl FnMut(&mut Vec<u8>, &Column),
+        mut push_cell: impl FnMut(&mut Vec<u8>, &Column, Option<(&Names, CellRoom)>),
     ) {
         let (start, spacing, names) = (out.len(), self.spacing, &*self.names);
         for group in &mut self.groups {
@@ -217,11 +216,13 @@ impl ColumnTable {
             }
             let key = table_key(group.decided_by, index, exchange);
             let n_remaining = self.columns.len() - group.columns.start;
+            let first = group.columns.start;
             group.cache.push(out, key, |out| {
+                let rooms = self.rooms.get(first..).unwrap_or_default();
                 for (idx, (column, &width)) in columns.iter().zip(widths).enumerate() {
                     let (from, is_last) = (out.len(), idx + 1 == n_remaining);
-                    push_cell(out, column);
-                    spacing.align(out, from, column, width, is_last, Some(names));
+                    push_cell(out, column, rooms.get(idx).map(|&room| (names, room)));
+                    spacing.align(out, from, column, width, is_last);
                     push_spaces(out, if is_last { 0 } else { spacing.gap });
                 }
             });
@@ -271,7 +272,7 @@ impl ExchangeTable {
         if let Some(exchange) = &index.exchange_inlined(n) {
             // Cache misses load the exchange again, so that the compiler can omit the fields that
             // the common case does not read.
-            self.0.push_row(out, index, exchange, |out, column| {
+            self.0.push_row(out, index, exchange, |out, column, _| {
                 if let Some(exchange) = &index.exchange(n) {
                     RowCells::new(None, index, exchange).push(out, column);
                 }
@@ -294,15 +295,16 @@ impl Spacing {
     pub(super) fn fit<C: ListColumn>(
         &mut self,
         columns: &mut Vec<C>,
-        measured: &mut Vec<usize>,
+        measured: &mut Vec<ColumnContent>,
         droppable: &[&str],
         omitted: &mut Vec<String>,
         is_whole: impl Fn(&C) -> bool,
     ) -> Vec<usize> {
         let Some(max_width) = self.max_width else {
-            return measured.clone();
+            return measured.iter().map(|content| content.widest).collect();
         };
-        let wanted = columns.iter().zip(&*measured).map(|(column, &full)| {
+        let wanted = columns.iter().zip(&*measured).map(|(column, content)| {
+            let full = content.widest;
             let min = match (column.is_number(), is_whole(column)) {
                 (true, _) => full,
                 (false, true) => full.min(MIN_TEXT_WIDTH.max(max_width / 2)),
@@ -310,14 +312,10 @@ impl Spacing {
             };
             let mut ranks = droppable.iter().rev().zip(1..);
             let rank = ranks.find(|(member, _)| **member == column.member());
-            let legible = match column.member() {
-                member if member == F::Errors.name() => {
-                    (max_width / 3).clamp(LEGIBLE_WIDTH, ERROR_WIDTH)
-                }
-                member if has_names(member) && full > MAX_NAME_WIDTH => {
-                    (max_width / 7).clamp(MIN_NAME_WIDTH, MAX_NAME_WIDTH)
-                }
-                _ => LEGIBLE_WIDTH,
+            let legible = if column.member() == F::Errors.name() {
+                (max_width / 3).clamp(LEGIBLE_WIDTH, ERROR_WIDTH)
+            } else {
+                content.name_width(max_width, 0).max(LEGIBLE_WIDTH)
             };
             ColumnWidth {
                 min,
@@ -364,8 +362,7 @@ impl Spacing {
         true
     }
 
-    /// Pads or truncates `out[from..]` to `width`. Text in the last column needs no padding. With
-    /// `names`, those in the cell are shortened first.
+    /// Pads or truncates `out[from..]` to `width`. Text in the last column needs no padding.
     pub(super) fn align(
         self,
         out: &mut Vec<u8>,
@@ -373,13 +370,9 @@ impl Spacing {
         column: &impl ListColumn,
         width: usize,
         is_last: bool,
-        names: Option<&Names>,
     ) {
         if self.max_width.is_some() && !column.is_number() {
-            truncate(out, from, width, |text| match names {
-                Some(names) => names.fit(text, width).into(),
-                None => cut_to_width(text, width),
-            });
+            truncate(out, from, width, |text| cut_to_width(text, width));
         }
         let n_spaces = width.saturating_sub(width_of(out.get(from..).unwrap_or_default()));
         if column.is_number() {
@@ -399,13 +392,6 @@ impl Spacing {
         }
         out.push(b'\n');
     }
-}
-
-/// Whether the column of this member of an exchange or a record has names.
-pub(super) fn has_names(member: &str) -> bool {
-    let entities = Entity::ALL.map(Entity::name);
-    [F::ClientId.name(), F::Topics.name(), RecordField::Topic.name()].contains(&member)
-        || entities.contains(&member)
 }
 
 /// Replaces `out[from..]` with what `cut` leaves of it, if it is wider than `width`.

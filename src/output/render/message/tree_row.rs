@@ -8,10 +8,10 @@ use std::borrow::Cow;
 use unicode_width::UnicodeWidthStr;
 
 use super::tree_format::{GAP, TreeColumn, TreeFormat};
-use crate::analysis::model::{NodeText, escape_str, fault_note, length_note_of, value_label};
+use crate::analysis::model::{NodeText, Text, escape_str, fault_note, length_note_of, value_label};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{
-    names::Names,
+    names::{CellRoom, Names},
     text::{cut_between_facts, cut_to_width},
 };
 use crate::protocol::event::{Role, Value};
@@ -116,9 +116,11 @@ impl RowText {
 #[derive(Default)]
 pub(crate) struct ValueText {
     /// The longest first.
-    forms: Vec<String>,
-    /// A suffix that stays visible when the shortest form is cut: ` (orders)` in `= b433… (orders)`.
-    kept: String,
+    forms: Vec<Text>,
+    /// The two parts of the shortest form of a field. The second stays visible when the first is cut:
+    /// ` (orders)` in `= b433… (orders)`.
+    start: Text,
+    kept: Text,
     /// Whether the column is sized for the shortest form instead of the longest.
     is_summary: bool,
     /// The number of forms that are not worth shortening a name for.
@@ -132,36 +134,40 @@ impl ValueText {
         let Some(printed) = printed else {
             return ValueText::default();
         };
+        let shown = |value: &str| EQUALS + Text::value(value);
+        let ending_in = |mut forms: Vec<Text>, start: Text, kept: Text| {
+            forms.push(start.clone() + &kept);
+            ValueText { forms, start, kept, ..ValueText::default() }
+        };
         if let Some(label) = value_label(tree, id) {
-            return ValueText { forms: vec![label.to_owned()], ..ValueText::default() };
+            return ending_in(Vec::new(), label.into(), Text::default());
         }
-        let mut text =
-            ValueText { forms: vec![format!("{EQUALS}{printed}")], ..ValueText::default() };
+        let mut forms = vec![shown(printed)];
         let fault = fault_note(tree, id);
         if let Some(value) = printed.strip_suffix(&fault).filter(|_| !fault.is_empty()) {
-            text.kept = if tree.is_guess() { GUESS_MARK } else { FAULT_MARK }.to_owned();
-            text.forms.push(format!("{EQUALS}{value}{}", text.kept));
-            return text;
+            let mark = if tree.is_guess() { GUESS_MARK } else { FAULT_MARK };
+            return ending_in(forms, shown(value), mark.into());
         }
         let note = length_note_of(tree, id);
         if let Some((before, after)) = printed.rsplit_once(&note).filter(|_| !note.is_empty()) {
-            text.forms.push(format!("{EQUALS}{before}{after}"));
+            forms.push(shown(&format!("{before}{after}")));
         }
         if let (Some(node), Some(Value::Uuid(uuid))) = (tree.node(id), tree.value(id))
             && node.role == Role::TopicId
             && !tree.is_hidden(id)
             && let Some(name) = tree.cluster().topic(uuid)
         {
-            text.kept = format!(" ({})", escape_str(name));
-            text.forms.push(format!("{EQUALS}{uuid}{}", text.kept));
+            let kept = " (" + Text::name(&escape_str(name)) + ")";
+            return ending_in(forms, format!("{EQUALS}{uuid}").into(), kept);
         }
-        text
+        let start = forms.pop().unwrap_or_default();
+        ending_in(forms, start, Text::default())
     }
 
     /// `forms` add more and more details to the first. The last `n_optional` need whole names.
-    pub(crate) fn of_summary(mut forms: Vec<String>, n_optional: usize) -> ValueText {
+    pub(crate) fn of_summary(mut forms: Vec<Text>, n_optional: usize) -> ValueText {
         forms.reverse();
-        ValueText { forms, kept: String::new(), is_summary: true, n_optional }
+        ValueText { forms, is_summary: true, n_optional, ..ValueText::default() }
     }
 
     pub(super) fn needed_width(&self) -> usize {
@@ -171,32 +177,22 @@ impl ValueText {
 
     /// The form without any note that can be left out.
     pub(super) fn shortest(&self) -> &str {
-        self.forms.last().map_or("", String::as_str)
+        self.forms.last().map_or("", Text::as_str)
     }
 
     pub(crate) fn fitted(&self, width: usize, names: &Names) -> String {
         if self.is_summary {
             let too_wide =
                 self.forms.iter().take(self.n_optional).take_while(|it| it.width() > width);
-            let forms =
-                Vec::from_iter(self.forms.iter().skip(too_wide.count()).map(String::as_str));
-            return names.fit_longest(&forms, width).into();
+            let forms = self.forms.get(too_wide.count()..).unwrap_or_default();
+            return names.cell(forms, CellRoom::new(width));
         }
         if let Some(form) = self.forms.iter().find(|form| form.width() <= width) {
-            return form.clone();
+            return form.to_string();
         }
-        let start = self.shortest().strip_suffix(&self.kept).unwrap_or(self.shortest());
         let kept = names.fit(&self.kept, width.saturating_sub(EQUALS.len() + 1));
         let room = width.saturating_sub(kept.width()).max(EQUALS.len() + 1);
-        let value = names.fit(start, room);
-        // Between quotes, a label would look like the bytes on the wire.
-        let label =
-            value.strip_prefix(EQUALS).and_then(|it| it.strip_prefix('"')?.strip_suffix('"'));
-        let text = match label.filter(|_| value != start) {
-            Some(label) => format!("{EQUALS}{label}{kept}"),
-            None => format!("{value}{kept}"),
-        };
-        cut_between_facts(&text, width)
+        cut_between_facts(&(names.fit(&self.start, room) + &kept), width)
     }
 }
 
@@ -304,7 +300,7 @@ mod tests {
                 levels: vec![true; depth],
                 name: "n".repeat(name),
                 ty: "t".repeat(ty).into(),
-                value: ValueText::of_summary(vec!["v".repeat(value)], 0),
+                value: ValueText::of_summary(vec!["v".repeat(value).into()], 0),
                 place: "[1:0x10000, 100000B]".to_owned(),
                 meaning: "m".repeat(100),
             };

@@ -1,56 +1,133 @@
-//! Fits typed text into the cells of a column.
+//! Fits typed text into a cell: names are shortened first, then details are left out, and words are
+//! cut last.
 //!
-//! Invariant: a name has one label in a column, which is whole or absent. Which facts a cell has
-//! depends only on its own text and the width.
+//! Invariant: a name has one label in a column, which is whole or absent. So is a number, and so is an
+//! address unless the cell has nothing else. Which facts a cell has depends only on its own text and
+//! its [`CellRoom`].
+
+use std::net::{IpAddr, SocketAddr};
 
 use unicode_width::UnicodeWidthStr;
+use uuid::fmt::Hyphenated;
 
-use super::{AMPLE_NAME_WIDTH, Names, SHORT_INFERRED_MARK};
+use super::{
+    Names, SHORT_INFERRED_MARK,
+    room::{CellRoom, LEGIBLE_LABEL_WIDTH, Shape},
+    shorten::ID_CHARS,
+    words::uuid_at,
+};
 use crate::analysis::model::{Piece, Text};
-use crate::output::render::text::cut_between_facts;
+use crate::output::render::text::{cut_between_facts, cut_to_width};
 
-/// The cells that a label leaves for the shortest facts, as in `?: 12 rec`.
-const FACT_WIDTH: usize = 9;
-
-/// A narrower label is of no use, so the name is absent instead.
-const MIN_NAME_WIDTH: usize = 10;
+/// Outside a column, a name is shortened to this width before any word is cut.
+const MIN_NAME_WIDTH: usize = 12;
 
 impl Names {
-    /// The first of the escaped `forms` that fits into `width` cells, or else the start of the last.
-    pub(crate) fn cell(&self, forms: &[Text], width: usize) -> String {
-        let beside_facts = width.saturating_sub(FACT_WIDTH);
-        let name_width = beside_facts.clamp(MIN_NAME_WIDTH, AMPLE_NAME_WIDTH).max(width / 2);
-        // The width of a label depends on the other names, so it must not decide.
-        let reserved = |(piece, text): (Piece, &str)| match piece {
-            Piece::Words => text.width(),
-            Piece::Name => text.width().min(name_width),
-            Piece::InferredName => text.width().min(name_width) + SHORT_INFERRED_MARK.len(),
-            Piece::InferredMark => 0,
-        };
-        let shown = |(piece, text): (Piece, &str)| match piece {
-            Piece::Words => text.to_owned(),
-            Piece::Name => self.label_of(text, name_width).into_owned(),
+    /// Fits escaped `text` into `width` cells.
+    pub(crate) fn fit(&self, text: &Text, width: usize) -> String {
+        self.cell(std::slice::from_ref(text), CellRoom::new(width))
+    }
+
+    /// Escaped `text` with short but legible names if it is wider than `width`, which it may still be.
+    pub(crate) fn shorten(&self, text: &Text, width: usize) -> String {
+        if text.width() <= width {
+            return text.to_string();
+        }
+        let text = self.identified(text);
+        let fitting = Shape::of(&text).fitting(width, LEGIBLE_LABEL_WIDTH);
+        self.labelled(&text, fitting.unwrap_or(LEGIBLE_LABEL_WIDTH.max(width / 5)))
+    }
+
+    /// The first of the escaped `forms` that fits, or else the start of the last. Each form leaves out
+    /// a detail of the one before it.
+    pub(crate) fn cell(&self, forms: &[Text], CellRoom { width, label_width }: CellRoom) -> String {
+        for (form, n_shorter) in forms.iter().zip((0..forms.len()).rev()) {
+            if label_width.is_none() && form.width() <= width {
+                return form.to_string();
+            }
+            let form = self.identified(form);
+            let shape = Shape::of(&form);
+            let label_width = label_width.unwrap_or_else(|| match n_shorter {
+                0 => shape.label_width(width, MIN_NAME_WIDTH),
+                _ => shape.fitting(width, LEGIBLE_LABEL_WIDTH).unwrap_or(usize::MAX),
+            });
+            if shape.width(label_width) <= width {
+                return self.labelled(&form, label_width);
+            }
+            if n_shorter == 0 {
+                let cut = self.cut(&form, width, label_width);
+                return end_of_address(&form, width).filter(|_| cut == "…").unwrap_or(cut);
+            }
+        }
+        String::new()
+    }
+
+    /// `text` with the values that are names, or lists of names, as such. They lose their quotes,
+    /// between which a label would look like the bytes on the wire.
+    fn identified(&self, text: &Text) -> Text {
+        text.with_values(|value| {
+            let bare = value.trim_matches('"');
+            let listed = || bare.split(',').map(|part| self.name(part)).collect::<Option<Vec<_>>>();
+            let names = self.name(bare).or_else(|| Some(Text::joined(",", listed()?)));
+            names.unwrap_or_else(|| value.into())
+        })
+    }
+
+    /// `value` if it is a name in the capture, or a member id: a client id and a UUID.
+    fn name(&self, value: &str) -> Option<Text> {
+        if self.index_of(value).is_some() {
+            return Some(Text::name(value));
+        }
+        let (start, end) = value.split_at_checked(value.len().checked_sub(Hyphenated::LENGTH)?)?;
+        let client_id = start.strip_suffix('-').filter(|id| self.index_of(id).is_some())?;
+        Some(Text::name(client_id) + format!("-{:.ID_CHARS$}…", uuid_at(end)?))
+    }
+
+    fn labelled(&self, text: &Text, label_width: usize) -> String {
+        text.pieces().map(|piece| self.shown(piece, label_width)).collect()
+    }
+
+    fn shown(&self, (piece, text): (Piece, &str), label_width: usize) -> String {
+        match piece {
+            Piece::Words | Piece::Value | Piece::Data => text.to_owned(),
+            Piece::Name => self.label_of(text, label_width).into_owned(),
             Piece::InferredName => {
-                format!("{}{SHORT_INFERRED_MARK}", self.label_of(text, name_width))
+                self.label_of(text, label_width).into_owned() + SHORT_INFERRED_MARK
             }
             Piece::InferredMark => String::new(),
-        };
-        let fits = |form: &&Text| form.pieces().map(reserved).sum::<usize>() <= width;
-        if let Some(form) = forms.iter().find(fits) {
-            return form.pieces().map(shown).collect();
         }
+    }
+
+    /// As many pieces as fit. A name at the start stays, however short it gets.
+    fn cut(&self, text: &Text, width: usize, label_width: usize) -> String {
         let (mut cell, mut room) = (String::new(), width);
-        for piece in forms.last().into_iter().flat_map(Text::pieces) {
-            match (room.checked_sub(reserved(piece)), piece) {
+        for (piece, part) in text.pieces() {
+            let reserved = match piece {
+                Piece::Words | Piece::Value | Piece::Data => part.width(),
+                Piece::Name => part.width().min(label_width),
+                Piece::InferredName => part.width().min(label_width) + SHORT_INFERRED_MARK.len(),
+                Piece::InferredMark => 0,
+            };
+            match (room.checked_sub(reserved), piece) {
                 // One cell stays free for the ellipsis.
-                (Some(left @ 1..), _) => (cell, room) = (cell + &shown(piece), left),
-                (_, (Piece::Words, words)) => {
-                    return cell + &cut_between_facts(&format!("{words} "), room);
+                (Some(left @ 1..), _) => {
+                    (cell, room) = (cell + &self.shown((piece, part), label_width), left);
                 }
-                _ if cell.is_empty() => return self.label_of(piece.1, width).into_owned(),
+                (_, Piece::Words) => return cell + &cut_between_facts(&format!("{part} "), room),
+                (_, Piece::Data) => return cell + &cut_to_width(part, room),
+                _ if cell.is_empty() => return self.label_of(part, width).into_owned(),
                 _ => return cell + "…",
             }
         }
         cell
     }
+}
+
+/// The last groups of the address that `text` starts with, because the hosts of a network differ there.
+fn end_of_address(text: &str, width: usize) -> Option<String> {
+    let address = text.split(' ').next();
+    let address =
+        address.filter(|it| it.parse::<IpAddr>().is_ok() || it.parse::<SocketAddr>().is_ok())?;
+    let mut ends = address.match_indices([':', '.']).filter_map(|(at, _)| address.get(at..));
+    ends.find(|end| end.len() < width).map(|end| format!("…{end}"))
 }

@@ -1,9 +1,9 @@
-//! Gives each name that is too wide a label that no other name has.
+//! Gives each name that is too wide a label that no other name in its columns has.
 
 use foldhash::{HashMap, HashSet};
 use unicode_width::UnicodeWidthStr;
 
-use super::shorten::Name;
+use super::shorten::{Name, Use};
 use crate::output::render::text::cut_to_width;
 
 /// How often names with equal labels are shortened again. Each time keeps one more difference.
@@ -27,7 +27,7 @@ pub(super) fn labels(names: &[Name], width: usize) -> Labels {
             if let &[a, b] = pair
                 && let (Some(first), Some(second)) = (names.get(a), names.get(b))
             {
-                if first.is_idle == second.is_idle {
+                if first.is_idle() == second.is_idle() {
                     pins.entry(a).or_default().extend(first.difference(second));
                 }
                 pins.entry(b).or_default().extend(second.difference(first));
@@ -58,10 +58,11 @@ pub(super) fn labels(names: &[Name], width: usize) -> Labels {
 
 /// The groups of names that have the same label, each in ascending order with the idle ones last.
 fn collisions(names: &[Name], labels: &Labels) -> Vec<Vec<usize>> {
-    let mut group_of: HashMap<&str, usize> = HashMap::default();
+    let mut group_of: HashMap<(&str, bool), usize> = HashMap::default();
     let mut groups: Vec<Vec<usize>> = Vec::new();
     for (idx, label) in labels.iter().enumerate().filter(|(_, label)| !label.is_empty()) {
-        let group_idx = *group_of.entry(label).or_insert(groups.len());
+        let is_client_id = names.get(idx).is_some_and(|name| name.usage == Use::ClientId);
+        let group_idx = *group_of.entry((label, is_client_id)).or_insert(groups.len());
         match groups.get_mut(group_idx) {
             Some(group) => group.push(idx),
             None => groups.push(vec![idx]),
@@ -69,7 +70,7 @@ fn collisions(names: &[Name], labels: &Labels) -> Vec<Vec<usize>> {
     }
     groups.retain(|group| group.len() > 1);
     for group in &mut groups {
-        group.sort_by_key(|&idx| names.get(idx).map(|name| name.is_idle));
+        group.sort_by_key(|&idx| names.get(idx).map(|name| name.is_idle()));
     }
     groups
 }

@@ -2,11 +2,11 @@
 //! so `prod.eu-west-1.payments.captures.v2.retry` becomes `…captures…retry`.
 //!
 //! Invariant: a short name depends only on the width and on the names in the capture, and two names
-//! have the same one only if the width is too small to tell them apart.
+//! of a kind have the same one only if the width is too small to tell them apart.
 
 mod cell;
 mod labels;
-mod pieces;
+mod room;
 mod scan;
 mod shorten;
 #[cfg(test)]
@@ -19,8 +19,9 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::output::render::text::cut_to_width;
 use labels::{Labels, labels};
+pub(crate) use room::{CellRoom, ColumnContent};
 pub(crate) use scan::{NameScan, NameSets};
-use shorten::{Name, common_prefix_len};
+use shorten::{Name, Use};
 
 /// No client uses a longer name, and ranking its words would be slow.
 const MAX_NAME_BYTES: usize = 512;
@@ -54,27 +55,23 @@ impl Names {
 
     /// Each of `kinds` has all names of one kind, such as the topics, without duplicates.
     pub(crate) fn new<'n>(kinds: impl IntoIterator<Item = Vec<&'n str>>) -> Names {
-        Names::with_idle(kinds, [])
+        Names::with_uses(kinds.into_iter().map(|kind| (kind, Use::Subject)))
     }
 
-    /// The `idle` names get the labels that those in use leave.
-    fn with_idle<'n>(
-        in_use: impl IntoIterator<Item = Vec<&'n str>>,
-        idle: impl IntoIterator<Item = Vec<&'n str>>,
-    ) -> Names {
+    /// Idle kinds must come last.
+    fn with_uses<'n>(kinds: impl IntoIterator<Item = (Vec<&'n str>, Use)>) -> Names {
         let mut names = Vec::new();
-        let in_use = in_use.into_iter().map(|kind| (kind, false));
-        for (mut kind, is_idle) in in_use.chain(idle.into_iter().map(|kind| (kind, true))) {
+        for (mut kind, usage) in kinds {
             kind.retain(|name| (1..=MAX_NAME_BYTES).contains(&name.len()));
             let ranked = kind.iter().zip(words::ranked_words(&kind));
-            names.extend(ranked.map(|(&text, words)| Name { text: text.into(), words, is_idle }));
+            names.extend(ranked.map(|(&text, words)| Name { text: text.into(), words, usage }));
         }
         // The sort is stable, so a name that is also in use stays so.
         names.sort_by(|a, b| a.text.cmp(&b.text));
         // A name of several kinds needs the words that any of them needs.
         names.dedup_by(|other, kept| {
             let is_same = other.text == kept.text;
-            let adds_needs = is_same && other.is_idle == kept.is_idle;
+            let adds_needs = is_same && other.is_idle() == kept.is_idle();
             for (word, other) in kept.words.iter_mut().zip(&other.words).filter(|_| adds_needs) {
                 word.need = word.need.max(other.need);
             }
@@ -96,10 +93,10 @@ impl Names {
         if name.width() <= width {
             return name.into();
         }
-        match self.names.binary_search_by(|other| (*other.text).cmp(name)) {
-            Ok(idx) => self.label(idx, width).into_owned().into(),
-            Err(_) if name.len() > MAX_NAME_BYTES => cut_to_width(name, width).into(),
-            Err(_) => Names::new([vec![name]]).label(0, width).into_owned().into(),
+        match self.index_of(name) {
+            Some(idx) => self.label(idx, width).into_owned().into(),
+            None if name.len() > MAX_NAME_BYTES => cut_to_width(name, width).into(),
+            None => Names::new([vec![name]]).label(0, width).into_owned().into(),
         }
     }
 
@@ -122,19 +119,7 @@ impl Names {
         Some(self.labels.get(width)?.get_or_init(|| labels(&self.names, width)))
     }
 
-    /// The names that `text` starts with and their indexes, longest first.
-    fn starting<'a>(&'a self, mut text: &'a str) -> impl Iterator<Item = (usize, &'a str)> {
-        std::iter::from_fn(move || {
-            loop {
-                let idx = self.names.partition_point(|name| *name.text <= *text).checked_sub(1)?;
-                let name = &*self.names.get(idx)?.text;
-                let len = common_prefix_len(name, text);
-                text = text.get(..len)?;
-                if len == name.len() {
-                    text = text.strip_suffix(|_| true)?;
-                    return Some((idx, name));
-                }
-            }
-        })
+    fn index_of(&self, name: &str) -> Option<usize> {
+        self.names.binary_search_by(|other| (*other.text).cmp(name)).ok()
     }
 }

@@ -2,26 +2,16 @@
 
 use std::{net::IpAddr, sync::Arc};
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashSet;
 
-use super::{Names, words::is_base64_id};
-use crate::analysis::model::{escape_str, escape_unquoted};
+use super::{Names, shorten::Use, words::is_base64_id};
+use crate::analysis::model::{escape_str, escape_unquoted, is_follower_fetch};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Entity, Exchange, Index, NameId, Session};
 
-/// Groups and transactional ids must be decoded. A client repeats its own, so they are read from this
-/// many exchanges of each API on each connection.
-const SAMPLED_PER_API: u32 = 32;
-
-/// The APIs with which a monitoring tool or a shared connection names a new id each time.
-const UNSAMPLED_APIS: [ApiKey; 4] =
-    [ApiKey::FIND_COORDINATOR, ApiKey::OFFSET_FETCH, ApiKey::JOIN_GROUP, ApiKey::INIT_PRODUCER_ID];
-
-/// An exchange that names more topics only lists them, unless it writes or reads their records.
+/// An exchange that names more topics only lists them, unless a client writes or reads their records.
+/// A follower starts by fetching every topic.
 const MAX_USED_TOPICS: usize = 16;
-
-/// Bounds the counts of sampled exchanges, which otherwise grow with live input.
-const MAX_COUNTS: usize = 1 << 16;
 
 /// The escaped names of each kind.
 #[derive(Clone, Debug, Default)]
@@ -39,18 +29,23 @@ struct NameSet(HashSet<Arc<str>>);
 
 impl NameSets {
     pub(crate) fn len(&self) -> usize {
-        self.in_use().into_iter().chain([&self.listed_topics]).map(|set| set.0.len()).sum()
+        self.all().into_iter().map(|(set, _)| set.0.len()).sum()
     }
 
     pub(crate) fn names(&self) -> Names {
-        Names::with_idle(
-            self.in_use().into_iter().flat_map(NameSet::kinds),
-            self.listed_topics.kinds(),
-        )
+        let kinds = self.all().map(|(set, usage)| set.kinds().map(|kind| (kind, usage)));
+        Names::with_uses(kinds.into_iter().flatten())
     }
 
-    fn in_use(&self) -> [&NameSet; 5] {
-        [&self.topics, &self.client_ids, &self.groups, &self.transactional_ids, &self.hosts]
+    fn all(&self) -> [(&NameSet, Use); 6] {
+        [
+            (&self.topics, Use::Subject),
+            (&self.groups, Use::Subject),
+            (&self.transactional_ids, Use::Subject),
+            (&self.hosts, Use::Subject),
+            (&self.client_ids, Use::ClientId),
+            (&self.listed_topics, Use::Idle),
+        ]
     }
 }
 
@@ -75,8 +70,6 @@ pub(crate) struct NameScan {
     /// Each list of topics, and whether it was that of a write or a fetch.
     topic_sets: HashSet<(usize, bool)>,
     client_ids: HashSet<NameId>,
-    /// By connection and API key.
-    n_sampled: HashMap<(u32, i16), u32>,
 }
 
 impl NameScan {
@@ -84,22 +77,14 @@ impl NameScan {
         let api = exchange.api_key();
         let moves_records = [ApiKey::PRODUCE, ApiKey::FETCH].contains(&api);
         if self.topic_sets.insert((exchange.topics.idx(), moves_records)) {
-            let is_listing =
-                !moves_records && index.topics(exchange).nth(MAX_USED_TOPICS).is_some();
+            let is_listing = index.topics(exchange).nth(MAX_USED_TOPICS).is_some()
+                && (!moves_records || is_follower_fetch(session, exchange));
             let set = if is_listing { &mut self.sets.listed_topics } else { &mut self.sets.topics };
             index.topics(exchange).for_each(|topic| set.add(topic));
         }
         if let Some(id) = exchange.client_id.filter(|&id| self.client_ids.insert(id)) {
             self.sets.client_ids.add(index.name(id));
         }
-        if self.n_sampled.len() > MAX_COUNTS {
-            self.n_sampled.clear();
-        }
-        let n_sampled = self.n_sampled.entry((exchange.connection, api.0)).or_default();
-        if *n_sampled >= SAMPLED_PER_API {
-            return;
-        }
-        *n_sampled += u32::from(!UNSAMPLED_APIS.contains(&api));
         for entity in Entity::ALL {
             let set = match entity {
                 Entity::Group => &mut self.sets.groups,

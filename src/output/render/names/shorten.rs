@@ -17,8 +17,18 @@ const MIN_CHARS: usize = 3;
 pub(super) struct Name {
     pub(super) text: Box<str>,
     pub(super) words: Vec<Word>,
-    /// Whether only a listing names it, as Metadata does of all topics. It yields to names in use.
-    pub(super) is_idle: bool,
+    pub(super) usage: Use,
+}
+
+/// What a name stands for, which decides with which others it competes for a label.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Use {
+    /// A topic, group, transactional id or host.
+    Subject,
+    /// It has a column of its own, so it may share a label with the group that it is named after.
+    ClientId,
+    /// A topic that only a listing names, as Metadata does all topics. It yields to names in use.
+    Idle,
 }
 
 /// How far a name is shortened.
@@ -41,6 +51,10 @@ struct Candidate<'w> {
 }
 
 impl Name {
+    pub(super) fn is_idle(&self) -> bool {
+        self.usage == Use::Idle
+    }
+
     /// The name in at most `width` cells. The characters at the offsets in `pins` stay if they can.
     pub(super) fn shortened(&self, width: usize, pins: &[usize]) -> String {
         let pin = |word: &Word| pins.iter().copied().find(|at| word.range.contains(at));
@@ -174,6 +188,6 @@ impl Name {
 }
 
 /// The number of bytes in the characters with which both texts start.
-pub(super) fn common_prefix_len(a: &str, b: &str) -> usize {
+fn common_prefix_len(a: &str, b: &str) -> usize {
     a.chars().zip(b.chars()).take_while(|(a, b)| a == b).map(|(c, _)| c.len_utf8()).sum()
 }

@@ -4,7 +4,7 @@ use proptest::{prelude::*, sample::select};
 use unicode_width::UnicodeWidthStr;
 use uuid::Uuid;
 
-use super::Names;
+use super::{CellRoom, ColumnContent, Names, Use};
 use crate::{analysis::model::Text, protocol::explain::base64};
 
 const WORDS: [&str; 14] = [
@@ -82,7 +82,7 @@ proptest! {
         let names = names_of(&[&topics, &groups]);
         let mut owners = HashMap::new();
         for name in topics.union(&groups) {
-            let label = names.fit(name, width);
+            let label = names.fit(&Text::name(name), width);
             prop_assert!(label.width() <= width, "{}", label);
             prop_assert_eq!(label == **name, name.width() <= width);
             prop_assert_eq!(owners.insert(label.clone(), name), None, "{} for {}", label, name);
@@ -97,7 +97,7 @@ proptest! {
     fn a_label_has_only_parts_of_its_name(topics in convention(), width in 2..40_usize) {
         let names = names_of(&[&topics]);
         for name in topics.iter().take(8) {
-            let label = names.fit(name, width);
+            let label = names.fit(&Text::name(name), width);
             prop_assert!(label.width() <= width && is_excerpt(&label, name), "{} for {}", label, name);
         }
     }
@@ -107,14 +107,14 @@ proptest! {
         let reversed = Names::new([Vec::from_iter(topics.iter().rev().map(String::as_str))]);
         let names = names_of(&[&topics]);
         for name in &topics {
-            prop_assert_eq!(names.fit(name, width), reversed.fit(name, width));
+            prop_assert_eq!(names.fit(&Text::name(name), width), reversed.fit(&Text::name(name), width));
         }
     }
 
     #[test]
     fn facts_beside_a_name_are_whole_or_absent(topics in convention(), index in 100..1000) {
         let (names, topic) = (names_of(&[&topics]), topics.last().unwrap());
-        let text = format!("{topic}-{index} from 4185219837 at [2001:db8::7]:9092");
+        let text = Text::partition(topic, index) + " from 4185219837 at [2001:db8::7]:9092";
         for width in 8..text.width() {
             let cell = names.fit(&text, width);
             prop_assert!(cell.width() <= width && cell.contains(&format!("-{index}")), "{}", cell);
@@ -127,7 +127,7 @@ proptest! {
 #[test]
 fn a_name_loses_what_the_others_share() {
     let names = Names::new([TOPICS.into()]);
-    let labels = |width| TOPICS.map(|topic| names.fit(topic, width).into_owned()).join(" ");
+    let labels = |width| TOPICS.map(|topic| names.fit(&Text::name(topic), width)).join(" ");
     let expected = "…authorizations.v2 …authorizations.v1 …authorizations.v2.retry \
                     …payments.captures.v2 …captures.v2.retry";
     assert_eq!(labels(24), expected);
@@ -141,36 +141,43 @@ fn a_hash_is_dropped_unless_it_tells_names_apart() {
     let clients =
         ["gateway-7d9f8b6c5d-m8trv", "gateway-7d9f8b6c5d-x2k4q", "mailer-6c8d7f9b54-q7wzn"];
     let names = Names::new([clients.into()]);
-    assert_eq!(clients.map(|id| names.fit(id, 13)), ["gateway…m8trv", "gateway…x2k4q", "mailer…"]);
+    assert_eq!(
+        clients.map(|id| names.fit(&Text::name(id), 13)),
+        ["gateway…m8trv", "gateway…x2k4q", "mailer…"]
+    );
 }
 
 #[test]
 fn names_are_shortened_before_details_are_left_out_and_words_are_cut() {
     let names = Names::new([TOPICS.into()]);
-    let [long, short] =
-        [" from 690401302", ""].map(|it| format!("{}-7{it} → 3 records", TOPICS[3]));
-    let fitted = |width| names.fit_longest(&[&long, &short], width);
+    let forms =
+        [" from 690401302", ""].map(|it| Text::partition(TOPICS[3], 7) + it + " → 3 records");
+    let fitted = |width| names.cell(&forms, CellRoom::new(width));
     assert_eq!(fitted(50), "…payments.captures.v2-7 from 690401302 → 3 records");
     assert_eq!(fitted(30), "…captures.v2-7 → 3 records");
-    assert_eq!(fitted(20), "…captures.v2-7 → 3 …");
+    assert_eq!(fitted(20), "…captures.v2-7 → 3…");
 }
 
 #[test]
 fn the_mark_of_an_inferred_name_is_short_in_a_fitted_cell() {
     let names = Names::new([TOPICS.into(), vec!["orders"]]);
-    assert_eq!(names.fit("orders-3 (inferred)", 19), "orders-3 (inferred)");
-    assert_eq!(names.fit("orders-3 (inferred)", 18), "orders-3?");
-    assert_eq!(names.fit(&format!("{} (inferred)", TOPICS[3]), 14), "…captures.v2?");
+    assert_eq!(names.fit(&Text::topic("orders", "-3", true), 19), "orders-3 (inferred)");
+    assert_eq!(names.fit(&Text::topic("orders", "-3", true), 18), "orders?-3");
+    assert_eq!(names.fit(&Text::topic(TOPICS[3], "", true), 14), "…captures.v2?");
 }
 
 #[test]
-fn text_that_only_resembles_a_name_loses_its_end() {
+fn a_value_has_a_label_only_if_it_is_a_name() {
     let names = Names::new([TOPICS.into()]);
+    let member_id = format!("{}-{}", TOPICS[3], Uuid::from_u128(0xf98f3bda << 96));
     for (text, expected) in [
-        (format!("in {}x", TOPICS[3]), "in prod.eu-west-1.pay…"),
-        (format!("in pre{}", TOPICS[3]), "in preprod.eu-west-1.…"),
-        ("OUT_OF_ORDER_SEQUENCE_NUMBER".to_owned(), "OUT_OF_ORDER_SEQUENCE…"),
-        ("ConsumerGroupHeartbeatRequest".to_owned(), "ConsumerGroupHeartbea…"),
+        (Text::value(&format!("\"{}\"", TOPICS[3])), "…payments.captures.v2"),
+        (Text::value(&member_id), "…captures.v2-f98f3bda…"),
+        (Text::value(&TOPICS[3..].join(",")), "…captures.v2,…"),
+        (Text::value(&format!("\"{}x\"", TOPICS[3])), "\"prod.eu-west-1.payme…"),
+        (Text::from(TOPICS[3]), "prod.eu-west-1.paymen…"),
+        (Text::data(TOPICS[3]), "prod.eu-west-1.paymen…"),
+        (Text::data(&"4".repeat(30)), "444444444444444444444…"),
     ] {
         assert_eq!(names.fit(&text, 22), expected);
     }
@@ -178,7 +185,7 @@ fn text_that_only_resembles_a_name_loses_its_end() {
 
 #[test]
 fn a_name_outside_the_capture_keeps_its_last_word() {
-    assert_eq!(Names::NONE.fit("connect-cluster-configs", 16), "…cluster-configs");
+    assert_eq!(Names::NONE.fit(&Text::name("connect-cluster-configs"), 16), "…cluster-configs");
 }
 
 #[test]
@@ -189,7 +196,10 @@ fn thousands_of_similar_names_stay_distinct() {
     };
     let topics = BTreeSet::from_iter((0..2_100).map(name));
     let names = names_of(&[&topics]);
-    assert_eq!(BTreeSet::from_iter(topics.iter().map(|it| names.fit(it, 22))).len(), 2_100);
+    assert_eq!(
+        BTreeSet::from_iter(topics.iter().map(|it| names.fit(&Text::name(it), 22))).len(),
+        2_100
+    );
 }
 
 /// The forms of a write of `n_records` to a partition.
@@ -215,7 +225,7 @@ proptest! {
         let [alone, crowded] = [names_of(&[&topics]), names_of(&[&(&topics | &others), &others])];
         for width in 12..90 {
             let [first, second] = [&alone, &crowded].map(|names| {
-                let cell = names.cell(&forms, width);
+                let cell = names.cell(&forms, CellRoom::for_info(width));
                 let (place, facts) = cell.rsplit_once(": ").unwrap_or(("", &cell));
                 (cell.width() <= width, place.is_empty(), facts.to_owned())
             });
@@ -228,7 +238,7 @@ proptest! {
     fn a_name_has_one_label_in_a_column(topics in convention(), width in 21..90_usize) {
         let (names, topic) = (names_of(&[&topics]), topics.last().unwrap());
         let labels = ["", ";", ";1234567", ";123456789012345"].into_iter().filter_map(|facts| {
-            let cell = names.cell(&[Text::name(topic) + facts, "absent".into()], width);
+            let cell = names.cell(&[Text::name(topic) + facts, "absent".into()], CellRoom::for_info(width));
             Some(cell.strip_suffix(facts)?.to_owned())
         });
         prop_assert_eq!(BTreeSet::from_iter(labels).len(), 1);
@@ -239,19 +249,19 @@ proptest! {
 fn a_cell_marks_the_name_as_inferred_and_drops_details_from_the_right() {
     let names = Names::new([TOPICS.into()]);
     let forms = [
-        Text::inferred_name(TOPICS[3], "-7") + ": 3 records → offset 690401302",
-        Text::inferred_name(TOPICS[3], "-7") + ": 3 records",
-        Text::inferred_name(TOPICS[3], "") + ": 3 records",
+        Text::topic(TOPICS[3], "-7", true) + ": 3 records → offset 690401302",
+        Text::topic(TOPICS[3], "-7", true) + ": 3 records",
+        Text::topic(TOPICS[3], "", true) + ": 3 records",
         "3 records".into(),
     ];
     assert_eq!(
-        names.cell(&forms, 66),
+        names.cell(&forms, CellRoom::for_info(66)),
         "…eu-west-1.payments.captures.v2?-7: 3 records → offset 690401302"
     );
-    assert_eq!(names.cell(&forms, 40), "…payments.captures.v2?-7: 3 records");
-    assert_eq!(names.cell(&forms, 38), "…payments.captures.v2?: 3 records");
-    assert_eq!(names.cell(&forms, 20), "3 records");
-    assert_eq!(names.cell(&forms, 6), "3 rec…");
+    assert_eq!(names.cell(&forms, CellRoom::for_info(40)), "…payments.captures.v2?-7: 3 records");
+    assert_eq!(names.cell(&forms, CellRoom::for_info(38)), "…payments.captures.v2?: 3 records");
+    assert_eq!(names.cell(&forms, CellRoom::for_info(20)), "3 records");
+    assert_eq!(names.cell(&forms, CellRoom::for_info(6)), "3 rec…");
 }
 
 #[test]
@@ -267,17 +277,89 @@ fn idle_topics_take_no_word_from_those_in_use() {
     }));
     let idle = Vec::from_iter(idle.iter().map(String::as_str));
     let alone = Names::new([TOPICS.into()]);
-    let listed = Names::with_idle([TOPICS.into()], [idle.clone()]);
+    let listed = Names::with_uses([(TOPICS.into(), Use::Subject), (idle.clone(), Use::Idle)]);
     for width in 16..40 {
-        assert_eq!(TOPICS.map(|it| listed.fit(it, width)), TOPICS.map(|it| alone.fit(it, width)));
+        assert_eq!(
+            TOPICS.map(|it| listed.fit(&Text::name(it), width)),
+            TOPICS.map(|it| alone.fit(&Text::name(it), width))
+        );
     }
     let all = BTreeSet::from_iter(idle.into_iter().chain(TOPICS));
-    assert_eq!(BTreeSet::from_iter(all.iter().map(|it| listed.fit(it, 28))).len(), all.len());
+    assert_eq!(
+        BTreeSet::from_iter(all.iter().map(|it| listed.fit(&Text::name(it), 28))).len(),
+        all.len()
+    );
 }
 
 #[test]
 fn no_cell_with_text_is_blank_or_only_an_ellipsis() {
-    assert_eq!(Names::NONE.fit("[2001:db8:4:7:a1b2:c3d4:e5f6:17]:9092", 16), "…:e5f6:17]:9092");
-    assert_eq!(Names::NONE.fit(&"billing-".repeat(70), 12), "billing-bil…");
-    assert_eq!(Names::NONE.fit("4185219837.5", 8), "…");
+    assert_eq!(
+        Names::NONE.fit(&"[2001:db8:4:7:a1b2:c3d4:e5f6:17]:9092".into(), 16),
+        "…:e5f6:17]:9092"
+    );
+    assert_eq!(Names::NONE.fit(&Text::name(&"billing-".repeat(70)), 12), "billing-bil…");
+    assert_eq!(Names::NONE.fit(&"4185219837.5".into(), 8), "…");
+}
+
+/// Cells as tables have them: a partition, a list, an owner and a sentence.
+fn table_cells(name: &str, other: &str, index: i32) -> [Text; 5] {
+    [
+        Text::name(name),
+        Text::partition(name, index),
+        Text::list(8, [name, other].map(Text::name)),
+        Text::name(name) + " (rejoining)",
+        Text::name(name) + format!(" joins generation {index}"),
+    ]
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(48))]
+
+    #[test]
+    fn a_measured_column_has_one_label_for_a_name(
+        topics in convention(),
+        (index, width) in (0..200_i32, 14..90_usize),
+    ) {
+        let names = names_of(&[&topics]);
+        let cells = table_cells(topics.last().unwrap(), topics.first().unwrap(), index);
+        let mut content = ColumnContent::default();
+        cells.iter().for_each(|cell| content.add(cell));
+        let shown = cells.map(|cell| names.cell(&[cell], content.room(width)));
+        for cell in &shown {
+            prop_assert!(cell.width() <= width && cell.starts_with(&shown[0]), "{:?}", shown);
+        }
+        prop_assert_eq!(&shown[1], &format!("{}-{index}", shown[0]));
+    }
+
+    #[test]
+    fn a_name_that_equals_a_fact_changes_no_cell_of_a_table(
+        topics in convention(),
+        (index, width) in (0..200_i32, 14..90_usize),
+    ) {
+        let topic = topics.last().unwrap();
+        let facts = [index.to_string(), "joins".into(), "rejoining".into(), "generation".into()];
+        let [alone, crowded] = [names_of(&[&topics]), names_of(&[&topics, &facts.into()])];
+        for cell in table_cells(topic, topic, index) {
+            prop_assert_eq!(alone.fit(&cell, width), crowded.fit(&cell, width));
+        }
+    }
+}
+
+#[test]
+fn a_label_has_the_words_that_a_person_chose() {
+    let group = "billing.voucher-indexer";
+    let clients = vec![
+        "producer-settlement-builder-tx-0",
+        "consumer-settlement-builder-captures-3",
+        "consumer-ledger-writer-1",
+        "billing-voucher-indexer-hdzcppwqc-rrznm",
+        "billing-invoice-mailer-pgsql",
+    ];
+    let topics = vec!["prod.billing.slot-commands.v1.dlq", "prod.search.price-updated.v2"];
+    let kinds = [(vec![group], Use::Subject), (topics.clone(), Use::Subject)];
+    let names = Names::with_uses(kinds.into_iter().chain([(clients.clone(), Use::ClientId)]));
+    let label = |name| names.fit(&Text::name(name), 18);
+    assert!(label(clients[0]).ends_with("tx-0") && !label(clients[0]).contains("producer"));
+    assert!(label(clients[3]).contains("voucher") && !label(clients[3]).contains("hdz"));
+    assert!(label(topics[0]).ends_with("dlq"), "{}", label(topics[0]));
 }

@@ -14,6 +14,9 @@ const MIN_PLAIN_LEN: usize = 3;
 /// From this length, a mix of letters and digits is a hash even if it has vowels.
 const MIN_HASH_LEN: usize = 8;
 
+/// Java's clients put these before a group or transactional id. They say nothing, however rare.
+const CLIENT_ID_PREFIXES: [&str; 2] = ["consumer", "producer"];
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum WordKind {
     /// A word that a person chose, such as `payments`.
@@ -59,11 +62,23 @@ pub(super) fn ranked_words(names: &[&str]) -> Vec<Vec<Word>> {
     for text in texts.iter().flat_map(BTreeSet::from_iter) {
         *n_uses.entry(text).or_default() += 1;
     }
-    for ((words, texts), forks) in all.iter_mut().zip(&texts).zip(forks(&texts)) {
-        let n_uses = Vec::from_iter(texts.iter().map(|text| n_uses.get(text).map_or(0, |n| *n)));
-        rank(words, &n_uses, &forks, names.len());
+    for ((words, texts), mut forks) in all.iter_mut().zip(&texts).zip(forks(&texts)) {
+        let mut n_uses =
+            Vec::from_iter(texts.iter().map(|text| n_uses.get(text).map_or(0, |n| *n)));
+        if let ([first, ..], [n, ..]) = (texts.as_slice(), n_uses.as_mut_slice())
+            && CLIENT_ID_PREFIXES.contains(first)
+        {
+            *n = names.len() + 1;
+            forks.retain(|fork| fork.word_idx > 0);
+        }
+        let has_suffix = matches!(texts.as_slice(), [.., before, _] if is_version(before));
+        rank(words, &n_uses, &forks, names.len(), has_suffix);
     }
     all
+}
+
+fn is_version(word: &str) -> bool {
+    word.strip_prefix('v').is_some_and(|number| number.parse::<u8>().is_ok())
 }
 
 fn texts_of<'n>(name: &'n str, words: &[Word]) -> Vec<&'n str> {
@@ -102,7 +117,7 @@ fn forks(names: &[Vec<&str>]) -> Vec<Vec<Fork>> {
 }
 
 /// Sets the need and rank of the words of one of `n_names` names.
-fn rank(words: &mut [Word], n_uses: &[usize], forks: &[Fork], n_names: usize) {
+fn rank(words: &mut [Word], n_uses: &[usize], forks: &[Fork], n_names: usize, has_suffix: bool) {
     let last_idx = words.len().saturating_sub(1);
     let is_inner_word = |&idx: &usize| {
         idx < last_idx && words.get(idx).is_some_and(|it| it.kind == WordKind::Plain)
@@ -117,11 +132,12 @@ fn rank(words: &mut [Word], n_uses: &[usize], forks: &[Fork], n_names: usize) {
         .max_by_key(|&(idx, word)| (Reverse(n_uses(idx)), is_at_fork(idx), word.range.len()))
         .map_or(0, |(idx, _)| idx);
     for (idx, word) in words.iter_mut().enumerate() {
-        // The end of a name is a version or an instance, or sets it apart from longer names.
+        // The end of a name is a version, an instance or a suffix as in `v2.dlq`, or sets it apart
+        // from longer names.
         let is_telling_end = idx == last_idx
             && (forks.last() >= Some(&last_idx)
                 || word.kind == WordKind::Short
-                || word.kind == WordKind::Plain && n_names == 1);
+                || word.kind == WordKind::Plain && (n_names == 1 || has_suffix));
         word.is_common = 2 * n_uses(idx) > n_names;
         word.need = match forks.contains(&idx) {
             _ if idx == rarest_idx || is_telling_end => Need::Essential,
@@ -157,18 +173,18 @@ fn split(name: &str) -> Vec<Word> {
         push(0..name.len(), WordKind::Generated);
         return words;
     }
-    let mut at = 0;
+    let (mut at, mut follows_hash) = (0, false);
     while let Some(skipped) = name.get(at..).and_then(|rest| rest.find(char::is_alphanumeric)) {
         at += skipped;
         let rest = name.get(at..).unwrap_or_default();
         let run = rest.split(|c: char| !c.is_alphanumeric()).next().unwrap_or_default();
         let (len, kind) = match uuid_at(rest) {
             Some(uuid) => (uuid.len(), WordKind::Generated),
-            None if is_hash(run) => (run.len(), WordKind::Generated),
+            None if is_hash(run, follows_hash) => (run.len(), WordKind::Generated),
             None => first_word(run),
         };
         push(at..at + len, kind);
-        at += len;
+        (at, follows_hash) = (at + len, kind == WordKind::Generated);
     }
     words.first_mut().into_iter().for_each(|first| first.range.start = 0);
     words.last_mut().into_iter().for_each(|last| last.range.end = name.len());
@@ -188,13 +204,16 @@ pub(super) fn is_base64_id(name: &str) -> bool {
         && name.bytes().filter(u8::is_ascii_uppercase).count() > 4
 }
 
-/// Whether letters and digits alternate as in `7d9f8b6c5d` and `m8trv`, but not in `s3sink`.
-fn is_hash(run: &str) -> bool {
+/// Whether letters and digits alternate as in `7d9f8b6c5d` and `m8trv`, but not in `s3sink`. The two
+/// hashes in the name of a Kubernetes pod may lack digits, but never have a vowel.
+fn is_hash(run: &str, follows_hash: bool) -> bool {
     let n_runs = run.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit()).count();
     let has_vowel = run.contains(['a', 'e', 'i', 'o', 'u']);
     let is_hex = run.bytes().all(|byte| byte.is_ascii_hexdigit());
+    let is_in_pod_hash = |byte: u8| b"bcdfghjklmnpqrstvwxz2456789".contains(&byte);
     match run.len() {
         ..5 => false,
+        len if (follows_hash || len >= MIN_HASH_LEN) && run.bytes().all(is_in_pod_hash) => true,
         5..MIN_HASH_LEN => n_runs > 2 && (!has_vowel || is_hex),
         _ => n_runs > 1 && is_hex || n_runs > 3 && !run.contains(char::is_uppercase),
     }

@@ -191,7 +191,7 @@ pub(super) fn evidence_json<'e>(
             "side": side,
             "path": path,
             "packet": packet,
-            "detail": piece.detail,
+            "detail": piece.detail.as_str(),
         });
         if let Some(members) = json.as_object_mut() {
             members.retain(|_, value| !value.is_null());

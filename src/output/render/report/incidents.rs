@@ -145,8 +145,9 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
     };
     let mut details = Vec::new();
     if let Some(headline) = incident.headline() {
-        let is_subject_named = headline.contains(&incident.subject);
-        let text = if is_subject_named { incident.summary.clone() } else { entry.description() };
+        let is_subject_named = headline.contains(&*incident.subject);
+        let text =
+            if is_subject_named { incident.summary.clone() } else { entry.description().into() };
         details.push((DetailLabel::What, escape_unquoted(&text)));
     }
     details.extend(errors);

@@ -227,11 +227,6 @@ impl<'s> PartitionReader<'s> {
         self.by_name.get(name)?.get(&instance).copied()
     }
 
-    /// A partition as Kafka writes it, e.g. `orders-0`.
-    pub(crate) fn label(&self, partition: Partition) -> String {
-        format!("{}-{}", self.topic(partition), partition.index)
-    }
-
     /// Whether the topic is known only by its id.
     pub(crate) fn is_unnamed(&self, topic: usize) -> bool {
         self.unnamed.contains(&topic)
@@ -458,8 +453,13 @@ mod tests {
         let session = Session::new(capture, Options::default());
         let mut reader = PartitionReader::new(&session, rules);
         request(Catalogue::current(), Framing::Sized, frame, &mut reader);
-        let text =
-            |row: &PartitionRow| format!("{}:{}", reader.label(row.partition), row.n_records);
+        let text = |row: &PartitionRow| {
+            format!(
+                "{}:{}",
+                format!("{}-{}", reader.topic(row.partition), row.partition.index),
+                row.n_records
+            )
+        };
         reader.body.rows.iter().map(text).collect()
     }
 

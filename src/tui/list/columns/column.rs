@@ -2,9 +2,9 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::analysis::model::ExchangeField;
+use crate::analysis::model::{ExchangeField, Text};
 use crate::analysis::query::{Column, INFO, column_names};
-use crate::output::render::ColumnWidth;
+use crate::output::render::{ColumnContent, ColumnWidth, typed_cell};
 use crate::tui::{Row, source::BatchColumn, suggest::unknown_name};
 
 /// Sizing rules for a default column, whose cells are available in every row without decoding.
@@ -93,8 +93,8 @@ pub(crate) struct ListColumn {
     pub width: Option<usize>,
     /// Whether the user asked for it, so that it is never hidden.
     pub is_pinned: bool,
-    /// Width of the widest cell that has been measured.
-    widest_cell: usize,
+    /// The cells that have been measured.
+    pub content: ColumnContent,
     /// A floor for the user's width, because a truncated exchange number would be misleading.
     width_floor: usize,
 }
@@ -106,7 +106,7 @@ impl ListColumn {
             source,
             width: None,
             is_pinned: false,
-            widest_cell: 0,
+            content: ColumnContent::default(),
             width_floor: 0,
         }
     }
@@ -200,6 +200,14 @@ impl ListColumn {
         }
     }
 
+    /// Says what the `cell` of this column in `row` is.
+    pub(crate) fn typed(&self, cell: &str, row: &Row) -> Text {
+        match self.as_default().map(|default| default.field) {
+            Some(ExchangeField::Topics) => row.topics.clone(),
+            field => typed_cell(field, cell),
+        }
+    }
+
     /// The header text. Field paths are shown without their `request.body.` style prefix.
     pub(crate) fn title(&self) -> &str {
         let roots = ["request.body.", "response.body.", "body."];
@@ -229,7 +237,7 @@ impl ListColumn {
         let wanted = if self.name == INFO {
             INFO_WIDTHS.1
         } else {
-            self.widest_cell.max(self.title().width()).min(max_auto_width)
+            self.content.widest.max(self.title().width()).min(max_auto_width)
         };
         self.width.map_or(wanted, |width| width.max(self.width_floor))
     }
@@ -239,9 +247,11 @@ impl ListColumn {
         let (min, preferred, hide_rank) = match (self.source, self.as_default()) {
             // Most cells of a batch are numbers, which mislead if they are truncated.
             (CellSource::Batch(_, it), _) => (usize::MAX, usize::MAX, it.hide_priority),
-            (CellSource::Broker, _) if self.widest_cell == 0 => (usize::MAX, usize::MAX, u8::MAX),
+            (CellSource::Broker, _) if self.content.widest == 0 => {
+                (usize::MAX, usize::MAX, u8::MAX)
+            }
             (CellSource::Broker, _) => (usize::MAX, usize::MAX, BROKER_PRIORITY),
-            (_, Some(it)) if self.widest_cell == 0 => {
+            (_, Some(it)) if self.content.widest == 0 => {
                 (it.min_width, it.preferred_width, it.hide_priority.max(EMPTY_PRIORITY))
             }
             (_, Some(it)) => (it.min_width, it.preferred_width, it.hide_priority),
@@ -249,7 +259,7 @@ impl ListColumn {
             (_, None) => (COMPUTED_MIN_WIDTH, COMPUTED_MIN_WIDTH, 0),
         };
         let natural = self.natural_width();
-        let widest = if self.name == INFO { INFO_WIDTHS.2 } else { self.widest_cell };
+        let widest = if self.name == INFO { INFO_WIDTHS.2 } else { self.content.widest };
         let full = widest.max(self.title().width());
         let unless_set = |width: usize| self.width.map_or(width, |_| natural);
         ColumnWidth {
@@ -257,7 +267,7 @@ impl ListColumn {
             preferred: unless_set(preferred.min(natural)),
             full: unless_set(full),
             hide_rank: if self.is_pinned { 0 } else { hide_rank },
-            is_optional: hide_rank > EMPTY_PRIORITY || self.widest_cell == 0,
+            is_optional: hide_rank > EMPTY_PRIORITY || self.content.widest == 0,
         }
     }
 
@@ -265,11 +275,12 @@ impl ListColumn {
     pub(crate) fn fit_numbers(&mut self, max: usize) {
         if self.is(ExchangeField::N) {
             self.width_floor = max.to_string().len();
-            self.widest_cell = self.width_floor;
+            self.content.widest = self.width_floor;
         }
     }
 
-    pub(crate) fn observe_cell(&mut self, text: &str) {
-        self.widest_cell = self.widest_cell.max(text.width()).min(MAX_WIDTH);
+    pub(crate) fn observe_cell(&mut self, text: &Text) {
+        self.content.add(text);
+        self.content.widest = self.content.widest.min(MAX_WIDTH);
     }
 }

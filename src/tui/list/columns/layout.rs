@@ -11,11 +11,8 @@ use crate::output::render::{ColumnWidth, fit_columns};
 /// Cells between two columns. Beside `info`, it is one less if that keeps the version or client id.
 const GAP: usize = 2;
 
-/// The width beyond which a client id grows only after `info` has its preferred width.
+/// The width beyond which a short client id grows only after `info` has its preferred width.
 const CLIENT_ID_BESIDE_INFO: usize = 14;
-
-/// The same for client ids of more than twice this length, which need it to be recognised.
-const LONG_CLIENT_ID_BESIDE_INFO: usize = 18;
 
 /// The version is hidden just before the client id.
 const VERSION_PRIORITY_BESIDE_INFO: u8 = 4;
@@ -129,8 +126,7 @@ fn fitted(all: &[ListColumn], available: usize, sorted: &str) -> ColumnLayout {
             width.hide_rank = VERSION_PRIORITY_BESIDE_INFO;
         }
         if has_info && column.is(ExchangeField::ClientId) && column.width.is_none() {
-            let is_long = width.full > 2 * LONG_CLIENT_ID_BESIDE_INFO;
-            let limit = if is_long { LONG_CLIENT_ID_BESIDE_INFO } else { CLIENT_ID_BESIDE_INFO };
+            let limit = column.content.name_width(available, 0).max(CLIENT_ID_BESIDE_INFO);
             width.preferred = width.preferred.min(limit);
         }
         if column.is_named(sorted) {

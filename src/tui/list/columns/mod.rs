@@ -9,7 +9,10 @@ use std::collections::HashMap;
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::analysis::{model::ExchangeField as F, query::INFO};
+use crate::analysis::{
+    model::{ExchangeField as F, Text},
+    query::INFO,
+};
 use crate::tui::{Row, source::BATCH_COLUMNS};
 
 use column::{ListColumn, MAX_WIDTH, MIN_WIDTH};
@@ -206,19 +209,20 @@ impl Columns {
 
     /// The whole `info` of an exchange, which is empty while it is being computed; `None` without
     /// that column.
-    pub(crate) fn info_text(&self, exchange: usize) -> Option<&str> {
+    pub(crate) fn info_text(&self, exchange: usize) -> Option<Text> {
         let nth = self.info_position()?;
         let text = self.computed.get(&exchange).and_then(|cells| cells.texts.get(nth));
-        Some(text.map_or("", String::as_str))
+        let typed = self.info.forms(exchange).and_then(<[Text]>::first);
+        Some(typed.cloned().or(text.map(Text::from)).unwrap_or_default())
     }
 
     /// Widens the automatic widths for `rows`.
     pub(crate) fn observe_rows(&mut self, rows: &[Row]) {
         for column in &mut self.all {
             for row in rows {
-                column.observe_cell(column.text(row).unwrap_or_default());
+                column.observe_cell(&column.typed(column.text(row).unwrap_or_default(), row));
                 if column.is(F::Errors) {
-                    column.observe_cell(&row.tcp_analysis);
+                    column.observe_cell(&row.tcp_analysis.as_str().into());
                 }
             }
         }
@@ -266,7 +270,7 @@ impl Columns {
         }
         for (exchange, texts) in cells {
             let computed = self.all.iter_mut().filter(|column| column.is_computed());
-            computed.zip(&texts).for_each(|(column, text)| column.observe_cell(text));
+            computed.zip(&texts).for_each(|(column, text)| column.observe_cell(&Text::value(text)));
             let requested = self.requested.iter().find(|(requested, _)| *requested == exchange);
             if let Some((_, sizes)) = requested {
                 let sizes = sizes.clone();

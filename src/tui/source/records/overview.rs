@@ -1,5 +1,7 @@
 //! What the records of a list have in common, and how wide their cells are.
 
+use unicode_width::UnicodeWidthStr;
+
 use super::{
     index::RecordId,
     row::{RecordRow, shown_time},
@@ -81,12 +83,13 @@ impl Overview {
         }
         for (widest, text) in [
             (&mut widest.client_id, row.client_id.as_deref().unwrap_or_default()),
-            (&mut widest.topic, row.topic.as_deref().unwrap_or_default()),
             (&mut widest.key, row.key.as_deref().unwrap_or("null")),
             (&mut widest.value, row.value.as_deref().unwrap_or("null")),
         ] {
             widen(widest.get_or_insert_default(), text);
         }
+        let topics = [widest.topic.take(), row.topic];
+        widest.topic = topics.into_iter().flatten().max_by_key(|topic| topic.width());
         widen(&mut widest.headers, &row.headers);
         widen(&mut widest.outcome, &row.outcome);
         // Only a later exchange tells whether a produced record was aborted.

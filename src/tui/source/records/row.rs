@@ -8,7 +8,7 @@ use super::{
     row_fields::RowFields,
 };
 use crate::analysis::model::{
-    self, RecordField, RecordValue, escape_unquoted, hex, is_hidden, timestamp,
+    self, RecordField, RecordValue, Text, escape_unquoted, hex, is_hidden, timestamp,
 };
 use crate::analysis::query::text_literal;
 use crate::protocol::explain::ErrorCode;
@@ -39,7 +39,7 @@ pub(crate) struct RecordRow {
     pub time: Option<i64>,
     pub direction: &'static str,
     pub client_id: Option<String>,
-    pub topic: Option<String>,
+    pub topic: Option<Text>,
     pub partition: Option<i32>,
     pub offset: Option<i64>,
     pub key: Option<String>,
@@ -80,7 +80,7 @@ impl RecordRow {
             time: shown_time(record),
             direction: provenance.direction.name(),
             client_id: provenance.client_id.as_deref().map(escape_unquoted),
-            topic: provenance.topic_label().as_deref().map(escape_unquoted),
+            topic: fields.topic_text().map(|topic| topic.escaped(escape_unquoted)),
             partition: provenance.partition,
             offset: record.offset,
             key,

@@ -216,7 +216,7 @@ fn of_entries(entries: &[Entry], index: Option<&Index>) -> BuiltTable {
 
 fn placeholder(text: &str) -> BuiltTable {
     BuiltTable::from(TableData {
-        title: "nothing to show".to_owned(),
+        title: "nothing to show".into(),
         placeholder: text.to_owned(),
         ..TableData::default()
     })

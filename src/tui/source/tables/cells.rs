@@ -1,11 +1,12 @@
 //! Columns, cells and details that several tables share.
 
 use super::model::{Detail, TableCell, Tone};
+use crate::analysis::model::{Text, escape_unquoted};
 use crate::output::render::{time_of_day, wording};
 use crate::protocol::explain::ErrorCode;
 
 pub(super) use crate::output::render::wording::cells::{
-    address_column, bytes, count, errors, number, number_column, text, text_column,
+    address_column, bytes, count, errors, name, number, number_column, text, text_column,
 };
 
 pub(super) fn duration(nanos: Option<i64>) -> TableCell {
@@ -21,20 +22,17 @@ pub(super) fn time(nanos: i64) -> TableCell {
 }
 
 /// The labelled texts that are not empty.
-pub(super) fn details<'a>(texts: impl IntoIterator<Item = (&'a str, String)>) -> Vec<Detail> {
-    let texts = texts.into_iter().filter(|(_, text)| !text.is_empty());
-    texts.map(|(label, text)| Detail::new(label, text)).collect()
+pub(super) fn details<'a>(
+    texts: impl IntoIterator<Item = (&'a str, impl Into<String>)>,
+) -> Vec<Detail> {
+    let texts = texts.into_iter().map(|(label, text)| Detail::new(label, text));
+    texts.filter(|detail| !detail.text.is_empty()).collect()
 }
 
-/// Joins the first few of `items`, and counts the rest.
-pub(super) fn list(items: impl IntoIterator<Item = String>, separator: &str) -> String {
+/// Lists the first few of `items`.
+pub(super) fn list(items: impl IntoIterator<Item = Text>) -> Text {
     const MAX_LISTED: usize = 8;
-    let mut items = items.into_iter();
-    let listed = Vec::from_iter(items.by_ref().take(MAX_LISTED)).join(separator);
-    match items.count() {
-        0 => listed,
-        n => format!("{listed} and {n} more"),
-    }
+    Text::list(MAX_LISTED, items).escaped(escape_unquoted)
 }
 
 /// The meaning of an error code and what to do about it.

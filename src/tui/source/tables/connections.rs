@@ -8,7 +8,7 @@ use super::{
     model::{RowTarget, SegmentScope, TableCell, TableData, TableId, TableRow, Tone},
 };
 use crate::analysis::history::endings::{Endings, TcpConnection};
-use crate::analysis::model::escape_str;
+use crate::analysis::model::{Text, escape_str};
 use crate::analysis::stats::is_unanswered;
 use crate::output::render::{ending_cells, ending_text, wording};
 use crate::protocol::event::counted;
@@ -53,7 +53,7 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
         title.push_str(&format!(", {n} failed to connect"));
     }
     TableData {
-        title,
+        title: title.into(),
         columns: vec![
             number_column("conn", "conn", 0),
             text_column("client id", 14, 0),
@@ -82,8 +82,8 @@ fn row(connection: &TcpConnection<'_>, traffic: &Traffic) -> TableRow {
     let timeline = connection.is_finished().then_some(connection.tcp);
     let (sent, received) = (info.counts.a, info.counts.b);
     let size = |n| timeline.map_or_else(TableCell::missing, |_| cells::bytes(n));
-    let client_ids = traffic.client_ids.iter().map(|&id| escape_str(index.name(id)));
-    let client_ids = list(BTreeSet::from_iter(client_ids), ", ");
+    let client_ids = traffic.client_ids.iter().map(|&id| Text::name(index.name(id)));
+    let client_ids = list(BTreeSet::from_iter(client_ids));
     let client = match (&info.protocol, info.tls) {
         _ if info.n_exchanges > 0 => text(&client_ids),
         (Some(protocol), _) => text(format!("({protocol})")).toned(Tone::Dim),
@@ -99,7 +99,7 @@ fn row(connection: &TcpConnection<'_>, traffic: &Traffic) -> TableRow {
         (sent.lost + received.lost, "uncaptured byte"),
     ];
     let tcp = tcp.into_iter().filter(|&(n, _)| n > 0);
-    let tcp = list(tcp.map(|(n, noun)| counted(n, noun)), ", ");
+    let tcp = Text::joined(", ", tcp.map(|(n, noun)| counted(n, noun))).into();
     let [ending, reason] = ending_cells(connection);
     let mut ends = format!("{} to {}", info.client, info.server);
     if let Some(client) = index.proxied_client(n) {
@@ -139,7 +139,7 @@ fn row(connection: &TcpConnection<'_>, traffic: &Traffic) -> TableRow {
             ("ended", ending_text(connection)),
             ("TCP", tcp),
             ("from", ends),
-            ("client id", client_ids),
+            ("client id", client_ids.into()),
             ("protocol", protocol(info)),
             ("traffic", lifetime.unwrap_or_default()),
         ]),

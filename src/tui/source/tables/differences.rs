@@ -4,7 +4,7 @@ use super::{
     cells::{details, text, text_column},
     model::{TableData, TableRow},
 };
-use crate::analysis::model::Truncation;
+use crate::analysis::model::{Text, Truncation};
 use crate::message::compare::Difference;
 use crate::message::tree::Tree;
 use crate::output::render::DifferenceText;
@@ -23,16 +23,17 @@ pub(crate) fn differences_table(
         let it = DifferenceText::new(trees, difference, Truncation::Short);
         let DifferenceText { was, is, .. } = &it;
         let values = [was, is].map(|value| value.as_deref().unwrap_or("absent"));
+        let [first, second] = values.map(Text::value);
         let (parent, name) = it.path.rsplit_once('.').unwrap_or(("", &it.path));
         TableRow {
-            cells: [name, values[0], values[1], parent, &it.range].map(text).into(),
+            cells: [name.into(), first, second, parent.into(), (&it.range).into()].map(text).into(),
             details: details([("", it.path.clone()), ("", values.join(" -> "))]),
             id: it.path.clone(),
             ..TableRow::default()
         }
     });
     TableData {
-        title: format!("{first} -> {second}: {}", counted(differences.len(), "difference")),
+        title: format!("{first} -> {second}: {}", counted(differences.len(), "difference")).into(),
         columns: vec![
             text_column("field", 20, 0),
             text_column("first", 12, 0),

@@ -5,7 +5,7 @@ use super::{
     model::{Detail, TableCell, TableData, TableRow, Tone},
 };
 use crate::analysis::check::{Entry, Evidence, Incident, Pointer, Root};
-use crate::analysis::model::escape_unquoted;
+use crate::analysis::model::{Text, escape_unquoted};
 use crate::protocol::schema::Direction;
 use crate::source::session::Index;
 use crate::tui::source::exchanges::Side;
@@ -19,7 +19,7 @@ pub(crate) struct EvidenceList {
     /// The id of that row.
     pub finding: String,
     /// Its first line, escaped.
-    pub headline: String,
+    pub headline: Text,
     pub pieces: Vec<Piece>,
     /// An index into `pieces`.
     pub primary_idx: usize,
@@ -42,13 +42,13 @@ impl EvidenceList {
     /// The evidence of `entries`, with the primary piece of the first; `None` if there is none.
     pub(super) fn of<'e>(
         finding: &str,
-        headline: &str,
+        headline: Text,
         entries: impl IntoIterator<Item = &'e Entry>,
         index: Option<&Index>,
     ) -> Option<EvidenceList> {
         let mut list = EvidenceList {
             finding: finding.to_owned(),
-            headline: headline.to_owned(),
+            headline,
             pieces: Vec::new(),
             primary_idx: 0,
             n_omitted: 0,
@@ -163,7 +163,7 @@ impl Piece {
             (_, Some((_, side))) if batch.is_none() => format!("{} {}", self.api, side.name()),
             _ => String::new(),
         };
-        let shows = escape_unquoted(&self.evidence.detail);
+        let shows = self.evidence.detail.escaped(escape_unquoted);
         TableRow {
             id: idx.to_string(),
             cells: vec![

@@ -8,7 +8,7 @@ use super::{
     model::{Detail, RowTarget, Sizing, TableCell, TableColumn, TableData, TableRow, Tone},
 };
 use crate::analysis::check::{Entry, QUIET, Root, Severity, excerpt::identity, routine_summary};
-use crate::analysis::model::{DetailLabel, escape_unquoted};
+use crate::analysis::model::{DetailLabel, Text, escape_unquoted};
 use crate::output::render::{entries_summary, entry_details, time_of_day};
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Index;
@@ -51,7 +51,7 @@ pub(crate) struct FindingsSummary {
 pub(crate) struct WorstFinding {
     pub severity: Severity,
     pub kind: &'static str,
-    pub headline: String,
+    pub headline: Text,
 }
 
 pub(super) fn summary(entries: &[Entry]) -> FindingsSummary {
@@ -65,7 +65,7 @@ pub(super) fn summary(entries: &[Entry]) -> FindingsSummary {
         worst: entries.first().filter(|entry| entry.is_notable()).map(|entry| WorstFinding {
             severity: entry.severity(),
             kind: entry.kind(),
-            headline: escape_unquoted(&entry.headline()),
+            headline: entry.headline().escaped(escape_unquoted),
         }),
     }
 }
@@ -77,9 +77,9 @@ pub(super) fn table(entries: &[Entry], index: Option<&Index>) -> TableData {
     let clients = if index.is_some() { "; tab 4 has the clients" } else { "" };
     TableData {
         title: if entries.is_empty() {
-            format!("findings{clients}")
+            format!("findings{clients}").into()
         } else {
-            format!("findings: {}{clients}", entries_summary(entries))
+            format!("findings: {}{clients}", entries_summary(entries)).into()
         },
         columns: COLUMNS.into(),
         rows: rows.chain(routine_row(entries, index)).collect(),
@@ -100,8 +100,8 @@ fn row(entry: &Entry, index: Option<&Index>) -> TableRow {
         TableCell::number(time.split('.').next().unwrap_or_default(), start)
     });
     let id = identity(entry);
-    let headline = escape_unquoted(&entry.headline());
-    let description = escape_unquoted(&entry.description());
+    let headline = entry.headline().escaped(escape_unquoted);
+    let description = entry.description().escaped(escape_unquoted);
     TableRow {
         cells: vec![
             TableCell::number(severity.name(), severity as i64).toned(tone),
@@ -110,8 +110,8 @@ fn row(entry: &Entry, index: Option<&Index>) -> TableRow {
             first.unwrap_or_else(TableCell::missing).toned(Tone::Dim),
             TableCell::text(&headline),
         ],
-        target: Some(target(EvidenceList::of(&id, &description, [entry], index))),
-        details: details(entry, Detail::new("", headline + &entry.number_suffix()).toned(tone)),
+        target: Some(target(EvidenceList::of(&id, description, [entry], index))),
+        details: details(entry, Detail::new("", headline + entry.number_suffix()).toned(tone)),
         id,
         ..TableRow::default()
     }
@@ -136,7 +136,7 @@ fn routine_row(entries: &[Entry], index: Option<&Index>) -> Option<TableRow> {
     Some(TableRow {
         id: ROUTINE.to_owned(),
         cells: cells.map(|cell| cell.toned(Tone::Dim)).into(),
-        target: Some(target(EvidenceList::of(ROUTINE, &summary, notes(), index))),
+        target: Some(target(EvidenceList::of(ROUTINE, summary.as_str().into(), notes(), index))),
         details: [Detail::new("", summary)].into_iter().chain(details).collect(),
         ..TableRow::default()
     })

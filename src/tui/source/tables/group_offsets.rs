@@ -7,7 +7,7 @@ use super::{
     model::{Detail, SortKey, TableCell, TableColumn, Tone},
 };
 use crate::analysis::history::OwnershipState;
-use crate::analysis::model::escape_unquoted;
+use crate::analysis::model::{Text, escape_unquoted};
 use crate::analysis::stats::{GroupOffsets, Owner, PartitionOffsets};
 use crate::output::render::{Names, wording::TextTable};
 
@@ -61,31 +61,22 @@ fn cells(row: &PartitionOffsets) -> (Vec<TableCell>, Tone) {
         None if committed.is_none() && progress.lag().is_some() => "(lag of fetches)".to_owned(),
         None => UNKNOWN.to_owned(),
     };
-    let cells = [
-        escape_unquoted(&row.label),
-        member,
-        figure(committed),
-        figure(progress.log_end),
-        figure(progress.lag()),
-        trend,
-    ];
-    (cells.map(TableCell::text).into(), tone)
+    let figures = [committed, progress.log_end, progress.lag()].map(figure);
+    let names = [&row.label, &member].map(|name| TableCell::text(name.escaped(escape_unquoted)));
+    let others = figures.into_iter().chain([trend]).map(TableCell::text);
+    (names.into_iter().chain(others).collect(), tone)
 }
 
-fn member(owner: &Owner) -> (String, Tone) {
+fn member(owner: &Owner) -> (Text, Tone) {
     match owner {
-        Owner::Unknown => (UNKNOWN.to_owned(), Tone::Normal),
-        Owner::Former(name) => (format!("was {}", escape_unquoted(name)), Tone::Normal),
+        Owner::Unknown => (UNKNOWN.into(), Tone::Normal),
+        Owner::Former(name) => ("was " + name.clone(), Tone::Normal),
         Owner::Current(name, state) => match state {
-            OwnershipState::Assigned => (escape_unquoted(name), Tone::Normal),
-            OwnershipState::Rebalancing => {
-                (format!("{} (rejoining)", escape_unquoted(name)), Tone::Normal)
-            }
-            OwnershipState::Silent => {
-                (format!("{} (silent)", escape_unquoted(name)), Tone::Warning)
-            }
-            OwnershipState::Unassigned => ("(unassigned)".to_owned(), Tone::Warning),
-            OwnershipState::NoMembers => ("(members left)".to_owned(), Tone::Normal),
+            OwnershipState::Assigned => (name.clone(), Tone::Normal),
+            OwnershipState::Rebalancing => (name.clone() + " (rejoining)", Tone::Normal),
+            OwnershipState::Silent => (name.clone() + " (silent)", Tone::Warning),
+            OwnershipState::Unassigned => ("(unassigned)".into(), Tone::Warning),
+            OwnershipState::NoMembers => ("(members left)".into(), Tone::Normal),
         },
     }
 }

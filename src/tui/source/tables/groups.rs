@@ -17,7 +17,7 @@ use crate::analysis::history::{
     groups::{Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, Rebalance, Trigger},
     usable::timeline_caveat,
 };
-use crate::analysis::model::{escape_str, escape_unquoted};
+use crate::analysis::model::{Text, escape_str, escape_unquoted};
 use crate::analysis::query::text_literal;
 use crate::analysis::stats::{self, GroupOffsets};
 use crate::output::render::wording::{self, Trouble};
@@ -83,8 +83,8 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
     );
     TableData {
         title: match rows.len() {
-            0 => "0 groups".to_owned(),
-            n => format!("{} (lag at the end, members ever seen)", counted(n, "group")),
+            0 => "0 groups".into(),
+            n => format!("{} (lag at the end, members ever seen)", counted(n, "group")).into(),
         },
         columns,
         rows,
@@ -120,8 +120,8 @@ fn group_row(
     let n_start_ups = analysis.rebalances.len() - trouble.n_rebalances;
     let rebalances = analysis.rebalances.get(n_start_ups..).unwrap_or_default();
     let causes = analysis.count_causes(rebalances);
-    let main_cause = causes.first().map(|(cause, _)| escape_str(cause));
-    let causes = causes.iter().map(|(cause, n)| format!("{n}× {}", escape_str(cause)));
+    let main_cause = causes.first().map(|(cause, _)| cause.escaped(escape_str));
+    let causes = causes.iter().map(|(cause, n)| format!("{n}× {cause}").into());
     let target = if !group.epochs.is_empty() {
         RowTarget::Table(TableId::Group(id.clone()))
     } else if !group.events.is_empty() {
@@ -136,7 +136,7 @@ fn group_row(
         })
     });
     let topics = offsets.into_iter().flat_map(|offsets| &offsets.topics);
-    let topics = list(topics.map(|topic| escape_unquoted(topic)), ", ");
+    let topics = list(topics.cloned());
     let mut cells = trouble.cells(group);
     cells.splice(1..1, [lag_cell(offsets), finding, text(topics)]);
     cells.push(text(main_cause.unwrap_or_default()));
@@ -145,7 +145,7 @@ fn group_row(
     let mut lines = offsets.map(partition_lines).unwrap_or_default();
     lines.extend(details([
         ("finding", summary.unwrap_or_default()),
-        ("causes", list(causes, "; ")),
+        ("causes", list(causes).into()),
         ("problems", trouble.problems()),
         ("group", about),
     ]));
@@ -175,7 +175,7 @@ pub(super) fn rebalances(input: TableInput<'_>, id: &str) -> TableData {
             Some(_) => term,
         };
         TableData {
-            title: format!("{}{start_up}", counted(n_rebalances, "rebalance")),
+            title: format!("{}{start_up}", counted(n_rebalances, "rebalance")).into(),
             columns: vec![
                 number_column(term, short_term, 1),
                 text_column("time", 12, 5),
@@ -200,7 +200,7 @@ pub(super) fn events(input: TableInput<'_>, id: &str) -> TableData {
         let all = ExchangeSet::of_numbers(format!("group {}", escape_str(id)), numbers);
         let rows = events.iter().enumerate();
         TableData {
-            title: counted(events.len(), "event"),
+            title: counted(events.len(), "event").into(),
             columns: vec![
                 text_column("time", 12, 2),
                 number_column("exchange", "n", 3),
@@ -221,7 +221,7 @@ fn of_group(
     build: impl FnOnce(&GroupAnalysis<'_>, &[(i64, u32)]) -> TableData,
 ) -> TableData {
     let groups = stats::groups(input.session, input.index, input.keep);
-    let name = format!("group {}", escape_str(id));
+    let name = Text::named("group", &escape_str(id));
     let Some(group) = groups.iter().find(|group| *group.id == *id) else {
         return TableData {
             title: name,
@@ -241,7 +241,7 @@ fn of_group(
     exchanges.sort_unstable();
     let table = build(&GroupAnalysis::of(group), &exchanges);
     TableData {
-        title: format!("{name}: {}", table.title),
+        title: name + ": " + &table.title,
         note: timeline_caveat(input.index, input.keep),
         ..table
     }
@@ -277,7 +277,7 @@ fn rebalance_row(
         cells: vec![
             number(epoch.number),
             cells::time(epoch.start),
-            text(escape_str(&analysis.cause(rebalance))),
+            text(analysis.cause(rebalance).escaped(escape_str)),
             cells::duration(epoch.took()),
             n_members,
             n_unowned.unwrap_or_else(TableCell::missing),
@@ -320,7 +320,8 @@ fn event_row(
     event: &Event,
     all: &ExchangeSet,
 ) -> TableRow {
-    let member = event.member.map(|at| escape_str(analysis.member_name(at))).unwrap_or_default();
+    let member =
+        event.member.map(|at| analysis.member_name(at).escaped(escape_str)).unwrap_or_default();
     let what = wording::group_event(analysis, event);
     let mut about = vec![Detail::new("event", format!("{member} {what}").trim_start())];
     let tone = match event.what {

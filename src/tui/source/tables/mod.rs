@@ -79,15 +79,15 @@ fn lead_with_whole_names(row: &mut TableRow, columns: &[TableColumn]) {
             && matches!(column.sizing, Sizing::Text { min } if cell.text.len() > min)
         {
             let has_name =
-                |detail: &Detail| detail.row.is_none() && detail.text.starts_with(&cell.text);
+                |detail: &Detail| detail.row.is_none() && detail.text.starts_with(&*cell.text);
             let is_shown = row
                 .details
                 .first()
-                .is_some_and(|it| it.text.contains(&cell.text) && it.row.is_none());
+                .is_some_and(|it| it.text.contains(&*cell.text) && it.row.is_none());
             let detail = match row.details.iter().position(has_name) {
                 _ if is_shown => continue,
                 Some(idx) => row.details.remove(idx),
-                None => Detail::new(column.title, &cell.text),
+                None => Detail::new(column.title, &*cell.text),
             };
             row.details.insert(0, detail);
         }

@@ -5,6 +5,7 @@
 use std::{ops::Range, sync::Arc};
 
 use super::evidence::EvidenceList;
+use crate::analysis::model::Text;
 use crate::analysis::{check::SegmentRef, stats::By};
 use crate::output::render::wording::TextTable;
 use crate::tui::source::{exchanges::Side, view::View};
@@ -130,7 +131,7 @@ impl TableId {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TableData {
     /// For example `3 groups`. The component appends the filter and the position.
-    pub title: String,
+    pub title: Text,
     /// A column whose cells are all empty is hidden.
     pub columns: Vec<TableColumn>,
     pub rows: Vec<TableRow>,

@@ -60,7 +60,7 @@ pub(super) fn segments(
     match listing {
         Ok(listing) => table(session, &listing),
         Err(placeholder) => {
-            TableData { title: "no segments".to_owned(), placeholder, ..TableData::default() }
+            TableData { title: "no segments".into(), placeholder, ..TableData::default() }
         }
     }
 }
@@ -140,7 +140,7 @@ fn table(session: &Session, listing: &Listing) -> TableData {
         notes.push(segments::UNSCALED_NOTE.to_owned());
     }
     TableData {
-        title,
+        title: title.into(),
         columns: COLUMNS.to_vec(),
         rows: all.iter().map(|segment| row(session, segment)).collect(),
         initial_row: listing.selected,
@@ -167,7 +167,7 @@ fn row(session: &Session, segment: &TcpSegment) -> TableRow {
     let facts = [("", time.as_str()), ("", route), ("seq ", seq), ("ack ", ack), ("", file)];
     let facts = facts.iter().filter(|(_, text)| !text.is_empty());
     let facts = Vec::from_iter(facts.map(|(label, text)| format!("{label}{text}")));
-    let mut about = [("segment", facts.join(", ")), ("carries", carries.clone())];
+    let mut about = [("segment", facts.join(", ")), ("carries", carries.to_string())];
     // The grid shows only Kafka messages, so the bytes of an alert must not be cut off here.
     if segment.alert.is_some() {
         about.reverse();

@@ -12,7 +12,7 @@ use crate::tui::source::view::View;
 pub(super) fn apis() -> TableData {
     let rows: Vec<TableRow> = ApiKey::all().filter_map(api_row).collect();
     TableData {
-        title: counted(rows.len(), "API"),
+        title: counted(rows.len(), "API").into(),
         columns: vec![
             number_column("key", "key", 1),
             text_column("API", 28, 0),
@@ -49,7 +49,7 @@ fn api_row(api: ApiKey) -> Option<TableRow> {
 pub(super) fn errors() -> TableData {
     let rows: Vec<TableRow> = ErrorCode::all().map(error_row).collect();
     TableData {
-        title: counted(rows.len(), "error code"),
+        title: counted(rows.len(), "error code").into(),
         columns: vec![
             number_column("code", "code", 1),
             text_column("name", 34, 0),
@@ -66,7 +66,7 @@ fn error_row(code: ErrorCode) -> TableRow {
         Some(true) => text("yes"),
         _ => text("no").toned(Tone::Dim),
     };
-    let apis = list(code.apis().map(|api| api.to_string()), ", ");
+    let apis = list(code.apis().map(|api| api.to_string().into()));
     let mut about = error_details(code.0);
     about.extend(details([("APIs", apis)]));
     TableRow {

@@ -35,7 +35,8 @@ pub(crate) fn segment_statistics(index: &BatchIndex<'_>, stop: &dyn Fn() -> bool
             counted(rows.len(), "partition"),
             counted(n_records, "record"),
             wording::with_unit(n_bytes)
-        ),
+        )
+        .into(),
         columns: wording::PARTITION_COLUMNS.to_vec(),
         rows,
         placeholder: "no log segments".to_owned(),

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use super::{
     TableInput,
-    cells::{self, error_details, text, text_column},
+    cells::{self, error_details, name, text_column},
     model::{Detail, RowTarget, SortOrder, TableCell, TableColumn, TableData, TableRow, Tone},
 };
 use crate::analysis::history::{History, endings::Endings};
-use crate::analysis::model::escape_str;
+use crate::analysis::model::Text;
 use crate::analysis::query::text_literal;
 use crate::analysis::stats::{
     Attribution, By, InferredTopics, Key, Row, Sort, Stats, clients::Clients, encrypted,
@@ -115,7 +115,7 @@ pub(super) fn by_entity(input: TableInput<'_>, entity: Entity) -> BTreeMap<Strin
 
 /// The row of an id that requests only mention, such as those of a monitoring tool.
 pub(super) fn mentioned_row(entity: Entity, id: String, traffic: Detail, len: usize) -> TableRow {
-    let mut cells = vec![text(escape_str(&id)).toned(Tone::Dim)];
+    let mut cells = vec![name(&id).toned(Tone::Dim)];
     cells.resize(len, TableCell::missing());
     let filter = format!("{} == {}", entity.name(), text_literal(&id));
     TableRow {
@@ -148,8 +148,8 @@ fn finish(
     }
     let notes = caveats(input, stats);
     TableData {
-        title,
-        columns: Figures::columns_after(columns),
+        title: title.into(),
+        columns: Figures::columns_after(columns, None),
         rows,
         sort: Some(sort),
         note: (!notes.is_empty()).then(|| notes.join("; ")),
@@ -204,7 +204,7 @@ fn subject_cells(row: &Row, attribution: Option<&Attribution>, busiest: u64) -> 
         let bar = "▇".repeat((n * BAR_WIDTH).div_ceil(busiest.max(1)) as usize);
         return vec![cells::time(start), TableCell::number(bar, n)];
     }
-    wording::key_cells(row, attribution).into_iter().map(text).collect()
+    wording::key_cells(row, attribution)
 }
 
 fn subject_details(row: &Row) -> Vec<Detail> {
@@ -212,9 +212,8 @@ fn subject_details(row: &Row) -> Vec<Detail> {
         Key::Error { code, .. } => error_details(code),
         // These may be truncated or hidden in the row.
         Key::Client { .. } => {
-            let names = wording::key_cells(row, None).into_iter();
-            let names = Vec::from_iter(names.filter(|name| !name.is_empty()));
-            vec![Detail::new("client", names.join(", "))]
+            let names = wording::key_cells(row, None).into_iter().map(|cell| cell.text);
+            vec![Detail::new("client", Text::joined(", ", names))]
         }
         _ => Vec::new(),
     }

@@ -59,7 +59,7 @@ pub(crate) fn to_text(data: &TableData) -> ViewText {
             TextLine::of(&format!("    {}", text.trim()))
         }));
     }
-    ViewText { title: data.title.clone(), lines }
+    ViewText { title: data.title.to_string(), lines }
 }
 
 fn link(target: &RowTarget) -> Option<Link> {
@@ -93,7 +93,7 @@ pub(super) fn to_table(text: &ViewText) -> TableData {
         }
     });
     TableData {
-        title: text.title.clone(),
+        title: text.title.as_str().into(),
         columns: vec![TableColumn {
             title: "",
             short_title: "",

@@ -8,7 +8,7 @@ use super::{
     model::{ExchangeSet, RowTarget, TableData, TableId, TableRow, TopicTable},
     statistics::extended,
 };
-use crate::analysis::model::{escape_str, escape_unquoted};
+use crate::analysis::model::{Text, escape_str};
 use crate::analysis::query::text_literal;
 use crate::analysis::stats::{By, ClientRole, Key, partition_exchanges, topic_clients};
 use crate::output::render::wording::{self, AccountTable};
@@ -21,13 +21,13 @@ const MAX_PARTITION_EXCHANGES: u64 = 4_000_000;
 
 /// All topics, with who writes and reads them.
 pub(super) fn topics(input: TableInput<'_>) -> TableData {
-    let mut names: BTreeMap<(String, ClientRole), BTreeSet<String>> = BTreeMap::new();
+    let mut names: BTreeMap<(String, ClientRole), BTreeSet<Text>> = BTreeMap::new();
     let clients = topic_clients(input.session, input.index, input.keep);
     for (topic, role, client, group) in clients.into_keys() {
-        let host = || client.address.map(|host| host.to_string());
-        let id = (!client.id.is_empty()).then(|| client.id.to_owned());
-        let name = group.or(id).or_else(host).unwrap_or_default();
-        names.entry((topic, role)).or_default().insert(escape_unquoted(&name));
+        let host = || client.address.map(|host| host.to_string().into());
+        let id = Some(client.id).filter(|id| !id.is_empty());
+        let name = group.as_deref().or(id).map(Text::name).or_else(host).unwrap_or_default();
+        names.entry((topic, role)).or_default().insert(name);
     }
     let columns = vec![
         text_column("topic", 20, 0),
@@ -38,8 +38,7 @@ pub(super) fn topics(input: TableInput<'_>) -> TableData {
         let Key::Topic(topic) = &row.key else {
             return false;
         };
-        let mut of =
-            |role| list(names.remove(&(topic.to_string(), role)).unwrap_or_default(), ", ");
+        let mut of = |role| list(names.remove(&(topic.to_string(), role)).unwrap_or_default());
         let (producers, consumers) = (of(ClientRole::Producer), of(ClientRole::Consumer));
         shown.cells.extend([text(&producers), text(&consumers)]);
         shown.details = details([
@@ -62,7 +61,7 @@ pub(super) fn of_topic(input: TableInput<'_>, name: &str, table: TopicTable) -> 
         }
         TopicTable::Clients => account(wording::clients_table(session, index, keep, Some(name))),
     };
-    TableData { title: format!("topic {}: {}", escape_str(name), data.title), ..data }
+    TableData { title: Text::named("topic", &escape_str(name)) + ": " + &data.title, ..data }
 }
 
 /// The filter for the exchanges that name a topic.
@@ -113,7 +112,7 @@ fn partitions(input: TableInput<'_>, name: &str) -> TableData {
 }
 
 fn account(table: AccountTable) -> TableData {
-    let title = counted(table.rows.len(), table.noun);
+    let title = counted(table.rows.len(), table.noun).into();
     let rows = table.rows.into_iter().map(|row| {
         let first = row.cells.first().map_or("", |cell| &cell.text);
         let exchanges = ExchangeSet::of_numbers(first, row.exchanges);

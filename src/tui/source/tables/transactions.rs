@@ -17,12 +17,12 @@ use crate::analysis::history::{
     },
     usable::timeline_caveat,
 };
-use crate::analysis::model::escape_str;
+use crate::analysis::model::{Text, escape_str};
 use crate::analysis::stats;
 use crate::output::render::wording;
 use crate::protocol::event::counted;
 use crate::protocol::schema::error_codes::CONCURRENT_TRANSACTIONS;
-use crate::source::session::Entity;
+use crate::source::session::{Entity, Index};
 
 const COLUMNS: [TableColumn; 10] = [
     text_column("transactional id", 16, 0),
@@ -39,7 +39,7 @@ const COLUMNS: [TableColumn; 10] = [
 
 /// All transactions and idempotent producers, those with faults first.
 pub(super) fn transactions(input: TableInput<'_>) -> TableData {
-    let found = named_transactions(input);
+    let found = stats::transactions(input.session, input.index, input.keep);
     let timelines = timelines(input, &found);
     let mut traffic = by_entity(input, Entity::TransactionalId);
     // Traffic is counted by id alone, so it does not describe an id that several clusters have.
@@ -52,11 +52,11 @@ pub(super) fn transactions(input: TableInput<'_>) -> TableData {
         let n_earlier = rows.len();
         for (nth, transaction) in id.transactions.iter().enumerate() {
             let own = timelines.get(&Some(nth)).map_or(&[][..], Vec::as_slice);
-            rows.push(transaction_row(id, Some((nth, transaction)), own));
+            rows.push(transaction_row(input.index, id, Some((nth, transaction)), own));
         }
         let outside = timelines.get(&None).map_or(&[][..], Vec::as_slice);
         if id.transactions.is_empty() || outside.iter().any(|entry| entry.n_faults() > 0) {
-            rows.push(transaction_row(id, None, outside));
+            rows.push(transaction_row(input.index, id, None, outside));
         }
         let of_id = traffic.remove(&*id.id);
         for (_, row) in rows.iter_mut().skip(n_earlier) {
@@ -68,7 +68,9 @@ pub(super) fn transactions(input: TableInput<'_>) -> TableData {
         producer.transactional_id.is_none() && has_batches
     });
     let n_idempotent = idempotent.clone().count() as u64;
-    rows.extend(idempotent.enumerate().map(|(idx, producer)| producer_row(idx, producer)));
+    rows.extend(
+        idempotent.enumerate().map(|(idx, producer)| producer_row(input.index, idx, producer)),
+    );
     rows.extend(traffic.into_iter().map(|(id, traffic)| {
         let row = mentioned_row(Entity::TransactionalId, id, traffic, COLUMNS.len());
         (false, row)
@@ -80,7 +82,8 @@ pub(super) fn transactions(input: TableInput<'_>) -> TableData {
             "{}, {}",
             counted(n_transactions.sum::<u64>(), "transaction"),
             counted(n_idempotent, "idempotent producer")
-        ),
+        )
+        .into(),
         columns: COLUMNS.to_vec(),
         rows: rows.into_iter().map(|(_, row)| row).collect(),
         note: timeline_caveat(input.index, input.keep),
@@ -96,7 +99,7 @@ pub(super) fn events(
     id: &str,
     nth: Option<usize>,
 ) -> TableData {
-    let found = named_transactions(input);
+    let found = stats::transactions(input.session, input.index, input.keep);
     let mut timelines = found.ids.iter().zip(timelines(input, &found));
     let (timeline, by_transaction) =
         timelines.find(|(timeline, _)| timeline.cluster == cluster && *timeline.id == *id).unzip();
@@ -119,23 +122,23 @@ pub(super) fn events(
     let numbers = own.map(|exchange| exchange.n);
     let numbers = numbers.chain(entries.iter().map(|entry| entry.place().1));
     let label = match nth {
-        Some(nth) => format!("transaction {} of {}", nth + 1, escape_str(id)),
-        None => format!("transactional id {}", escape_str(id)),
+        Some(nth) => Text::named(&format!("transaction {} of", nth + 1), &escape_str(id)),
+        None => Text::named("transactional id", &escape_str(id)),
     };
-    event_table(input, &entries, &ExchangeSet::of_numbers(label, numbers))
+    event_table(input, &entries, label, numbers)
 }
 
 /// The sequence faults of the idempotent producer that has one in exchange `n`.
 pub(super) fn faults(input: TableInput<'_>, producer_id: i64, n: u32) -> TableData {
-    let found = named_transactions(input);
+    let found = stats::transactions(input.session, input.index, input.keep);
     let producers = found.producers.iter();
     let producers = producers.filter(|producer| {
         producer.producer_id == producer_id && producer.faults.iter().any(|fault| fault.n == n)
     });
     let entries = Vec::from_iter(producers.flat_map(|it| &it.faults).map(Entry::Fault));
     let numbers = entries.iter().map(|entry| entry.place().1);
-    let label = format!("faults of producer {producer_id}");
-    event_table(input, &entries, &ExchangeSet::of_numbers(label, numbers))
+    let label = format!("faults of producer {producer_id}").into();
+    event_table(input, &entries, label, numbers)
 }
 
 /// A line of a timeline.
@@ -154,10 +157,10 @@ impl Entry<'_> {
         }
     }
 
-    fn text(&self) -> String {
+    fn text(&self, index: &Index) -> Text {
         match self {
-            Entry::Event(event) => wording::transaction_event(event),
-            Entry::Fault(fault) => wording::fault_text(fault),
+            Entry::Event(event) => wording::transaction_event(event, Some(index)),
+            Entry::Fault(fault) => wording::fault_text(fault, Some(index)),
         }
     }
 
@@ -230,6 +233,7 @@ fn timelines<'a>(input: TableInput<'_>, found: &'a Transactions) -> Vec<Timeline
 
 /// The row of a transaction, or of what an id did outside any, and whether it needs attention.
 fn transaction_row(
+    index: &Index,
     id: &Transactional,
     transaction: Option<(usize, &Transaction)>,
     entries: &[Entry<'_>],
@@ -244,10 +248,10 @@ fn transaction_row(
         Some(_) => Tone::Warning,
         None => Tone::Dim,
     };
-    let (n_faults, faults_cell, mut about) = summarise_faults(entries);
+    let (n_faults, faults_cell, mut about) = summarise_faults(index, entries);
     let outcome = transaction.map_or_else(
         || "events outside any transaction".to_owned(),
-        |it| format!("{}{}", it.outcome.name(), wording::transaction_details(id, it)),
+        |it| format!("{}{}", it.outcome.name(), wording::transaction_details(id, it, Some(index))),
     );
     let mut owner = vec![name.clone()];
     owner.extend(wording::clients(&id.clients));
@@ -257,7 +261,7 @@ fn transaction_row(
     let row = TableRow {
         id: format!("{nth:?} {} {}", id.cluster, id.id),
         cells: vec![
-            text(name),
+            text(Text::name(&name)),
             nth.map_or_else(TableCell::missing, |nth| number(nth + 1)),
             cell(&|it| number(it.producer_id)),
             cell(&|it| number(it.epoch)),
@@ -266,7 +270,7 @@ fn transaction_row(
             cell(&|it| cells::duration(it.duration().or(id.age(it)))),
             cell(&|it| count(it.records)),
             faults_cell,
-            cell(&|it| text(wording::partitions(&it.partitions))),
+            cell(&|it| text(wording::partitions(&it.partitions, Some(index)))),
         ],
         details: about,
         target: Some(RowTarget::Table(TableId::Transaction {
@@ -280,18 +284,18 @@ fn transaction_row(
 }
 
 /// The row of an idempotent producer, and whether it has faults.
-fn producer_row(idx: usize, producer: &Producer) -> (bool, TableRow) {
+fn producer_row(index: &Index, idx: usize, producer: &Producer) -> (bool, TableRow) {
     let entries = Vec::from_iter(producer.faults.iter().map(Entry::Fault));
-    let (n_faults, faults_cell, mut about) = summarise_faults(&entries);
+    let (n_faults, faults_cell, mut about) = summarise_faults(index, &entries);
     let sequences = producer.sequences.iter();
     let partitions = sequences.clone().map(|it| (it.topic.clone(), it.partition));
     let rejected = producer.faults.iter();
     let partitions = partitions.chain(rejected.map(|it| (it.topic.clone(), it.partition)));
-    let partitions = wording::partitions(&partitions.collect());
+    let partitions = wording::partitions(&partitions.collect(), Some(index));
     let epoch = sequences.clone().map(|it| it.epoch).max();
     about.extend(details([
         ("producer", wording::producer_summary(producer)),
-        ("wrote to", partitions.clone()),
+        ("wrote to", partitions.to_string()),
     ]));
     let target = match producer.faults.last() {
         // Exchanges have no field for the producer id.
@@ -306,11 +310,11 @@ fn producer_row(idx: usize, producer: &Producer) -> (bool, TableRow) {
             RowTarget::Table(TableId::ProducerFaults { id: producer.producer_id, n: fault.n })
         }
     };
-    let clients = list(producer.clients.iter().map(|id| escape_str(id)), ", ");
+    let clients = list(producer.clients.iter().map(|id| Text::name(id)));
     let row = TableRow {
         id: format!("{idx} {}", producer.producer_id),
         cells: vec![
-            text(format!("(client {clients})")).toned(Tone::Dim),
+            text("(client " + clients + ")").toned(Tone::Dim),
             TableCell::missing(),
             number(producer.producer_id),
             epoch.map_or_else(TableCell::missing, number),
@@ -329,10 +333,10 @@ fn producer_row(idx: usize, producer: &Producer) -> (bool, TableRow) {
 }
 
 /// The number of faults, its cell, and a description of the first one.
-fn summarise_faults(entries: &[Entry<'_>]) -> (u64, TableCell, Vec<Detail>) {
+fn summarise_faults(index: &Index, entries: &[Entry<'_>]) -> (u64, TableCell, Vec<Detail>) {
     let n_faults = entries.iter().map(Entry::n_faults).sum();
     let first = entries.iter().find(|entry| entry.n_faults() > 0);
-    let first = first.map(|entry| Detail::new("fault", entry.text()).toned(entry.tone()));
+    let first = first.map(|entry| Detail::new("fault", entry.text(index)).toned(entry.tone()));
     let tone = if entries.iter().any(|entry| entry.tone() == Tone::Error) {
         Tone::Error
     } else {
@@ -341,21 +345,28 @@ fn summarise_faults(entries: &[Entry<'_>]) -> (u64, TableCell, Vec<Detail>) {
     (n_faults, count(n_faults).toned(tone), Vec::from_iter(first))
 }
 
-fn event_table(input: TableInput<'_>, entries: &[Entry<'_>], all: &ExchangeSet) -> TableData {
+fn event_table(
+    input: TableInput<'_>,
+    entries: &[Entry<'_>],
+    label: Text,
+    numbers: impl Iterator<Item = u32>,
+) -> TableData {
+    let all = ExchangeSet::of_numbers(label.as_str(), numbers);
     let rows = entries.iter().enumerate().map(|(nth, entry)| {
         let (time, n) = entry.place();
-        let mut about = vec![Detail::new("event", entry.text())];
+        let what = entry.text(input.index);
+        let mut about = vec![Detail::new("event", what.as_str())];
         about.extend(entry.error().into_iter().flat_map(|(code, _)| error_details(code)));
         TableRow {
             id: nth.to_string(),
-            cells: vec![cells::time(time), number(n), text(entry.text()).toned(entry.tone())],
+            cells: vec![cells::time(time), number(n), text(what).toned(entry.tone())],
             details: about,
             target: Some(RowTarget::Exchanges(all.clone().selecting(n))),
             ..TableRow::default()
         }
     });
     TableData {
-        title: format!("{}: {}", all.label, counted(entries.len(), "event")),
+        title: label + ": " + counted(entries.len(), "event"),
         columns: vec![
             text_column("time", 12, 1),
             number_column("exchange", "n", 2),
@@ -367,8 +378,4 @@ fn event_table(input: TableInput<'_>, entries: &[Entry<'_>], all: &ExchangeSet) 
         placeholder: "no events in these exchanges".to_owned(),
         ..TableData::default()
     }
-}
-
-fn named_transactions(input: TableInput<'_>) -> Transactions {
-    stats::transactions(input.session, input.index, input.keep).with_inferred_names(input.index)
 }

@@ -10,6 +10,7 @@ use crate::analysis::check::{
     incidents::{incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic},
 };
 use crate::analysis::history::groups::{AssignmentTarget, Event, Group, GroupEventKind, Member};
+use crate::analysis::model::Text;
 use crate::protocol::event::counted;
 
 /// A partition that a member received.
@@ -159,5 +160,5 @@ fn incident(
     let evidence = by_exchange.values().filter_map(|assigned| assigned.cite(traffic));
     let mut scope = scope(group, by_exchange.values().map(|assigned| assigned.member));
     scope.topics.extend(by_exchange.values().map(|assigned| assigned.topic.to_owned()));
-    Incident { scope, ..Incident::new(kind, format!("group {}", group.id), evidence.collect()) }
+    Incident { scope, ..Incident::new(kind, Text::named("group", &group.id), evidence.collect()) }
 }

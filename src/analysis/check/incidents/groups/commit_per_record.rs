@@ -17,6 +17,7 @@ use crate::analysis::history::{
     defaults::AUTO_COMMIT_INTERVAL,
     offsets::{Offsets, Position},
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Partition};
@@ -174,7 +175,7 @@ fn incident(traffic: &Traffic<'_>, group: &str, clients: &[Vec<Commit>]) -> Opti
         1 => traffic.client(exchanges().next()?).to_string(),
         n => counted(n, "client"),
     };
-    let subject = format!("group {group}");
+    let subject = Text::named("group", group);
     let mut scope = traffic.scope(exchanges());
     scope.groups.insert(group.to_owned());
     let evidence = commits().map(|commit| cite(traffic.history.offsets(), commit)).collect();

@@ -10,6 +10,7 @@ use crate::analysis::history::{
     groups::{Group, GroupAnalysis, GroupEventKind, GroupKind, Member},
     periods::{Period, Periods},
 };
+use crate::analysis::model::Text;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 
 /// How long a member may take to learn of a rebalance: until its next heartbeat.
@@ -32,7 +33,11 @@ const MEMBERSHIP_ERRORS: [i16; 7] = [
 
 /// Evidence in exchange `n`, in which the coordinator shows that a member is gone: by refusing it,
 /// by starting a generation without it, or by giving its partitions to another.
-pub(super) fn departure(traffic: &Traffic<'_>, n: u32, detail: String) -> Option<Evidence> {
+pub(super) fn departure(
+    traffic: &Traffic<'_>,
+    n: u32,
+    detail: impl Into<Text>,
+) -> Option<Evidence> {
     let exchange = traffic.index.exchange(n as usize)?;
     let field = match exchange.api_key() {
         _ if !traffic.index.sent_errors(&exchange).is_empty() => FieldRef::error(None),

@@ -10,6 +10,7 @@ use crate::analysis::check::{
     incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
 };
 use crate::analysis::history::groups::{Event, Group, GroupEventKind, GroupKind, Member};
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, counted, duration};
 
 /// The members of a group that have no partitions.
@@ -93,7 +94,7 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
         traffic.cite(
             n,
             FieldRef::response(&["Assignment"]),
-            format!("{} is assigned no partitions", member.client()),
+            Text::name(member.client()) + " is assigned no partitions",
         )
     });
     Some(Incident {
@@ -120,7 +121,7 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
         ],
         ..Incident::new(
             IncidentKind::IdleConsumers,
-            format!("group {}", group.id),
+            Text::named("group", &group.id),
             evidence.collect(),
         )
     })

@@ -14,6 +14,7 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::times;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::Exchange;
@@ -101,7 +102,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             figures: vec![("failed_requests", exchanges.len() as i64)],
             ..Incident::new(
                 IncidentKind::InconsistentAssignors,
-                format!("group {}", group.id),
+                Text::named("group", &group.id),
                 evidence,
             )
         };

@@ -14,6 +14,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::defaults::FETCH_MAX_WAIT;
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::schema::{ApiKey, error_codes::UNKNOWN_MEMBER_ID};
 use crate::source::session::Exchange;
@@ -97,7 +98,7 @@ fn incident(traffic: &Traffic<'_>, group: String, commits: &[Exchange]) -> Optio
     let times = || commits.iter().map(Exchange::time);
     let span = times().max()? - times().min()?;
     let library = traffic.library(commits.iter().map(|commit| commit.connection));
-    let subject = format!("group {group}");
+    let subject = Text::named("group", &group);
     let mut scope = traffic.scope(commits);
     scope.groups.insert(group);
     let over = (span > 0).then(|| format!(" in {}", duration(span)));

@@ -14,6 +14,7 @@ use crate::analysis::history::{
     groups::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign},
     periods::Period,
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, duration, times};
 
 pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
@@ -64,7 +65,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         }
         _ => departure(traffic, timeout.n, detail(analysis, timeout)),
     });
-    let subject = format!("group {}", group.id);
+    let subject = Text::named("group", &group.id);
     Some(Incident {
         summary,
         advice: alternatives(&[
@@ -87,7 +88,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
     })
 }
 
-fn detail(analysis: &GroupAnalysis<'_>, timeout: &PollTimeout) -> String {
+fn detail(analysis: &GroupAnalysis<'_>, timeout: &PollTimeout) -> Text {
     let what = match timeout.sign {
         PollTimeoutSign::Stated => "left because its poll timeout expired",
         PollTimeoutSign::Left => "left without a reason after a whole poll interval",
@@ -96,7 +97,7 @@ fn detail(analysis: &GroupAnalysis<'_>, timeout: &PollTimeout) -> String {
     };
     let member = analysis.member_name(timeout.member);
     match timeout.absence {
-        Some(absence) => format!("{member} {what}; it rejoined {} later", duration(absence)),
-        None => format!("{member} {what}"),
+        Some(absence) => member + format!(" {what}; it rejoined {} later", duration(absence)),
+        None => member + " " + what,
     }
 }

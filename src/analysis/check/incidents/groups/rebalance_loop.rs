@@ -15,6 +15,7 @@ use crate::analysis::history::{
     groups::{GroupAnalysis, GroupKind, Rebalance, Trigger},
     periods::Period,
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, counted, duration, times};
 use crate::protocol::schema::error_codes::FENCED_INSTANCE_ID;
 
@@ -48,7 +49,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         let cause = analysis.count_causes(std::slice::from_ref(rebalance));
         cause.first().zip(causes.first()).is_some_and(|((cause, _), (main, _))| cause == main)
     };
-    let subject = format!("group {}", group.id);
+    let subject = Text::named("group", &group.id);
     Some(Incident {
         summary,
         advice: advice(&rebalances, group.kind, library(traffic, &group.members)),
@@ -69,7 +70,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
 }
 
 /// The field that shows the trigger of a rebalance.
-fn cite(traffic: &Traffic<'_>, rebalance: &Rebalance, detail: String) -> Option<Evidence> {
+fn cite(traffic: &Traffic<'_>, rebalance: &Rebalance, detail: impl Into<Text>) -> Option<Evidence> {
     let field = match rebalance.trigger {
         Trigger::Joined | Trigger::Restarted => FieldRef::request(&["MemberId"]),
         Trigger::Left { .. } => leave(),

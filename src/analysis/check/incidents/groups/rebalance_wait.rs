@@ -19,6 +19,7 @@ use crate::analysis::history::{
     periods::Period,
     waits::allowed_wait,
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::schema::{ApiKey, error_codes::*};
 
@@ -45,7 +46,7 @@ pub(super) fn incident(
     let member = longest.member.and_then(|member_idx| group.members.get(member_idx));
     let mut summary = describe(traffic, analysis, longest);
     if waits.len() > 1 {
-        summary += &format!(". This is the longest of {} waits", waits.len());
+        summary += format!(". This is the longest of {} waits", waits.len());
     }
     let library = match member.filter(|member| member.last_request.is_some()) {
         Some(member) => library(traffic, [member]),
@@ -62,7 +63,7 @@ pub(super) fn incident(
         ("session_timeout_ms", member.and_then(|member| member.session_timeout_ms)),
     ];
     let incident = Incident {
-        summary,
+        summary: summary.into(),
         advice: advice(&longest.holdup, group.kind, library),
         scope: scope(group, &group.members),
         figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
@@ -71,7 +72,7 @@ pub(super) fn incident(
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(
             IncidentKind::RebalanceWait,
-            format!("group {}", group.id),
+            Text::named("group", &group.id),
             evidence.collect(),
         )
     };
@@ -85,7 +86,7 @@ pub(super) fn incident(
 
 /// The evidence of a wait for a member: the late response, the timeout of an unanswered JoinGroup,
 /// or the assignment or status in a heartbeat response.
-fn cite(traffic: &Traffic<'_>, wait: &MemberWait, detail: String) -> Option<Evidence> {
+fn cite(traffic: &Traffic<'_>, wait: &MemberWait, detail: impl Into<Text>) -> Option<Evidence> {
     let exchange = traffic.index.exchange(wait.n as usize)?;
     let field = match wait.holdup {
         Holdup::Topics(_) => FieldRef::response(&["StatusDetail", "Status"]),
@@ -142,8 +143,8 @@ fn absence(traffic: &Traffic<'_>, wait: &MemberWait, member: Option<&Member>) ->
     }
 }
 
-fn describe(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>, wait: &MemberWait) -> String {
-    let name = wait.member.map_or("", |member_idx| analysis.member_name(member_idx));
+fn describe(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>, wait: &MemberWait) -> Text {
+    let name = wait.member.map(|member_idx| analysis.member_name(member_idx)).unwrap_or_default();
     let member = wait.member.and_then(|member_idx| analysis.group.members.get(member_idx));
     let at_least = if wait.is_over { "" } else { "at least " };
     let time = format!("{at_least}{}", duration(wait.duration()));
@@ -151,27 +152,24 @@ fn describe(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>, wait: &MemberWa
         let timeout = member
             .and_then(|member| member.session_timeout_ms)
             .map(|ms| format!(" ({})", duration(ms.saturating_mul(MILLISECOND))));
-        format!(
-            "the session timeout{} of {name}, which {}",
-            timeout.unwrap_or_default(),
-            super::evidence::describe_silence(traffic, member),
-        )
+        let silence = super::evidence::describe_silence(traffic, member);
+        let start = Text::from(format!("the session timeout{} of ", timeout.unwrap_or_default()));
+        start + &name + format!(", which {silence}")
     };
+    let timed = |words: &str| Text::from(format!("{words} {time}"));
+    let waited = timed("a rebalance waited") + " for ";
     match &wait.holdup {
-        Holdup::Session => format!("a rebalance waited {time} for {}", session()),
+        Holdup::Session => waited + session(),
         Holdup::Takeover => {
-            format!("partitions went unread for {time}, until {}, had passed", session())
+            timed("partitions went unread for") + ", until " + session() + ", had passed"
         }
-        Holdup::Rejoin => format!("a rebalance waited {time} for {name} to rejoin"),
-        Holdup::Sync => {
-            format!("a rebalance waited {time} for the assignment from its leader, {name}")
-        }
-        Holdup::Revocation => format!("partitions waited {time} for {name} to give them up"),
-        Holdup::Unseen => {
-            format!("a rebalance waited {time} for a member whose requests are not in the capture")
-        }
+        Holdup::Rejoin => waited + name + " to rejoin",
+        Holdup::Sync => waited + "the assignment from its leader, " + name,
+        Holdup::Revocation => timed("partitions waited") + " for " + name + " to give them up",
+        Holdup::Unseen => waited + "a member whose requests are not in the capture",
         Holdup::Topics(status) => {
-            format!("{name} was assigned no tasks for {time}; the coordinator says \"{status}\"")
+            let status = format!("; the coordinator says \"{status}\"");
+            name + timed(" was assigned no tasks for") + status
         }
     }
 }

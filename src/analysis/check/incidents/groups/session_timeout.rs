@@ -19,6 +19,7 @@ use crate::analysis::history::{
     groups::{GroupAnalysis, GroupEventKind, Member},
     periods::Period,
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, duration, times};
 
 pub(super) struct Eviction<'g> {
@@ -91,7 +92,7 @@ pub(super) fn incident(
     let evidence = evictions.iter().filter_map(|(&member_idx, eviction)| {
         let name = analysis.member_name(member_idx);
         let silence = duration(eviction.silence.length());
-        departure(traffic, eviction.n, format!("{name} was evicted after {silence} of silence"))
+        departure(traffic, eviction.n, name + format!(" was evicted after {silence} of silence"))
     });
     let figures = [
         ("timeouts", Some(evictions.len() as i64)),
@@ -118,7 +119,7 @@ pub(super) fn incident(
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(
             IncidentKind::SessionTimeout,
-            format!("group {}", group.id),
+            Text::named("group", &group.id),
             evidence.collect(),
         )
     })

@@ -143,7 +143,7 @@ fn failed_attempts(traffic: &Traffic<'_>, misses: &[&Miss<'_>]) -> Incident {
 fn shared_address(traffic: &Traffic<'_>, miss: &Miss<'_>, rejected: &[Exchange]) -> Incident {
     let ids: BTreeSet<_> = miss.listeners.iter().map(|listener| listener.node.id).collect();
     Incident {
-        subject: format!("listener {}", list(addresses(miss))),
+        subject: format!("listener {}", list(addresses(miss))).into(),
         summary: format!(
             "brokers {} advertise the same address, so {} reached the wrong one in {}",
             list(ids),
@@ -226,7 +226,7 @@ fn of_exchanges(
     exchanges: &[Exchange],
     cite: impl Fn(&Exchange) -> Evidence,
 ) -> Incident {
-    let subject = traffic.client(&miss.listing).to_string();
+    let subject = traffic.client(&miss.listing).text();
     let evidence = exchanges.iter().map(cite).collect();
     let incident = Incident {
         scope: traffic.scope(exchanges),

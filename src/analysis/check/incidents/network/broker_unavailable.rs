@@ -32,6 +32,7 @@ use crate::analysis::history::{
     periods::Period,
     topology::{LeaderMove, Node, TopicPartition, Topology},
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
@@ -355,7 +356,8 @@ fn incident(
         figures.push(("failover_ms", elapsed / MILLISECOND));
         let leader = last.to.id;
         let partition = &last.partition;
-        let detail = format!("Metadata names broker {leader} as the leader of {partition}");
+        let detail = format!("Metadata names broker {leader} as the leader of ");
+        let detail = Text::from(detail) + partition.text();
         let field = FieldRef::response(&["LeaderId"])
             .in_partition(partition.topic.name.clone(), partition.index);
         evidence.extend(traffic.cite_response(last.n, field, detail));

@@ -133,6 +133,6 @@ fn incident(
             ("median_lifetime_ms", median / MILLISECOND),
         ],
         share: n_requests as f64 / n_exchanges.max(1) as f64,
-        ..Incident::new(IncidentKind::ConnectionChurn, client.to_string(), evidence.collect())
+        ..Incident::new(IncidentKind::ConnectionChurn, client.text(), evidence.collect())
     }
 }

@@ -20,7 +20,7 @@ use crate::analysis::check::{
     incidents::{
         incident::Incident,
         kind::{Impact, IncidentKind},
-        phrases::{list, occasions},
+        phrases::{list_of, occasions},
         settings::Setting,
         traffic::Traffic,
     },
@@ -294,18 +294,14 @@ fn incident(
     let servers = connections.iter().map(|connection| connection.info.server).collect();
     let onset = delays.iter().map(|delay| delay.stall.start).min()?;
     let subject = if is_client_at_fault {
-        list(
-            connections
-                .iter()
-                .map(|connection| connection.client(traffic).to_string())
-                .collect::<BTreeSet<_>>(),
-        )
+        let clients = connections.iter().map(|connection| connection.client(traffic).text());
+        list_of(BTreeSet::from_iter(clients))
     } else if cause == StallCause::Retransmission
         && let Some(host) = sole(connections.iter().copied().map(TcpConnection::host))
     {
-        path_name(traffic, &[host], &servers, onset)
+        path_name(traffic, &[host], &servers, onset).into()
     } else {
-        broker_names(traffic, &servers, onset)
+        broker_names(traffic, &servers, onset).into()
     };
     Some(Incident {
         summary: format!(

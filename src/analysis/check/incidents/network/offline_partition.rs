@@ -18,6 +18,7 @@ use crate::analysis::history::{
     periods::Period,
     topology::{Node, PartitionState, Topic, TopicPartition},
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::schema::{
     ApiKey,
@@ -94,7 +95,7 @@ fn incident(
     let cite = |Offline { partition, .. }: &Offline<'_>, n| {
         let field =
             FieldRef::response(&["LeaderId"]).in_partition(topic.name.clone(), partition.index);
-        traffic.cite_response(n, field, format!("Metadata names no leader for {partition}"))
+        traffic.cite_response(n, field, "Metadata names no leader for " + partition.text())
     };
     let reports = periods
         .iter()
@@ -129,7 +130,7 @@ fn incident(
             ("partitions", partitions.len() as i64),
             ("duration_ms", longest.nanos / MILLISECOND),
         ],
-        ..Incident::new(IncidentKind::OfflinePartition, format!("topic {}", topic.name), evidence)
+        ..Incident::new(IncidentKind::OfflinePartition, Text::named("topic", &topic.name), evidence)
     };
     Some(incident.naming(cite(longest, longest.first.n)?))
 }

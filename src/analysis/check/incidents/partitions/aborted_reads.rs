@@ -47,7 +47,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
     let incidents = consumers.into_iter().map(|((consumer, _), reads)| {
         let AbortedReads { evidence, n_aborted, n_delivered } = reads;
         let kind = IncidentKind::AbortedReads;
-        let subject = consumer.to_string();
+        let subject = consumer.text();
         let incident = evidence.incident(traffic, offsets, kind, subject, consumer.group());
         Incident {
             summary: format!(

@@ -161,7 +161,7 @@ pub(in crate::analysis::check::incidents) fn incident(
             ("duration_ms", duration / MILLISECOND),
             ("requests_per_second", per_second),
         ],
-        ..Incident::new(kind, client.to_string(), evidence)
+        ..Incident::new(kind, client.text(), evidence)
     };
     let load = Load { requests, duration, per_second };
     Some((incident, load))

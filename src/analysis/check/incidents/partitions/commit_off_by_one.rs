@@ -61,7 +61,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             _ => format!("on resuming it read {} twice", n_records(repeated)),
         };
         let kind = IncidentKind::CommitOffByOne;
-        let subject = consumer.to_string();
+        let subject = consumer.text();
         Some(Incident {
             summary: format!(
                 "commits one too low, at the offset of the last record that it has read ({} of {} \

@@ -321,7 +321,7 @@ fn lag(
             ("consumed_per_second", consumed),
         ],
         absences: other_commits.collect(),
-        ..Incident::new(IncidentKind::ConsumerLag, consumer.to_string(), evidence).naming(worst?.1)
+        ..Incident::new(IncidentKind::ConsumerLag, consumer.text(), evidence).naming(worst?.1)
     };
     Some(Lag { incident, partitions: affected, gained: to.saturating_sub(from) })
 }
@@ -364,12 +364,13 @@ fn cite(
     let Some((partition, partition_sample)) = shown else {
         return Some((0, traffic.cite(sample.at.n, field, lag)?));
     };
-    let label = offsets.reader.label(partition);
+    let label = offsets.label(partition);
     let offset = partition_sample.at.offset;
-    let detail = format!(
-        "{label}: {verb} {offset}, log end {}; {lag}",
-        offset.saturating_add(partition_sample.lag)
-    );
+    let detail = label
+        + format!(
+            ": {verb} {offset}, log end {}; {lag}",
+            offset.saturating_add(partition_sample.lag)
+        );
     let field = field.in_partition(offsets.reader.topic(partition), partition.index);
     Some((partition_sample.lag, traffic.cite(sample.at.n, field, detail)?))
 }

@@ -15,6 +15,7 @@ use crate::analysis::history::{
     offsets::{Consumer, ConsumerProgress, Jump, JumpCause, Offsets, Position},
     periods::Period,
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::counted;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Partition;
@@ -111,7 +112,7 @@ impl Citations {
         traffic: &Traffic<'_>,
         offsets: &Offsets<'_>,
         kind: IncidentKind,
-        subject: String,
+        subject: Text,
         group: Option<&str>,
     ) -> Incident {
         let mut exchanges = Vec::new();
@@ -121,7 +122,7 @@ impl Citations {
             if let Some(exchange) = traffic.index.exchange(n as usize) {
                 let topic = offsets.reader.topic(partition);
                 let field = shown.field(exchange.api_key(), topic, partition.index, group);
-                let detail = format!("{}: {detail}", offsets.reader.label(partition));
+                let detail = offsets.label(partition) + ": " + detail;
                 evidence.push(Evidence::field(&exchange, field, detail));
                 exchanges.push(exchange);
                 topics.push(topic.to_owned());

@@ -14,6 +14,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::offsets::{Offsets, Position, partition_of, visit_records};
+use crate::analysis::model::Text;
 use crate::protocol::event::counted;
 use crate::source::session::Partition;
 
@@ -138,7 +139,7 @@ fn dominant_key(
     let quoted = quoted_key(key.as_deref())?;
     let percent = count * 100 / total;
     let detail =
-        format!("{}: key {quoted}, like {percent}% of the sample", offsets.reader.label(partition));
+        offsets.label(partition) + format!(": key {quoted}, like {percent}% of the sample");
     let example = traffic.cite(n, FieldRef::response(&["key"]).in_record(ordinal), detail)?;
     Some(DominantKey { quoted, percent, example })
 }
@@ -164,7 +165,7 @@ fn incident(offsets: &Offsets<'_>, skew: &Skew, lag: &Incident) -> Incident {
         summary += &format!("; {percent}% of those sampled have the key {quoted}");
         figures.push(("key_percent", *percent as i64));
     }
-    let subject = format!("topic {}", offsets.reader.topic(skew.partition));
+    let subject = Text::named("topic", offsets.reader.topic(skew.partition));
     let incident = Incident {
         summary,
         primary: lag.primary,

@@ -129,7 +129,7 @@ fn incident(
     held: Held,
 ) -> Incident {
     let kind = IncidentKind::MinBytesWait;
-    let subject = client.to_string();
+    let subject = client.text();
     let incident = held.evidence.incident(traffic, offsets, kind, subject, None);
     let library = traffic.library_of(&incident);
     Incident {

@@ -130,7 +130,7 @@ fn incident(
     let [before, run] = skips.first()?;
     evidence.name_jump(run.partition, jumps.first()?);
     let kind = IncidentKind::NewGroupSkip;
-    let subject = client.to_string();
+    let subject = client.text();
     let incident = evidence.incident(traffic, offsets, kind, subject, Some(run.group));
     let first_fetch = traffic.index.exchange(run.start.n as usize)?;
     let library = traffic.library([first_fetch.connection]);

@@ -95,7 +95,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                 _ => (MIN_WITH_RESTART, format!("on resuming it skipped {}", n_offsets(skipped))),
             };
             let kind = IncidentKind::NoCommits;
-            let subject = consumer.to_string();
+            let subject = consumer.text();
             (longest >= min_duration).then(|| Incident {
                 summary: format!(
                     "read for {} without committing an offset; {consequence}",

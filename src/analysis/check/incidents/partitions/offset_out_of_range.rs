@@ -25,6 +25,7 @@ use crate::analysis::history::{
     offsets::{ConsumerProgress, Jump, JumpCause, Offsets, Position},
     retries::Resolution,
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{counted, times};
 use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
 use crate::source::session::Partition;
@@ -110,7 +111,7 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
     {
         evidence.add_jump(*partition, jump);
     }
-    let subject = format!("topic {}", offsets.reader.topic(partition));
+    let subject = Text::named("topic", offsets.reader.topic(partition));
     let mut incident =
         evidence.incident(traffic, offsets, IncidentKind::OffsetOutOfRange, subject, None);
     incident.scope.groups = topic.groups;

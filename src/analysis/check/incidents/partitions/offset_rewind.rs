@@ -11,6 +11,7 @@ use crate::analysis::history::{
     Subject,
     offsets::{ConsumerProgress, JumpCause, Offsets, Position, latest},
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::times;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Partition;
@@ -133,10 +134,10 @@ fn report(traffic: &Traffic<'_>, group: &str, rewinds: &[Rewind]) -> Option<Inci
              a restart repeats or skips records",
         ),
     };
-    let subject = format!("group {group}");
+    let subject = Text::named("group", group);
     let mut incident =
         evidence.incident(traffic, offsets, IncidentKind::OffsetRewind, subject, Some(group));
-    let label = offsets.reader.label(first.partition);
+    let label = offsets.label(first.partition);
     incident.summary = format!("{what} {}", times(rewinds.len()));
     incident.figures = vec![("rewinds", rewinds.len() as i64)];
     if first.kind == RewindKind::Vanished {

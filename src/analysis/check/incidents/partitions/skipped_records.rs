@@ -36,7 +36,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         evidence.name_jump(partition, first);
         let (skipped, _) = distances(skips.iter().map(|(_, jump)| *jump));
         let kind = IncidentKind::SkippedRecords;
-        let subject = consumer.to_string();
+        let subject = consumer.text();
         let mut incident = evidence.incident(traffic, offsets, kind, subject, Some(group));
         let connection = traffic.index.exchange(to.n as usize)?.connection;
         let earliest = traffic.library([connection]).mention(" with ", Setting::ResetToEarliest);
@@ -76,7 +76,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             n_offsets(skipped),
             from.offset,
             to.offset,
-            offsets.reader.label(partition),
+            offsets.label(partition),
         );
         incident.advice = format!(
             "{remedy}; to read the records, reset the group to the earlier offset \

@@ -165,8 +165,9 @@ fn incident(
             stale.entry(exchange.n).or_insert_with(|| {
                 let field =
                     FieldRef::error(None).in_partition(label.topic.name.clone(), label.index);
-                let detail =
-                    format!("rejected for {label}; exchange {n} named node {leader} as leader");
+                let detail = "rejected for "
+                    + label.text()
+                    + format!("; exchange {n} named node {leader} as leader");
                 Evidence::field(exchange, field, detail)
             });
         }
@@ -201,10 +202,6 @@ fn incident(
             ("duration_ms", longest / MILLISECOND),
         ],
         explained_exchanges: rejected.copied().collect(),
-        ..Incident::new(
-            IncidentKind::StaleLeader,
-            client.to_string(),
-            stale.into_values().collect(),
-        )
+        ..Incident::new(IncidentKind::StaleLeader, client.text(), stale.into_values().collect())
     })
 }

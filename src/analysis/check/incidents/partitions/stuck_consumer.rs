@@ -131,7 +131,7 @@ fn incident(
         "is stuck at offset {} of {}: it fetched the records there {} in {} and never got \
          past them",
         first.offset,
-        offsets.reader.label(partition),
+        offsets.label(partition),
         times(fetch_runs.len()),
         duration(period),
     );
@@ -169,7 +169,7 @@ fn incident(
         _ => "",
     };
     let kind = IncidentKind::StuckConsumer;
-    let subject = consumer.to_string();
+    let subject = consumer.text();
     let mut incident = Incident {
         summary,
         advice: format!(
@@ -216,8 +216,9 @@ fn suspect(
     let range = fetch_runs.first()?.start.offset..first.offset;
     let mut reader = PartitionReader::new(traffic.session, super::RULES);
     reader.read(&traffic.index.exchange(last.n as usize)?, Direction::Response);
-    let label = offsets.reader.label(partition);
-    let row = reader.body.rows.iter().find(|row| reader.label(row.partition) == label);
+    let wanted = (offsets.reader.topic(partition), partition.index);
+    let mut rows = reader.body.rows.iter();
+    let row = rows.find(|row| (reader.topic(row.partition), row.partition.index) == wanted);
     let headers = batches(row.map_or(&[][..], |row| reader.records(row))).map(|(batch, _)| batch);
     let compressed: Option<(i64, i64, Codec)> = headers
         .filter(|batch| batch.last_offset >= range.start && batch.base_offset < Some(range.end))

@@ -13,6 +13,7 @@ use super::{
 use crate::analysis::check::incidents::{
     incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
 };
+use crate::analysis::model::Text;
 use crate::analysis::stats::{Software, software};
 use crate::protocol::event::times;
 use crate::protocol::schema::{
@@ -120,7 +121,7 @@ fn is_lasting(code: i16, streaks: &[Streak<'_>]) -> bool {
 fn report(
     traffic: &Traffic<'_>,
     handshakes: &HashMap<u32, Exchange>,
-    client: String,
+    client: Text,
     code: i16,
     streaks: &[Streak<'_>],
 ) -> Incident {

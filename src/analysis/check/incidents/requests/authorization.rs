@@ -16,6 +16,7 @@ use crate::analysis::check::incidents::{
     phrases::list,
     traffic::Traffic,
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::counted;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
@@ -63,7 +64,7 @@ pub(crate) fn is_read_only_admin(api: ApiKey) -> bool {
     name.is_some_and(|name| name.contains("Describe") || name.starts_with("List"))
 }
 
-fn report(traffic: &Traffic<'_>, client: String, code: i16, streaks: &[Streak<'_>]) -> Incident {
+fn report(traffic: &Traffic<'_>, client: Text, code: i16, streaks: &[Streak<'_>]) -> Incident {
     let mut incident = incident(traffic, IncidentKind::AuthFailures, client, streaks);
     let mut apis = BTreeSet::new();
     let mut names = BTreeSet::new();
@@ -106,7 +107,7 @@ fn report(traffic: &Traffic<'_>, client: String, code: i16, streaks: &[Streak<'_
             *affected = names;
             named(noun, affected.iter().map(String::as_str))
         }
-        None => format!("the {noun}"),
+        None => format!("the {noun}").into(),
     };
     let n_failed = incident.evidence.len();
     incident.summary = format!(

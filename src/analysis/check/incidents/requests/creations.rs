@@ -7,6 +7,7 @@ use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::traffic::Traffic,
 };
+use crate::analysis::model::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{
     ApiKey,
@@ -26,7 +27,7 @@ pub(super) struct RefusedCreation {
 impl RefusedCreation {
     pub(super) fn cite(&self, topic: &str) -> Evidence {
         let error = FieldRef::error(self.code.0).in_topic(topic);
-        Evidence::field(&self.exchange, error, format!("{topic}: {}", self.code))
+        Evidence::field(&self.exchange, error, Text::name(topic) + format!(": {}", self.code))
     }
 }
 

@@ -14,6 +14,7 @@ use crate::analysis::check::{
     incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
 };
 use crate::analysis::history::transactions::{Transactional, is_epoch_error};
+use crate::analysis::model::Text;
 use crate::protocol::event::{counted, times};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
@@ -107,7 +108,7 @@ fn report(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> {
         ),
     };
     let mut scope = traffic.scope(&exchanges);
-    let subject = format!("transactional id {id}");
+    let subject = Text::named("transactional id", id);
     scope.transactional_ids.insert(id.to_string());
     let incident = Incident {
         summary,

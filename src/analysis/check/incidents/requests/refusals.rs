@@ -12,6 +12,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     TopicLimit, fields::Fields, offsets::visit_records, topology::TopicPartition,
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
 use crate::protocol::records::LOG_OVERHEAD;
 use crate::protocol::schema::error_codes::*;
@@ -110,7 +111,8 @@ impl Refusal<'_, '_> {
         let needed = minimum.map_or(String::new(), |n| format!(", and min.insync.replicas is {n}"));
         Some(Diagnosis {
             cause: format!(
-                "{partition} had {} of {} in sync{needed}",
+                "{} had {} of {} in sync{needed}",
+                partition.text(),
                 row.isr.len(),
                 counted(n_replicas, "replica"),
             ),
@@ -205,7 +207,7 @@ impl Refusal<'_, '_> {
         });
         let key =
             FieldRef::request(&["key"]).in_record(*keyless.first()?).in_partition(topic, partition);
-        let detail = format!("{topic}-{partition}: a record without a key");
+        let detail = Text::partition(topic, partition) + ": a record without a key";
         let remedy = "give every record for a compacted topic a key, since one without fails its \
                       whole batch";
         Some(Diagnosis {

@@ -20,6 +20,7 @@ use crate::analysis::history::{
     periods::Period,
     retries::{Resolution, outlasts_retries},
 };
+use crate::analysis::model::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Exchange;
 
@@ -176,7 +177,7 @@ pub(super) fn absence(traffic: &Traffic<'_>, streaks: &[Streak<'_>]) -> Option<A
 pub(super) fn incident(
     traffic: &Traffic<'_>,
     kind: IncidentKind,
-    subject: String,
+    subject: Text,
     streaks: &[Streak<'_>],
 ) -> Incident {
     let mut failed: BTreeMap<u32, (&Target, &Failure)> = BTreeMap::new();
@@ -196,10 +197,10 @@ pub(super) fn incident(
         let (field, detail) = match *partition {
             Some(partition) => (
                 error.in_partition(name.as_str(), partition as i32),
-                format!("{name}-{partition}: {code}"),
+                Text::partition(name, partition) + format!(": {code}"),
             ),
-            None if name.is_empty() => (error, code.to_string()),
-            None => (error.in_topic(name.as_str()), format!("{name}: {code}")),
+            None if name.is_empty() => (error, code.to_string().into()),
+            None => (error.in_topic(name.as_str()), Text::name(name) + format!(": {code}")),
         };
         let piece = Evidence::field(&exchange, field, detail);
         // A broker rejects a raw SASL token by closing the connection.

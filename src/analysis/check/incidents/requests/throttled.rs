@@ -122,6 +122,6 @@ fn report(
             ("duration_ms", period / MILLISECOND),
             ("max_throttle_ms", longest / MILLISECOND),
         ],
-        ..Incident::new(IncidentKind::Throttled, client.to_string(), evidence.collect())
+        ..Incident::new(IncidentKind::Throttled, client.text(), evidence.collect())
     })
 }

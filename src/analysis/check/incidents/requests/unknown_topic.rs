@@ -20,6 +20,7 @@ use crate::analysis::check::incidents::{
     traffic::Traffic,
 };
 use crate::analysis::history::periods::Period;
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{
@@ -90,7 +91,7 @@ fn report(
     existing: &HashMap<(&str, usize), i64>,
     deleted: &HashMap<(&str, usize), i64>,
 ) -> Incident {
-    let subject = format!("topic {topic}");
+    let subject = Text::named("topic", topic);
     let mut incident = incident(traffic, IncidentKind::UnknownTopic, subject, streaks);
     incident.scope.topics.insert(topic.to_owned());
     let first = streaks.first().and_then(|streak| streak.failures.first());
@@ -111,7 +112,7 @@ fn report(
         "{} kept asking for {}, which the broker does not know: {} got {} over {}",
         clients(streaks.iter().map(|streak| streak.client)),
         partitions.as_ref().map_or(whole_topic, |partitions| {
-            named("partition", partitions.iter().map(String::as_str))
+            named("partition", partitions.iter().map(String::as_str)).into()
         }),
         counted(n_failed, "request"),
         list(codes.into_iter().map(ErrorCode)),

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 
 use crate::analysis::check::incidents::{
-    libraries::Library, phrases::list, settings::Setting, traffic::ClientKey,
+    libraries::Library, phrases::list_of, settings::Setting, traffic::ClientKey,
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::SECOND;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
@@ -15,19 +16,19 @@ pub(crate) const RENUMBERING_ADVICE: &str = "upgrade the producer's library, whi
     sequence numbers, or let each send finish before the next starts";
 
 /// Names with their noun, e.g. `topic a` or `topics a and b`.
-pub(crate) fn named<'n>(noun: &str, names: impl IntoIterator<Item = &'n str>) -> String {
+pub(crate) fn named<'n>(noun: &str, names: impl IntoIterator<Item = &'n str>) -> Text {
     let names: BTreeSet<&str> = names.into_iter().collect();
     let plural = if names.len() == 1 { "" } else { "s" };
-    format!("{noun}{plural} {}", list(names))
+    Text::from(noun) + plural + " " + list_of(names.into_iter().map(Text::name))
 }
 
 /// Lists clients, e.g. `clients a and b` or `the client at 10.0.0.1`.
-pub(crate) fn clients<'a>(clients: impl IntoIterator<Item = ClientKey<'a>>) -> String {
+pub(crate) fn clients<'a>(clients: impl IntoIterator<Item = ClientKey<'a>>) -> Text {
     let clients: BTreeSet<ClientKey<'_>> = clients.into_iter().collect();
     if clients.iter().all(|client| !client.id.is_empty()) {
         named("client", clients.iter().map(|client| client.id))
     } else {
-        list(clients.iter().map(ToString::to_string).collect::<BTreeSet<_>>())
+        list_of(BTreeSet::from_iter(clients.iter().map(ClientKey::text)))
     }
 }
 

@@ -134,7 +134,7 @@ fn incident(traffic: &Traffic<'_>, breaches: &[Breach]) -> Option<Incident> {
         shown(first.guarantee, first.other.offset),
         detail,
     );
-    let subject = format!("partition {}", offsets.reader.label(first.partition));
+    let subject = "partition " + offsets.label(first.partition);
     let kind = IncidentKind::BrokenGuarantee;
     let mut incident = evidence.incident(traffic, offsets, kind, subject, None);
     let (violation, consequence, records) = describe(first);

@@ -24,6 +24,7 @@ use crate::analysis::history::{
     offsets::{Duplicate, Offsets},
     periods::Period,
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{counted, times};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::error_codes::NOT_LEADER_OR_FOLLOWER;
@@ -67,7 +68,7 @@ fn incident(
         Shown::Own(FieldRef::response(&["BaseOffset"])),
         detail,
     );
-    let subject = format!("topic {}", offsets.reader.topic(example.partition));
+    let subject = Text::named("topic", offsets.reader.topic(example.partition));
     let mut incident =
         evidence.incident(traffic, offsets, IncidentKind::DuplicateWrites, subject, None);
     let records: i64 = duplicates.iter().map(|duplicate| duplicate.repeated).sum();

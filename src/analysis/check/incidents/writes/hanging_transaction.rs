@@ -28,6 +28,7 @@ use crate::analysis::history::{
     offsets::{ClientKey, Log, Offsets, Replica, Watermarks},
     transactions::{Outcome, Transaction, Transactional},
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, Severity, duration};
 use crate::source::session::Exchange;
 
@@ -86,9 +87,9 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             };
             stall.is_minor = severity == Severity::Note;
             let subject = match (&stall.producer.transactional_id, stall.producer.producer_id) {
-                (Some(id), _) => format!("transactional id {id}"),
-                (None, Some(id)) => format!("producer {id}"),
-                (None, None) => format!("topic {}", offsets.reader.topic(replica.1)),
+                (Some(id), _) => Text::named("transactional id", id),
+                (None, Some(id)) => format!("producer {id}").into(),
+                (None, None) => Text::named("topic", offsets.reader.topic(replica.1)),
             };
             let cluster = offsets.reader.instance(replica.1.topic).cluster;
             by_subject.entry((subject, cluster)).or_default().push(stall);
@@ -286,13 +287,13 @@ impl Stall<'_> {
 
     fn cite(&self, traffic: &Traffic<'_>, watermarks: &Watermarks) -> Option<Evidence> {
         let offsets = traffic.history.offsets();
-        let label = offsets.reader.label(self.replica.1);
+        let label = offsets.label(self.replica.1);
         let Watermarks { stable, high, .. } = watermarks;
         let field = self.field(offsets, FieldRef::response(&["LastStableOffset"]));
         traffic.cite(
             watermarks.n,
             field,
-            format!("{label}: last stable offset {stable}, high watermark {high}"),
+            label + format!(": last stable offset {stable}, high watermark {high}"),
         )
     }
 }
@@ -300,7 +301,7 @@ impl Stall<'_> {
 fn incident(
     traffic: &Traffic<'_>,
     offsets: &Offsets<'_>,
-    subject: String,
+    subject: Text,
     mut stalls: Vec<Stall<'_>>,
 ) -> Option<Incident> {
     stalls.sort_by_key(|stall| (std::cmp::Reverse(stall.duration()), stall.replica));
@@ -310,11 +311,12 @@ fn incident(
     let mut groups = BTreeSet::new();
     let consumers = &traffic.history.fetch_attribution().consumers;
     for stall in &stalls {
-        let label = offsets.reader.label(stall.replica.1);
+        let label = offsets.label(stall.replica.1);
         let stable = stall.first.stable;
         if let Some(produce) = stall.producer.produce {
             let field = stall.field(offsets, FieldRef::request(&["producer_id"]).in_batch());
-            let detail = format!("writes offset {stable} of {label} in a transaction");
+            let detail =
+                Text::from(format!("writes offset {stable} of ")) + &label + " in a transaction";
             evidence.push(Evidence::field(&produce, field, detail));
             exchanges.push(produce);
         }
@@ -344,7 +346,7 @@ fn incident(
          while the high watermark reached {high}",
         if blocked.is_empty() { "read_committed consumers".to_owned() } else { list(&blocked) },
         duration(longest.duration()),
-        offsets.reader.label(longest.replica.1),
+        offsets.label(longest.replica.1),
     );
     if partitions.len() > 1 {
         summary += &format!(" ({} partitions are affected)", partitions.len());

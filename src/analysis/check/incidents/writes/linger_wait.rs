@@ -95,8 +95,7 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, producer: Producer) ->
         let created = FieldRef::request(&["base_timestamp", "timestamp"]).in_batch();
         Evidence::field(exchange, created, detail)
     });
-    let mut incident =
-        Incident::new(IncidentKind::LingerWait, client.to_string(), evidence.collect());
+    let mut incident = Incident::new(IncidentKind::LingerWait, client.text(), evidence.collect());
     incident.summary = format!(
         "each record waited about {} alone in the producer, in {}: the application sends the next \
          one only after the acknowledgement, so the linger time never fills a batch",

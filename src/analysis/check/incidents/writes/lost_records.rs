@@ -23,6 +23,7 @@ use crate::analysis::history::{
     Subject,
     offsets::{RepeatedAck, Truncation},
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::counted;
 
 /// Reports one incident per topic. A truncation within a leader epoch is a broken guarantee.
@@ -55,7 +56,7 @@ fn discarded(traffic: &Traffic<'_>, acks: &[&RepeatedAck]) -> Option<Incident> {
     let detail = format!("sequence number {sequence} is stored at offset {}", first.at.offset);
     evidence.add(first.original.n, first.partition, field(), detail);
     evidence.name(first.at.n, first.partition, field(), describe(first));
-    let subject = format!("topic {}", offsets.reader.topic(first.partition));
+    let subject = Text::named("topic", offsets.reader.topic(first.partition));
     let mut incident =
         evidence.incident(traffic, offsets, IncidentKind::LostRecords, subject, None);
     let n_lost: usize = acks.iter().map(|ack| ack.n_lost).sum();
@@ -103,7 +104,7 @@ fn truncated(traffic: &Traffic<'_>, truncations: &[&Truncation]) -> Option<Incid
     let total =
         truncations.iter().map(|truncation| n_lost(truncation)).fold(0, i64::saturating_add);
     let n_partitions = truncations.chunk_by(|a, b| a.partition == b.partition).count();
-    let subject = format!("topic {}", offsets.reader.topic(worst.partition));
+    let subject = Text::named("topic", offsets.reader.topic(worst.partition));
     let kind = IncidentKind::LostRecords;
     let mut incident = evidence.incident(traffic, offsets, kind, subject, None);
     incident.summary = format!(

@@ -18,6 +18,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{offsets::visit_records, periods::Period, topology::Topic};
+use crate::analysis::model::Text;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 
@@ -181,16 +182,14 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
     let exchanges = || affected.iter();
     let (key, [(first, here), (second, there)]) = split.first_key_value()?;
     let cite = |client: &ClientKey<'_>, placement: &Placement| {
-        let detail = format!(
-            "key {} in partition {}, from {client}",
-            quoted_key(Some(key))?,
-            placement.partition
-        );
+        let detail =
+            format!("key {} in partition {}, from ", quoted_key(Some(key))?, placement.partition);
+        let detail = Text::from(detail) + client.text();
         traffic.cite(placement.n, FieldRef::request(&["key"]).in_record(placement.ordinal), detail)
     };
     // Only one key is cited, so that its two records are listed side by side.
     let evidence = vec![cite(first, here)?, cite(second, there)?];
-    let subject = format!("topic {}", topic.name);
+    let subject = Text::named("topic", &topic.name);
     let mut incident = Incident::new(IncidentKind::PartitionerMismatch, subject, evidence);
     let period = exchanges().map(|exchange| Period::at(exchange.time())).reduce(Period::union)?;
     incident.periods = vec![period];

@@ -21,6 +21,7 @@ use crate::analysis::history::{
     failure::Failure,
     transactions::{Transaction, TransactionEventKind, Transactional},
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, counted, duration, times};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
@@ -128,7 +129,7 @@ fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> 
         let detail = format!("{} after {}", ErrorCode(code), duration(expiry.age));
         Evidence::field(&expiry.rejected, FieldRef::error(code), detail)
     });
-    let subject = format!("transactional id {}", timeline.id);
+    let subject = Text::named("transactional id", &timeline.id);
     let mut incident = Incident::new(IncidentKind::TransactionTimeout, subject, evidence.collect());
     let n_records: u64 = expiries.iter().map(|expiry| expiry.transaction.records).sum();
     incident.summary = format!(

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::{Entry, answers, asks, names_subjects};
 use crate::analysis::query::info::{
     digest::Partition,
-    phrases::{Detail, MAX_LISTED, Sides, after, joined, listed, or, sorted, when},
+    phrases::{Detail, MAX_LISTED, Sides, after, listed, or, sorted, when},
 };
 use crate::analysis::{history::fields::Fields, model::Text};
 use crate::protocol::event::counted;
@@ -39,7 +39,7 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
         ApiKey::DELETE_TOPICS => names_subjects(&["Topics.Name", "TopicNames"]),
         ApiKey::ELECT_LEADERS => asks(&["ElectionType", "TopicPartitions.Partitions"], |it| {
             let kind = or(it.request.text("ElectionType"), "preferred");
-            joined(": ", [kind, subjects_or_all(it, "TopicPartitions")])
+            Text::joined(": ", [kind, subjects_or_all(it, "TopicPartitions")])
         }),
         ApiKey::ALTER_PARTITION_REASSIGNMENTS => asks(&["Topics.Partitions.Replicas"], reassign),
         ApiKey::LIST_PARTITION_REASSIGNMENTS => {
@@ -47,7 +47,7 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
                 .answers(&["Topics.Partitions"], |it| it.count("Topics.Partitions", "reassignment"))
         }
         ApiKey::ALTER_REPLICA_LOG_DIRS => asks(&["Dirs.Path", "Dirs.Topics.Partitions"], |it| {
-            joined(" to ", [it.asked(), listed(it.request.texts("Dirs.Path"))])
+            Text::joined(" to ", [it.asked(), listed(it.request.texts("Dirs.Path"))])
         }),
         ApiKey::DESCRIBE_LOG_DIRS => {
             asks(&["Topics.Partitions"], |it| subjects_or_all(it, "Topics"))
@@ -88,7 +88,10 @@ pub(super) fn text<'r>(row: &'r Fields, name: &str) -> &'r str {
 fn reassign(it: Sides<'_>) -> Text {
     let partitions = it.request.partitions.iter().cloned();
     let (moved, cancelled): (Vec<_>, Vec<_>) = partitions.partition(|it| it.brokers.is_some());
-    joined(", ", [with_brokers(it, &moved, "replicas"), after("cancel", it.partitions(&cancelled))])
+    Text::joined(
+        ", ",
+        [with_brokers(it, &moved, "replicas"), after("cancel", it.partitions(&cancelled))],
+    )
 }
 
 /// `orders 0-1 to replicas 4,5`. Many different lists of brokers are left out.
@@ -102,16 +105,16 @@ pub(super) fn with_brokers(it: Sides<'_>, partitions: &[Partition], noun: &str) 
         return it.partitions(partitions);
     }
     let phrases = by_brokers.into_iter().map(|(brokers, partitions)| {
-        let brokers = joined(",", brokers.iter().map(i32::to_string));
-        joined(" to ", [it.partitions(&partitions), after(noun, brokers)])
+        let brokers = Text::joined(",", brokers.iter().map(i32::to_string));
+        Text::joined(" to ", [it.partitions(&partitions), after(noun, brokers)])
     });
-    joined(", ", phrases)
+    Text::joined(", ", phrases)
 }
 
 /// `change`, marked if the request only validates it.
 fn validated(it: Sides<'_>, change: Text) -> Text {
     let is_dry_run = it.request.is_set("ValidateOnly") || it.request.is_set("validateOnly");
-    joined(" ", [when(is_dry_run, "validate"), change])
+    Text::joined(" ", [when(is_dry_run, "validate"), change])
 }
 
 /// The partitions in the array at `path`, which is null for all.
@@ -124,7 +127,7 @@ fn topic_sizes(it: Sides<'_>, field: &str) -> Text {
     let topics = it.request.rows("Topics").into_iter().map(|row| {
         let size = row.int(field).filter(|&size| size >= 0);
         let size = size.map(|size| format!("({})", counted(size, "partition")));
-        joined(
+        Text::joined(
             " ",
             [Text::name(text(row, "Name")), it.down_to(Detail::Brief, size.unwrap_or_default())],
         )
@@ -140,7 +143,7 @@ fn resources(it: Sides<'_>) -> Text {
 
 /// `topic orders`
 fn named(kind: &str, name: &str) -> Text {
-    joined(" ", [kind.into(), Text::name(name)])
+    Text::joined(" ", [kind.into(), Text::name(name)])
 }
 
 /// The configurations are named only if they belong to one resource.
@@ -148,7 +151,7 @@ fn alter_configs(it: Sides<'_>) -> Text {
     let rows = it.request.rows("Resources.Configs").into_iter();
     let rows = rows.filter(|_| it.request.len("Resources") == Some(1));
     let changes = rows.map(|row| (text(row, "ConfigOperation").into(), text(row, "Name").into()));
-    validated(it, joined(": ", [resources(it), it.changes("config", changes.collect())]))
+    validated(it, Text::joined(": ", [resources(it), it.changes("config", changes.collect())]))
 }
 
 /// The quotas of many entities are only counted.
@@ -161,12 +164,12 @@ fn alter_quotas(it: Sides<'_>) -> Text {
     };
     let change = |row: &Fields| match row.flag("Remove") {
         Some(true) => ("remove".into(), text(row, "Key").into()),
-        _ => ("set".into(), joined(" to ", [text(row, "Key"), text(row, "Value")])),
+        _ => ("set".into(), Text::joined(" to ", [text(row, "Key"), text(row, "Value")])),
     };
     let entries = it.request.rows("Entries");
     if entries.len() <= MAX_LISTED && it.detail < Detail::Terse {
         let entries = entries.into_iter().map(|entry| {
-            joined(
+            Text::joined(
                 ": ",
                 [entity(entry), it.changes("quota", entry.rows("Ops").map(change).collect())],
             )
@@ -176,13 +179,13 @@ fn alter_quotas(it: Sides<'_>) -> Text {
     let entities = it.several("entity", sorted(entries.into_iter().map(entity)));
     let changes = it.request.rows("Entries.Ops").into_iter().map(change);
     let counts = Sides { detail: Detail::Gist, ..it }.changes("quota", changes.collect());
-    validated(it, joined(": ", [entities, counts]))
+    validated(it, Text::joined(": ", [entities, counts]))
 }
 
 fn describe_quotas(it: Sides<'_>) -> Text {
     listed(it.request.rows("Components").into_iter().map(|row| match row.text("Match") {
         Some(name) => named(text(row, "EntityType"), name),
-        None => joined(" ", [text(row, "MatchType"), text(row, "EntityType")]),
+        None => Text::joined(" ", [text(row, "MatchType"), text(row, "EntityType")]),
     }))
 }
 

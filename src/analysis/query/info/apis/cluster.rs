@@ -1,7 +1,7 @@
 //! The APIs that describe a cluster, and those between its brokers and controllers.
 
 use super::{Entry, admin::with_brokers, answers, asks, names_subjects};
-use crate::analysis::query::info::phrases::{Detail, Sides, joined, listed, numbered, or, when};
+use crate::analysis::query::info::phrases::{Detail, Sides, listed, numbered, or, when};
 use crate::analysis::{history::fields::Fields, model::Text};
 use crate::protocol::event::counted;
 use crate::protocol::schema::ApiKey;
@@ -12,7 +12,7 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
         ApiKey::API_VERSIONS => {
             asks(&["ClientSoftwareName", "ClientSoftwareVersion"], |Sides { request, .. }| {
                 let version = request.text("ClientSoftwareVersion");
-                joined(" ", [request.text("ClientSoftwareName"), version])
+                Text::joined(" ", [request.text("ClientSoftwareName"), version])
             })
             .answers(&["ApiKeys"], |it| it.optional(it.count("ApiKeys", "API")))
         }
@@ -107,10 +107,13 @@ fn cluster(it: Sides<'_>) -> Text {
     let (brokers, partitions) =
         (count("Brokers", "broker"), count("Topics.Partitions", "partition"));
     if it.request.topics.is_empty() {
-        joined(", ", [brokers.into(), count("Topics", "topic").into(), it.optional(partitions)])
+        Text::joined(
+            ", ",
+            [brokers.into(), count("Topics", "topic").into(), it.optional(partitions)],
+        )
     } else {
         // The topic is the news.
-        joined(", ", [it.optional(brokers), it.down_to(Detail::Brief, partitions)])
+        Text::joined(", ", [it.optional(brokers), it.down_to(Detail::Brief, partitions)])
     }
 }
 
@@ -118,27 +121,27 @@ fn heartbeat(Sides { request, .. }: Sides<'_>) -> Text {
     let broker = numbered("broker", request.int("BrokerId"));
     let offset = numbered("at offset", request.int("CurrentMetadataOffset"));
     let shutdown = when(request.is_set("WantShutDown"), "wants to shut down");
-    joined(", ", [joined(" ", [broker, offset]), shutdown])
+    Text::joined(", ", [Text::joined(" ", [broker, offset]), shutdown])
 }
 
 fn broker_state(Sides { response, .. }: Sides<'_>) -> Text {
     let progress = if response.is_set("IsCaughtUp") { "caught up" } else { "behind" };
     let fenced = when(response.is_set("IsFenced"), "fenced");
     let shutdown = when(response.is_set("ShouldShutDown"), "may shut down");
-    joined(", ", [shutdown, fenced, progress.into()])
+    Text::joined(", ", [shutdown, fenced, progress.into()])
 }
 
 fn vote(it: Sides<'_>) -> Text {
     listed(it.request.rows("Topics.Partitions").into_iter().map(|row| {
         let kind = when(row.flag("PreVote") == Some(true), "pre-vote");
         let replica = numbered("for replica", row.int("ReplicaId"));
-        joined(" ", [kind, replica, numbered("in epoch", row.int("ReplicaEpoch"))])
+        Text::joined(" ", [kind, replica, numbered("in epoch", row.int("ReplicaEpoch"))])
     }))
 }
 
 fn leader(partitions: Vec<&Fields>) -> Text {
     listed(partitions.into_iter().map(|row| {
         let leader = or(numbered("leader", row.int("LeaderId")), "no leader");
-        joined(" ", [leader, numbered("in epoch", row.int("LeaderEpoch"))])
+        Text::joined(" ", [leader, numbered("in epoch", row.int("LeaderEpoch"))])
     }))
 }

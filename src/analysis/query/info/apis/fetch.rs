@@ -8,7 +8,7 @@ use crate::analysis::model::{Text, has_only_error_codes};
 use crate::analysis::query::info::{
     aborted::n_aborted,
     digest::{Digest, Partition, are_same},
-    phrases::{Detail, MAX_LISTED, Sides, after, joined, labelled, numbered, sorted, when},
+    phrases::{Detail, MAX_LISTED, Sides, after, labelled, numbered, sorted, when},
     reader::{Messages, Paths},
 };
 use crate::protocol::event::counted;
@@ -109,7 +109,7 @@ fn fetch(it: Sides<'_>) -> Text {
         _ => forgotten(it),
     };
     let replica = it.down_to(Detail::Brief, numbered("replica", replica));
-    joined(": ", [replica, joined(", ", [wanted, session])])
+    Text::joined(": ", [replica, Text::joined(", ", [wanted, session])])
 }
 
 /// The partitions that a request removes from its session.
@@ -141,7 +141,7 @@ fn fetched(it: Sides<'_>) -> Text {
     };
     let records = records_of(it, partitions, it.response);
     let reasons = if sources.is_empty() { reasons(it) } else { Text::default() };
-    joined(", ", [joined(" ", [records, aborted(it)]), reasons, new_leader(it, LEADER)])
+    Text::joined(", ", [Text::joined(" ", [records, aborted(it)]), reasons, new_leader(it, LEADER)])
 }
 
 /// The records that the consumer drops, as in `(5 aborted)`.
@@ -160,7 +160,7 @@ fn reasons(it: Sides<'_>) -> Text {
         when(has(DIVERGING_EPOCH), "log diverged"),
         when(has(SNAPSHOT_EPOCH), "needs a snapshot"),
     ];
-    joined(", ", reasons)
+    Text::joined(", ", reasons)
 }
 
 /// A `read_committed` consumer gets nothing between the last stable offset and the high watermark.
@@ -178,7 +178,7 @@ fn open_transactions(it: Sides<'_>) -> Text {
         all @ [only] if are_same(&it.request.partitions, all) => numbered("at", only.number),
         all => after("in", it.offsets(all, "at")),
     };
-    joined(" ", ["open transaction".into(), it.optional(place)])
+    Text::joined(" ", ["open transaction".into(), it.optional(place)])
 }
 
 fn share_fetch(it: Sides<'_>) -> Text {
@@ -187,12 +187,12 @@ fn share_fetch(it: Sides<'_>) -> Text {
 
 /// `billing: orders-0, accept`
 fn share(it: Sides<'_>) -> Text {
-    it.about_group(joined(", ", [it.down_to(Detail::Terse, it.asked()), acknowledged(it)]))
+    it.about_group(Text::joined(", ", [it.down_to(Detail::Terse, it.asked()), acknowledged(it)]))
 }
 
 /// Each verb of a share consumer's request.
 fn acknowledged(it: Sides<'_>) -> Text {
     let closes = it.request.int("ShareSessionEpoch") == Some(FINAL_EPOCH);
     let types = sorted(it.request.texts(ACKNOWLEDGE_TYPES));
-    joined(", ", types.into_iter().chain([when(closes, "closes its session")]))
+    Text::joined(", ", types.into_iter().chain([when(closes, "closes its session")]))
 }

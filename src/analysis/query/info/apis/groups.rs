@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::{Entry, answers, asks};
 use crate::analysis::query::info::{
     digest::Digest,
-    phrases::{Detail, MAX_LISTED, Sides, after, joined, labelled, listed, numbered, or},
+    phrases::{Detail, MAX_LISTED, Sides, after, labelled, listed, numbered, or},
 };
 use crate::analysis::{history::groups::Workload, model::Text};
 use crate::protocol::event::counted;
@@ -54,7 +54,7 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
         }
         ApiKey::HEARTBEAT => asks(&["GroupId", "GenerationId"], group_and_generation),
         ApiKey::LEAVE_GROUP => asks(&["GroupId", "Members.Reason"], |it| {
-            joined(
+            Text::joined(
                 ": ",
                 [
                     Text::name(it.request.text("GroupId")),
@@ -127,20 +127,21 @@ fn find_coordinator(it: Sides<'_>) -> Text {
         "" | "group" => it.down_to(Detail::Brief, "group"),
         other => other.into(),
     };
-    joined(" ", [key_type, it.names("key", keys)])
+    Text::joined(" ", [key_type, it.names("key", keys)])
 }
 
 fn generation(it: Sides<'_>) -> Text {
     let n_members = it.response.len("Members").filter(|&n| n > 0);
     let leader = n_members.map(|n| format!("leader of {}", counted(n, "member")));
-    let details = joined(", ", [it.response.text("ProtocolName"), &leader.unwrap_or_default()]);
+    let details =
+        Text::joined(", ", [it.response.text("ProtocolName"), &leader.unwrap_or_default()]);
     let label = if it.abbreviates { "gen" } else { "generation" };
-    joined(", ", [numbered(label, it.response.int("GenerationId")), it.optional(details)])
+    Text::joined(", ", [numbered(label, it.response.int("GenerationId")), it.optional(details)])
 }
 
 fn group_and_generation(it: Sides<'_>) -> Text {
     let generation = numbered("generation", it.request.int("GenerationId"));
-    joined(", ", [it.group(), it.optional(generation)])
+    Text::joined(", ", [it.group(), it.optional(generation)])
 }
 
 /// An assignment of an unknown protocol has nothing to name.
@@ -156,8 +157,8 @@ fn assignment(it: Sides<'_>) -> Text {
         labelled("revoked connector", workload.revoked_connectors),
         labelled("revoked task", workload.revoked_tasks),
     ];
-    let tasks = or(joined(", ", tasks), "no tasks");
-    if partitions.is_empty() { tasks } else { joined(", ", [partitions, it.optional(tasks)]) }
+    let tasks = or(Text::joined(", ", tasks), "no tasks");
+    if partitions.is_empty() { tasks } else { Text::joined(", ", [partitions, it.optional(tasks)]) }
 }
 
 /// The partitions in the array at `path`; empty if that is null or absent.
@@ -170,8 +171,8 @@ fn assigned(it: Sides<'_>, message: &Digest, path: &str) -> Text {
 
 fn heartbeat(it: Sides<'_>) -> Text {
     match it.request.int("MemberEpoch") {
-        Some(0) => joined(" ", ["joins".into(), it.group()]),
-        Some(..0) => joined(" ", ["leaves".into(), it.group()]),
+        Some(0) => Text::joined(" ", ["joins".into(), it.group()]),
+        Some(..0) => Text::joined(" ", ["leaves".into(), it.group()]),
         _ => it.about_group(after("owns", assigned(it, it.request, "TopicPartitions"))),
     }
 }
@@ -186,7 +187,7 @@ fn with_epoch(it: Sides<'_>, news: Text) -> Text {
     if news.is_empty() && !it.abbreviates {
         epoch
     } else {
-        joined(", ", [it.down_to(Detail::Brief, epoch), news])
+        Text::joined(", ", [it.down_to(Detail::Brief, epoch), news])
     }
 }
 
@@ -204,10 +205,10 @@ fn streams_epoch(it: Sides<'_>) -> Text {
         None => Text::default(),
         Some(_) => {
             let active = or(tasks("task", "ActiveTasks"), "no active tasks");
-            joined(", ", [active, tasks("standby task", "StandbyTasks")])
+            Text::joined(", ", [active, tasks("standby task", "StandbyTasks")])
         }
     };
-    with_epoch(it, joined(", ", [tasks, listed(response.texts("Status.StatusCode"))]))
+    with_epoch(it, Text::joined(", ", [tasks, listed(response.texts("Status.StatusCode"))]))
 }
 
 /// A short line has either the offsets or the group, which the client id often repeats.
@@ -217,10 +218,11 @@ fn commit(it: Sides<'_>) -> Text {
         (Detail::Full, _) | (_, 0) => it.about_group(it.offsets(partitions, "at")),
         (_, ..=MAX_LISTED) if it.abbreviates => it.partitions(partitions),
         (_, ..=MAX_LISTED) => it.offsets(partitions, "at"),
-        (_, n) if it.abbreviates => it.name(it.request.text("GroupId")) + &*format!(" ({n})"),
-        (_, n) => {
-            joined(": ", [it.name(it.request.text("GroupId")), counted(n, "partition").into()])
-        }
+        (_, n) if it.abbreviates => it.name(it.request.text("GroupId")) + format!(" ({n})"),
+        (_, n) => Text::joined(
+            ": ",
+            [it.name(it.request.text("GroupId")), counted(n, "partition").into()],
+        ),
     }
 }
 
@@ -229,7 +231,7 @@ fn offset_fetch(it: Sides<'_>) -> Text {
     let groups = it.request.texts("GroupId").chain(it.request.texts("Groups.GroupId"));
     let is_answered = it.response.is_whole && !it.has_failed && !has_no_offsets(it.response);
     let asked = if is_answered { Text::default() } else { it.asked() };
-    joined(": ", [it.owners("group", groups), asked])
+    Text::joined(": ", [it.owners("group", groups), asked])
 }
 
 fn has_no_offsets(response: &Digest) -> bool {
@@ -243,7 +245,7 @@ fn committed(it: Sides<'_>) -> Text {
         _ if has_no_offsets(it.response) => "no offsets".into(),
         // The offsets of several groups would be mixed up.
         Some(2..) => it.partitions(partitions),
-        _ if n_without > 0 && partitions.len() > MAX_LISTED => joined(
+        _ if n_without > 0 && partitions.len() > MAX_LISTED => Text::joined(
             ", ",
             [it.partitions(partitions), it.optional(format!("{n_without} without offset"))],
         ),
@@ -252,7 +254,10 @@ fn committed(it: Sides<'_>) -> Text {
 }
 
 fn group_states(it: Sides<'_>) -> Text {
-    joined(", ", [states(it.response, "Groups.GroupState"), it.count("Groups.Members", "member")])
+    Text::joined(
+        ", ",
+        [states(it.response, "Groups.GroupState"), it.count("Groups.Members", "member")],
+    )
 }
 
 /// The state at `path`, or how many there are of each: `1 Empty, 2 Stable`.
@@ -261,6 +266,6 @@ pub(super) fn states(response: &Digest, path: &'static str) -> Text {
     response.texts(path).for_each(|state| *counts.entry(state).or_default() += 1);
     match counts.values().sum() {
         1_usize => listed(counts.into_keys()),
-        _ => joined(", ", counts.iter().map(|(state, n)| format!("{n} {state}"))),
+        _ => Text::joined(", ", counts.iter().map(|(state, n)| format!("{n} {state}"))),
     }
 }

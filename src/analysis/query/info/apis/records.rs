@@ -4,7 +4,7 @@ use super::{Entry, asks, names_subjects};
 use crate::analysis::model::Text;
 use crate::analysis::query::info::{
     digest::{Digest, Partition},
-    phrases::{Detail, Sides, amount, joined, labelled},
+    phrases::{Detail, Sides, amount, labelled},
     reader::Paths,
 };
 use crate::protocol::event::{Value, counted};
@@ -39,7 +39,7 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
 
 fn produce(it: Sides<'_>) -> Text {
     match it.request.partitions[..] {
-        [] => joined(": ", [it.asked(), records_of(it, &[], it.request)]),
+        [] => Text::joined(": ", [it.asked(), records_of(it, &[], it.request)]),
         _ => records_of(it, &it.request.partitions, it.request),
     }
 }
@@ -69,7 +69,7 @@ pub(super) fn records_of(it: Sides<'_>, partitions: &[Partition], message: &Dige
     } else {
         it.topics_of(partitions)
     };
-    joined(": ", [place, count.into()])
+    Text::joined(": ", [place, count.into()])
 }
 
 /// The leaders to which a refusal points (KIP-951). Their ids are at `paths`.
@@ -88,13 +88,17 @@ pub(super) fn new_leader(it: Sides<'_>, paths: Paths) -> Text {
     labelled("leader", paths.iter().flat_map(|path| response.ints(path)))
 }
 
-/// The partitions, and the time if it is the same for all.
+/// The partitions, and the time if it is the same for all. An offset says nothing without its topic,
+/// so the narrowest lines lose the time instead.
 fn list_offsets(it: Sides<'_>) -> Text {
+    if it.abbreviates || it.detail == Detail::Gist && !it.has_failed {
+        return Sides { detail: Detail::Terse, ..it }.asked();
+    }
     let mut times = it.request.partitions.iter().map(|partition| partition.number);
     let time = times.next().filter(|first| times.all(|other| other == *first)).flatten();
     let time = time.zip(it.request.number_node).map(|(time, node)| {
         let meaning = explain::meaning(&node, &Value::Int64(time), ClusterLookup::default());
         meaning.map_or_else(|| time.to_string(), String::from)
     });
-    joined(" ", [it.asked(), time.unwrap_or_default().into()])
+    Text::joined(" ", [it.asked(), time.unwrap_or_default().into()])
 }

@@ -1,7 +1,7 @@
 //! The APIs of logins, credentials and ACLs.
 
 use super::{Entry, admin::text, answers, asks};
-use crate::analysis::query::info::phrases::{Sides, after, joined, listed, when};
+use crate::analysis::query::info::phrases::{Sides, after, listed, when};
 use crate::analysis::{history::fields::Fields, model::Text};
 use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::schema::ApiKey;
@@ -114,23 +114,23 @@ fn acls(it: Sides<'_>, path: &str, fields: &[&str]) -> Vec<(Text, Text)> {
             [&["any"][..], &[], &["*"], &["any"], &["any"], &["any", "literal"], &[]].map(
                 |implied| values.next().filter(|it| !implied.contains(it)).unwrap_or_default(),
             );
-        let who = joined(" ", [Text::name(principal), after("from", host), operation.into()]);
+        let who = Text::joined(" ", [Text::name(principal), after("from", host), operation.into()]);
         let anyone = when(who.is_empty() && permission.is_empty(), "any ACL");
-        let what = joined(" ", [pattern.into(), resource.into(), Text::name(name)]);
-        (permission.into(), joined(" ", [who, anyone, after("on", what)]))
+        let what = Text::joined(" ", [pattern.into(), resource.into(), Text::name(name)]);
+        (permission.into(), Text::joined(" ", [who, anyone, after("on", what)]))
     };
     Vec::from_iter(it.request.rows(path).into_iter().map(acl))
 }
 
 fn items(acls: Vec<(Text, Text)>) -> Vec<Text> {
-    Vec::from_iter(acls.into_iter().map(|(permission, rest)| joined(" ", [permission, rest])))
+    Vec::from_iter(acls.into_iter().map(|(permission, rest)| Text::joined(" ", [permission, rest])))
 }
 
 fn alter_credentials(it: Sides<'_>) -> Text {
     let changes = [("delete", "Deletions"), ("set", "Upsertions")].map(|(verb, array)| {
         it.request.rows(array).into_iter().map(move |row| {
             let user = Text::name(text(row, "Name"));
-            (verb.into(), joined(" of ", [text(row, "Mechanism").into(), user]))
+            (verb.into(), Text::joined(" of ", [text(row, "Mechanism").into(), user]))
         })
     });
     it.changes("credential", changes.into_iter().flatten().collect())

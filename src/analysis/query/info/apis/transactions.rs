@@ -3,7 +3,7 @@
 use super::{Entry, answers, asks, groups::states, names_subjects};
 use crate::analysis::model::Text;
 use crate::analysis::query::info::phrases::{
-    Detail, Sides, after, joined, labelled, listed, numbered, when,
+    Detail, Sides, after, labelled, listed, numbered, when,
 };
 use crate::protocol::schema::ApiKey;
 
@@ -14,7 +14,7 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
                 &["ProducerId", "ProducerEpoch"],
                 |Sides { response, .. }| {
                     let id = numbered("producer", response.int("ProducerId"));
-                    joined(", ", [id, numbered("epoch", response.int("ProducerEpoch"))])
+                    Text::joined(", ", [id, numbered("epoch", response.int("ProducerEpoch"))])
                 },
             )
         }
@@ -30,11 +30,11 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
         }
         ApiKey::ADD_OFFSETS_TO_TXN => asks(&["TransactionalId", "GroupId"], |it| {
             let id = it.down_to(Detail::Brief, it.name(it.request.text("TransactionalId")));
-            joined(": ", [id, after("group", it.name(it.request.text("GroupId")))])
+            Text::joined(": ", [id, after("group", it.name(it.request.text("GroupId")))])
         }),
         ApiKey::END_TXN => asks(&["TransactionalId", "Committed"], |it| {
             let id = it.name(it.request.text("TransactionalId"));
-            joined(" ", [it.request.text("Committed").into(), id])
+            Text::joined(" ", [it.request.text("Committed").into(), id])
         }),
         ApiKey::WRITE_TXN_MARKERS => asks(
             &["Markers.TransactionResult", "Markers.ProducerId", "Markers.Topics.PartitionIndexes"],
@@ -67,11 +67,11 @@ fn add_partitions(it: Sides<'_>) -> Text {
     let ids = it.owners("id", ids.chain(request.texts("Transactions.TransactionalId")));
     let rows = request.rows("Transactions");
     let verifies = !rows.is_empty() && rows.iter().all(|row| row.flag("VerifyOnly") == Some(true));
-    joined(" ", [when(verifies, "verify"), joined(": ", [ids, it.asked()])])
+    Text::joined(" ", [when(verifies, "verify"), Text::joined(": ", [ids, it.asked()])])
 }
 
 fn write_markers(it: Sides<'_>) -> Text {
     let results = listed(it.request.texts("Markers.TransactionResult"));
     let producers = labelled("producer", it.request.ints("Markers.ProducerId"));
-    joined(": ", [joined(" for ", [results, it.optional(producers)]), it.asked()])
+    Text::joined(": ", [Text::joined(" for ", [results, it.optional(producers)]), it.asked()])
 }

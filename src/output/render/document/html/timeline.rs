@@ -115,7 +115,7 @@ impl Figures<'_> {
                     "<text class=\"mark{}\" x=\"{:.2}%\" y=\"45%\"><title>{}</title>{}</text>",
                     if mark.is_harmless { " harmless" } else { "" },
                     self.percent(cell),
-                    Markup(&wording::mark_text(mark)),
+                    Markup(wording::mark_text(mark).as_str()),
                     wording::mark_names(mark.kind).0,
                 );
                 self.link(&element, mark.n)?;

@@ -3,15 +3,15 @@
 use std::{io::Write, sync::Arc};
 
 use crate::analysis::model::{
-    RecordField as F, RecordRow, RecordValue, escape_unquoted, is_plain, timestamp,
+    RecordField as F, RecordRow, RecordValue, Text, escape_unquoted, is_plain, timestamp,
 };
 use crate::analysis::query::{ListColumn, RecordColumn};
 use crate::output::render::{
     list::{
         cells::push_joined,
-        table::{GAP, Spacing, has_names},
+        table::{GAP, Spacing},
     },
-    names::Names,
+    names::{ColumnContent, Names},
     text::{
         MAX_ALIGNED_WIDTH, push_integer, push_json, push_spaces, push_time_of_day, width_of,
         write_json,
@@ -26,15 +26,16 @@ const DROPPABLE_COLUMNS: [F; 5] = [F::Time, F::Batch, F::RecordTime, F::ClientId
 #[derive(Clone, Debug)]
 pub(crate) struct RecordTable {
     columns: Vec<RecordColumn>,
-    /// The widest cell measured in each column.
-    measured: Vec<usize>,
-    /// The same, fitted to the maximum width.
+    measured: Vec<ColumnContent>,
+    /// Fitted to the maximum width.
     widths: Vec<usize>,
     spacing: Spacing,
     /// False if the user chose the columns, and once they have been measured.
     may_drop: bool,
     omitted: Vec<String>,
     names: Arc<Names>,
+    /// The member that the rows are sorted by, whose column is never dropped.
+    pub(crate) sorted: Option<String>,
     /// Whether rows will follow that have not been measured, and may fill a column that is empty.
     pub(crate) has_unmeasured_rows: bool,
 }
@@ -48,15 +49,16 @@ impl RecordTable {
         max_width: Option<usize>,
     ) -> RecordTable {
         let heading = |column: &RecordColumn| width_of(column.heading().as_bytes());
-        let measured: Vec<usize> = columns.iter().map(heading).collect();
+        let widths: Vec<usize> = columns.iter().map(heading).collect();
         RecordTable {
             columns,
-            widths: measured.clone(),
-            measured,
+            measured: widths.iter().copied().map(ColumnContent::of_width).collect(),
+            widths,
             spacing: Spacing { max_width, gap: GAP },
             may_drop: !is_chosen,
             omitted: Vec::new(),
             names: Arc::default(),
+            sorted: None,
             has_unmeasured_rows: false,
         }
     }
@@ -78,10 +80,13 @@ impl RecordTable {
         for record in records.iter().map(OwnedRecord::as_record) {
             let row = RecordRow::new(&record);
             let columns = self.columns.iter().zip(&mut is_filled);
-            for (width, (column, is_filled)) in self.measured.iter_mut().zip(columns) {
+            for (content, (column, is_filled)) in self.measured.iter_mut().zip(columns) {
                 cell.clear();
                 push_cell(&mut cell, column, &row, max_width.is_some());
-                *width = width_of(&cell).min(widest).max(*width);
+                content.widest = width_of(&cell).min(widest).max(content.widest);
+                if let Some(name) = max_width.and_then(|_| name_cell(column, &row)) {
+                    content.add(&name);
+                }
                 *is_filled |= !cell.is_empty();
             }
         }
@@ -89,11 +94,12 @@ impl RecordTable {
             self.columns.remove(idx);
             self.measured.remove(idx);
         }
-        let droppable = DROPPABLE_COLUMNS.map(F::name);
+        let mut droppable = Vec::from(DROPPABLE_COLUMNS.map(F::name));
+        droppable.retain(|&member| may_drop && self.sorted.as_deref() != Some(member));
         self.widths = self.spacing.fit(
             &mut self.columns,
             &mut self.measured,
-            if may_drop { &droppable } else { &[] },
+            &droppable,
             &mut self.omitted,
             |column| column.is_time() || column.member() == F::Key.name(),
         );
@@ -105,30 +111,49 @@ impl RecordTable {
     }
 
     pub(super) fn head(&self, out: &mut Vec<u8>) {
-        self.line(out, |out, column| push_text(out, column.heading()));
+        self.line(out, |out, _, column| push_text(out, column.heading()));
     }
 
     pub(super) fn row(&self, out: &mut Vec<u8>, row: &RecordRow<'_>) {
         let is_fitted = self.spacing.max_width.is_some();
-        self.line(out, |out, column| push_cell(out, column, row, is_fitted));
+        self.line(out, |out, idx, column| {
+            let name = is_fitted.then(|| name_cell(column, row)).flatten();
+            match (name, self.measured.get(idx).zip(self.widths.get(idx))) {
+                (Some(name), Some((content, &width))) => {
+                    out.extend_from_slice(self.names.cell(&[name], content.room(width)).as_bytes());
+                }
+                _ => push_cell(out, column, row, is_fitted),
+            }
+        });
     }
 
     #[inline]
-    fn line(&self, out: &mut Vec<u8>, push: impl Fn(&mut Vec<u8>, &RecordColumn)) {
+    fn line(&self, out: &mut Vec<u8>, push: impl Fn(&mut Vec<u8>, usize, &RecordColumn)) {
         let start = out.len();
         for (idx, (column, &width)) in self.columns.iter().zip(&self.widths).enumerate() {
             let (from, is_last) = (out.len(), idx + 1 == self.columns.len());
-            push(out, column);
-            let is_fitted = self.spacing.max_width.is_some();
-            let names = (is_fitted && has_names(column.member())).then_some(&*self.names);
-            // Other text in the last column may use the rest of the line.
-            if !is_last || column.is_number() || names.is_some() {
-                self.spacing.align(out, from, column, width, is_last, names);
+            push(out, idx, column);
+            // Text in the last column may use the rest of the line.
+            if !is_last || column.is_number() {
+                self.spacing.align(out, from, column, width, is_last);
                 push_spaces(out, self.spacing.gap);
             }
         }
         self.spacing.end_line(out, start);
     }
+}
+
+/// The escaped cell of a column of names.
+fn name_cell(column: &RecordColumn, row: &RecordRow<'_>) -> Option<Text> {
+    let name = match column.field()? {
+        F::Topic => row.topic_text()?,
+        F::ClientId | F::Group | F::TransactionalId => match column.value(row) {
+            RecordValue::Text(name) => Text::name(&name),
+            _ => return None,
+        },
+        _ => return None,
+    };
+    Some(name.escaped(escape_unquoted))
 }
 
 #[inline]
@@ -158,7 +183,7 @@ fn push_cell(out: &mut Vec<u8>, column: &RecordColumn, row: &RecordRow<'_>, is_f
         },
         RecordValue::Time(nanos) if column.field() == Some(F::Time) => push_time_of_day(out, nanos),
         RecordValue::Text(_) if column.field() == Some(F::Topic) => {
-            push_text(out, &row.record.provenance.topic_label().unwrap_or_default());
+            push_text(out, &row.topic_text().unwrap_or_default());
         }
         value => push_value(out, value),
     }

@@ -48,7 +48,7 @@ pub(crate) fn cells(session: &Session, segment: &TcpSegment) -> [TableCell; 12] 
     };
     let mut window = plain(analysis.window.map(|window| window.size.into()));
     if is_unscaled(segment) {
-        window.text.push('*');
+        window.text += "*";
     }
     let mut labels: Vec<String> = analysis.flags.iter().map(|&flag| label(flag)).collect();
     labels.extend(
@@ -203,7 +203,7 @@ pub(crate) fn text(
     truncation: Truncation,
 ) -> fmt::Result {
     let mut rows = vec![COLUMNS.map(|column| column.title.to_owned())];
-    rows.extend(segments.iter().map(|it| cells(session, it).map(|cell| cell.text)));
+    rows.extend(segments.iter().map(|it| cells(session, it).map(|cell| cell.text.into())));
     let mut shown = Vec::new();
     for (idx, column) in COLUMNS.iter().enumerate() {
         let widths = rows.iter().skip(1).filter_map(|row| row.get(idx));

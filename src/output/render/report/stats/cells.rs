@@ -1,15 +1,10 @@
 //! The columns and cells of a table, which the CLI prints and the TUI draws and sorts.
 
+use crate::analysis::model::{Text, escape_str};
 use crate::protocol::event::{MILLISECOND, SECOND};
 
 /// The CLI, which cannot scroll, hides columns of at least this rank before it shortens any text.
 pub(super) const FIRST_OPTIONAL_RANK: u8 = 9;
-
-/// A longer name needs more than the minimum width of its column to be recognised.
-const MAX_SHORT_NAME_WIDTH: usize = 32;
-
-/// The width in which such a name is legible.
-const MIN_KEY_WIDTH: usize = 20;
 
 /// The definition of a column.
 #[derive(Clone, Copy, Debug)]
@@ -20,22 +15,6 @@ pub(crate) struct TableColumn {
     pub sizing: Sizing,
     /// Columns that do not fit are hidden, highest rank first. Text of rank 0 identifies the row.
     pub hide_rank: u8,
-}
-
-impl TableColumn {
-    /// Whether the column identifies its rows, and its `widest` cell is a long name.
-    pub(crate) fn is_long_key(self, widest: usize) -> bool {
-        let is_text = matches!(self.sizing, Sizing::Text { .. });
-        is_text && self.hide_rank == 0 && widest > MAX_SHORT_NAME_WIDTH
-    }
-
-    /// The cells of `available` that each long key gets before any other column does. `columns` come
-    /// with the widths of their widest cells.
-    pub(crate) fn key_width(columns: &[(TableColumn, usize)], available: usize) -> usize {
-        let keys = columns.iter().filter(|(column, widest)| column.is_long_key(*widest));
-        let share = available.saturating_sub(MAX_SHORT_NAME_WIDTH) / (2 + keys.count());
-        share.max(MIN_KEY_WIDTH)
-    }
 }
 
 /// How a column is aligned and how far it can shrink.
@@ -52,7 +31,7 @@ pub(crate) enum Sizing {
 /// A cell and its sort key.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TableCell {
-    pub text: String,
+    pub text: Text,
     pub tone: Tone,
     pub key: SortKey,
 }
@@ -92,12 +71,12 @@ pub(crate) enum SortKey {
 
 impl TableCell {
     /// A cell that sorts by its text.
-    pub(crate) fn text(text: impl Into<String>) -> TableCell {
+    pub(crate) fn text(text: impl Into<Text>) -> TableCell {
         TableCell { text: text.into(), ..TableCell::default() }
     }
 
     /// A cell that sorts by `value`.
-    pub(crate) fn number(text: impl Into<String>, value: impl TryInto<i64>) -> TableCell {
+    pub(crate) fn number(text: impl Into<Text>, value: impl TryInto<i64>) -> TableCell {
         TableCell {
             key: SortKey::Number(value.try_into().unwrap_or(i64::MAX)),
             ..TableCell::text(text)
@@ -132,11 +111,16 @@ pub(crate) const fn number_column(
 }
 
 /// A text cell that sorts last if it is empty.
-pub(crate) fn text(text: impl Into<String>) -> TableCell {
+pub(crate) fn text(text: impl Into<Text>) -> TableCell {
     match text.into() {
         text if text.is_empty() => TableCell::missing(),
         text => TableCell::text(text),
     }
+}
+
+/// The cell of a name from the wire.
+pub(crate) fn name(name: &str) -> TableCell {
+    text(Text::name(&escape_str(name)))
 }
 
 pub(crate) fn number<N: TryInto<i64> + ToString>(n: N) -> TableCell {

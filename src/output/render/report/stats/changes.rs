@@ -29,7 +29,7 @@ pub(crate) fn changes_table(history: &History<'_>, keep: ExchangeFilter<'_>) -> 
 }
 
 fn row(change: &Change) -> AccountRow {
-    let description = escape_unquoted(&change.to_string());
+    let description = change.text().escaped(escape_unquoted);
     AccountRow {
         id: format!("{} {description}", change.n),
         cells: vec![text(time_of_day(change.time)), number(change.n), text(description)],
@@ -41,8 +41,8 @@ fn row(change: &Change) -> AccountRow {
             "time": rfc3339(change.time),
             "exchange": change.n,
             "field": change.field,
-            "subject": change.subject.to_string(),
-            "message": change.kind.to_string(),
+            "subject": change.subject.text().as_str(),
+            "message": change.kind.text().as_str(),
         }),
     }
 }

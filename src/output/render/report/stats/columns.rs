@@ -2,14 +2,13 @@
 
 use super::{
     cells::{
-        TableCell, TableColumn, Tone, address_column, bytes, count, errors, number, number_column,
-        text_column,
+        TableCell, TableColumn, Tone, address_column, bytes, count, errors, name, number,
+        number_column, text, text_column,
     },
     date_time, latency,
 };
-use crate::analysis::model::escape_str;
-use crate::analysis::stats::{Attribution, By, Key, Quantiles, Row, Software, Tally};
-use crate::protocol::event::INFERRED_MARK;
+use crate::analysis::model::{Text, escape_str};
+use crate::analysis::stats::{Attribution, By, Key, Quantiles, Row, Software, Sort, Tally};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Entity;
@@ -45,42 +44,39 @@ pub(crate) fn entity_column(entity: Entity) -> TableColumn {
 }
 
 /// The escaped cells that identify a row.
-pub(crate) fn key_cells(row: &Row, attribution: Option<&Attribution>) -> Vec<String> {
-    let mark = if attribution.is_some_and(|of| of.is_inferred) { INFERRED_MARK } else { "" };
+pub(crate) fn key_cells(row: &Row, attribution: Option<&Attribution>) -> Vec<TableCell> {
+    let is_inferred = attribution.is_some_and(|of| of.is_inferred);
+    let topic = |name, suffix: &str| text(Text::topic(&escape_str(name), suffix, is_inferred));
+    let optional = |words: Option<String>| text(words.unwrap_or_default());
     match &row.key {
-        Key::Api { key, version } => vec![ApiKey(*key).to_string(), version.to_string()],
-        Key::SaslToken => vec!["SASL token".to_owned(), String::new()],
-        Key::Orphan => vec!["response".to_owned(), String::new()],
+        Key::Api { key, version } => {
+            vec![text(ApiKey(*key).to_string()), text(version.to_string())]
+        }
+        Key::SaslToken => vec![text("SASL token"), TableCell::missing()],
+        Key::Orphan => vec![text("response"), TableCell::missing()],
         Key::Client { client_id, software } => {
             let from = match (row.hosts.first(), row.hosts.len()) {
                 (Some(host), 1) => host.to_string(),
                 (_, n) => format!("{n} addresses"),
             };
-            let client_id = match client_id {
-                Some(client_id) => escape_str(client_id),
-                None => "(none)".to_owned(),
-            };
-            vec![client_id, software_text(software.as_ref()), from]
+            let client_id = client_id.as_deref().map_or_else(|| text("(none)"), name);
+            vec![client_id, text(software_text(software.as_ref())), text(from)]
         }
-        Key::Topic(topic) => vec![escape_str(topic) + mark],
-        Key::Partition(topic, partition) => {
-            vec![format!("{}-{partition}{mark}", escape_str(topic))]
-        }
+        Key::Topic(name) => vec![topic(name, "")],
+        Key::Partition(name, partition) => vec![topic(name, &format!("-{partition}"))],
         Key::Connection(n) => {
-            let (client, server) = match row.ends {
-                Some((client, server)) => (client.to_string(), server.to_string()),
-                None => Default::default(),
-            };
-            vec![n.to_string(), client, server]
+            let ends = row.ends.map(|(client, server)| (client.to_string(), server.to_string()));
+            let (client, server) = ends.unzip();
+            vec![text(n.to_string()), optional(client), optional(server)]
         }
         Key::Server(server) => {
-            vec![server.to_string(), row.node.map_or(String::new(), |node| node.to_string())]
+            vec![text(server.to_string()), optional(row.node.map(|node| node.to_string()))]
         }
         Key::Error { code, api } => vec![
-            ErrorCode(*code).to_string(),
-            api.map_or(String::new(), |api| ApiKey(api).to_string()),
+            text(ErrorCode(*code).to_string()),
+            optional(api.map(|api| ApiKey(api).to_string())),
         ],
-        Key::Time(start) => vec![date_time(*start)],
+        Key::Time(start) => vec![text(date_time(*start))],
     }
 }
 
@@ -162,8 +158,19 @@ impl<'a> Figures<'a> {
     }
 
     /// The columns that identify a row, then those of the figures, starting with the exchanges.
-    pub(crate) fn columns_after(mut key: Vec<TableColumn>) -> Vec<TableColumn> {
-        key.extend(FIGURES.map(|(column, _)| column));
+    /// Those that show the `sort` are never hidden.
+    pub(crate) fn columns_after(mut key: Vec<TableColumn>, sort: Option<Sort>) -> Vec<TableColumn> {
+        let sorted: &[&str] = match sort {
+            None => &[],
+            Some(Sort::Exchanges) => &["exchanges"],
+            Some(Sort::Bytes) => &["request B", "response B"],
+            Some(Sort::Latency) => &["p99"],
+            Some(Sort::Errors) => &["errors"],
+        };
+        key.extend(FIGURES.map(|(column, _)| TableColumn {
+            hide_rank: if sorted.contains(&column.title) { 0 } else { column.hide_rank },
+            ..column
+        }));
         key
     }
 

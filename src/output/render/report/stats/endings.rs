@@ -4,14 +4,13 @@ use serde_json::json;
 
 use super::{
     account::{AccountRow, AccountTable},
-    cells::{TableCell, Tone, address_column, number, number_column, text, text_column},
+    cells::{TableCell, Tone, address_column, name, number, number_column, text, text_column},
     duration, ms, rfc3339,
 };
 use crate::analysis::history::{
     ExchangeFilter,
     endings::{Endings, Outcome, Reason, TcpConnection},
 };
-use crate::analysis::model::escape_str;
 use crate::source::session::{Index, Session};
 
 /// Failed connections come first, and open ones last.
@@ -112,7 +111,7 @@ fn row(connection: &TcpConnection<'_>) -> AccountRow {
         }),
         cells: vec![
             number(connection.n),
-            text(client_id.map(escape_str).unwrap_or_default()),
+            name(client_id.unwrap_or_default()),
             text(info.client.to_string()),
             text(info.server.to_string()),
             outcome,

@@ -7,13 +7,12 @@ use std::{
 
 use super::{
     cells::{
-        TableCell, TableColumn, Tone, count, errors, number, number_column, text, text_column,
+        TableCell, TableColumn, Tone, count, errors, name, number, number_column, text, text_column,
     },
     groups::{TimelineStyle, timeline_text},
     text_table::write_table,
 };
 use crate::analysis::history::groups::{Group, GroupAnalysis, GroupEventKind, GroupKind, Trigger};
-use crate::analysis::model::escape_str;
 use crate::protocol::event::counted;
 use crate::protocol::schema::error_codes::REBALANCE_IN_PROGRESS;
 
@@ -86,7 +85,7 @@ impl Trouble {
     /// The row of `group`.
     pub(crate) fn cells(self, group: &Group) -> Vec<TableCell> {
         vec![
-            text(escape_str(&group.id)),
+            name(&group.id),
             text(group.kind.map_or("", GroupKind::name)),
             count(group.members.len() as u64),
             number(self.n_rebalances),

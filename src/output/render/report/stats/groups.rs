@@ -1,9 +1,6 @@
 //! Group membership timelines as text.
 
-use std::{
-    borrow::Cow,
-    fmt::{self, Write},
-};
+use std::fmt::{self, Write};
 
 use super::{
     Glyphs, duration,
@@ -17,12 +14,15 @@ use crate::analysis::history::groups::{
     Assigned, AssignmentTarget, Event, Group, GroupAnalysis, GroupEventKind, GroupKind, Member,
     Task, Workload,
 };
-use crate::analysis::model::{Truncation, escape_str};
+use crate::analysis::model::{Text, Truncation, escape_str};
 use crate::output::render::text::Palette;
-use crate::protocol::event::{Severity, counted, partition_list, ranges};
+use crate::protocol::event::{Severity, counted, ranges};
 
 /// Members listed for a group with a folded loop, in which each restart adds one.
 const MAX_FOLDED_MEMBERS: usize = 5;
+
+/// Topics listed for a subscription, unless the output is wide.
+const MAX_NAMED_TOPICS: usize = 5;
 
 /// How timelines are written.
 #[derive(Clone, Copy, Debug)]
@@ -38,12 +38,12 @@ pub(crate) struct TimelineStyle<'n> {
 
 impl TimelineStyle<'_> {
     /// On a terminal, a line of events has short names if it would wrap after `indent` cells.
-    fn shorten<'t>(self, text: &'t str, indent: usize) -> Cow<'t, str> {
+    fn shorten(self, text: &Text, indent: usize) -> String {
         match self.fit.width {
             LineWidth::Bound(columns) => {
                 self.fit.names.shorten(text, columns.saturating_sub(indent))
             }
-            LineWidth::Free(_) => text.into(),
+            LineWidth::Free(_) => text.to_string(),
         }
     }
 }
@@ -104,7 +104,7 @@ fn write_event(
         GroupEventKind::Began { .. } => palette.title(),
         _ => Palette::Plain.dim(),
     };
-    let member = event.member.map_or(String::new(), |at| name(analysis, at) + " ");
+    let member = event.member.map_or_else(Text::default, |at| name(analysis, at) + " ");
     let place = format!("{}  {:>n_width$}", time_of_day(event.time), event.n);
     let text = member + &event_text(analysis, event);
     let text = timeline_style.shorten(&text, place.len() + 4);
@@ -114,8 +114,8 @@ fn write_event(
     {
         let indent = " ".repeat(place.len() + 6);
         let exchange = rebalance.member.map(|_| format!(" (exchange {})", rebalance.n));
-        let cause = escape_str(&analysis.cause(rebalance));
-        let cause = format!("cause: {cause}{}", exchange.unwrap_or_default());
+        let cause = analysis.cause(rebalance).escaped(escape_str);
+        let cause = "cause: " + cause + exchange.unwrap_or_default();
         writeln!(out, "{indent}{}", timeline_style.shorten(&cause, indent.len()))?;
         if let Some(unowned) = rebalance.unowned.as_ref().filter(|all| !all.is_empty()) {
             writeln!(out, "{indent}{warning}no member owns {}{warning:#}", assigned(unowned))?;
@@ -124,8 +124,8 @@ fn write_event(
     Ok(())
 }
 
-fn name(analysis: &GroupAnalysis<'_>, member: usize) -> String {
-    escape_str(analysis.member_name(member))
+fn name(analysis: &GroupAnalysis<'_>, member: usize) -> Text {
+    analysis.member_name(member).escaped(escape_str)
 }
 
 pub(crate) fn summary(group: &Group) -> String {
@@ -185,66 +185,51 @@ fn member_text(member: &Member, truncation: Truncation) -> String {
         let timeout = duration(timeout.saturating_mul(1_000_000));
         parts.push(format!("session timeout {timeout}"));
     }
+    let limit = if truncation == Truncation::Wide { usize::MAX } else { MAX_NAMED_TOPICS };
+    let names = |names: &[Box<str>]| Text::list(limit, names.iter().map(|name| escape_str(name)));
     if !member.topics.is_empty() {
-        parts.push(format!("subscribes to {}", names(&member.topics, truncation)));
+        parts.push(format!("subscribes to {}", names(&member.topics)));
     }
     if !member.topic_patterns.is_empty() {
-        let patterns = names(&member.topic_patterns, truncation);
+        let patterns = names(&member.topic_patterns);
         parts.push(format!("subscribes to topics matching {patterns}"));
     }
     parts.join(", ")
 }
 
-/// Lists topics: the first few, or all with [`Truncation::Wide`].
-fn names(topics: &[Box<str>], truncation: Truncation) -> String {
-    const MAX_NAMED_TOPICS: usize = 5;
-    let limit = match truncation {
-        Truncation::Wide => usize::MAX,
-        _ => MAX_NAMED_TOPICS,
-    };
-    let names: Vec<String> = topics.iter().take(limit).map(|name| escape_str(name)).collect();
-    match topics.len() - names.len() {
-        0 => names.join(", "),
-        more => format!("{} and {more} more", names.join(", ")),
-    }
-}
-
-pub(crate) fn event_text(analysis: &GroupAnalysis<'_>, event: &Event) -> String {
+pub(crate) fn event_text(analysis: &GroupAnalysis<'_>, event: &Event) -> Text {
     let group = analysis.group;
     let epoch = epoch_term(group);
     let reason_suffix = |reason: &Option<Box<str>>| match reason {
         Some(reason) => format!(", reason: {}", escape_str(reason)),
         None => String::new(),
     };
+    let with_assignment = |start: String, assignment: Option<&[Assigned]>| {
+        let assignment = assignment.map(|it| " and is assigned " + assigned(it));
+        Text::from(start) + assignment.unwrap_or_default()
+    };
     match &event.what {
-        GroupEventKind::Named => "is assigned a member id to join with".to_owned(),
+        GroupEventKind::Named => "is assigned a member id to join with".into(),
         GroupEventKind::Asked { reason } => {
-            format!("requests to join{}; no response captured", reason_suffix(reason))
+            format!("requests to join{}; no response captured", reason_suffix(reason)).into()
         }
-        GroupEventKind::Waits => format!("has joined and is waiting for its first {epoch}"),
+        GroupEventKind::Waits => format!("has joined and is waiting for its first {epoch}").into(),
         GroupEventKind::Joined { epoch: number, is_leader, waited, reason, assignment } => {
             let leader = if *is_leader { " as leader" } else { "" };
-            let assigned = match assignment {
-                Some(assignment) => format!(" and is assigned {}", assigned(assignment)),
-                None => String::new(),
-            };
-            format!(
-                "joins {epoch} {number}{leader}{assigned}, {} after its request{}",
-                duration(*waited),
-                reason_suffix(reason)
-            )
+            with_assignment(format!("joins {epoch} {number}{leader}"), assignment.as_deref())
+                + format!(", {} after its request{}", duration(*waited), reason_suffix(reason))
         }
         GroupEventKind::Began { epoch: at } => epoch_start_text(analysis, *at),
         GroupEventKind::Assigned { epoch: number, assignment } => {
             let text = match (assignment.as_deref(), group.workload(event)) {
                 (partitions, Some(workload)) => workload_text(partitions, workload),
-                (Some(partitions), None) => format!("is assigned {}", assigned(partitions)),
-                (None, None) => "receives its assignment".to_owned(),
+                (Some(partitions), None) => "is assigned " + assigned(partitions),
+                (None, None) => "receives its assignment".into(),
             };
-            format!("{text} in {epoch} {number}")
+            text + format!(" in {epoch} {number}")
         }
         GroupEventKind::AssignedNothing { epoch: number } => {
-            format!("receives an empty assignment in {epoch} {number}")
+            format!("receives an empty assignment in {epoch} {number}").into()
         }
         GroupEventKind::Moved { from, to, assignment } => {
             let moved = match from {
@@ -252,74 +237,64 @@ pub(crate) fn event_text(analysis: &GroupAnalysis<'_>, event: &Event) -> String 
                 Some(from) => format!("moves from {epoch} {from} to {to}"),
                 None => format!("is in {epoch} {to}"),
             };
-            match assignment {
-                Some(assignment) => format!("{moved} and is assigned {}", assigned(assignment)),
-                None => moved,
-            }
+            with_assignment(moved, assignment.as_deref())
         }
-        GroupEventKind::Left { reason, comes_back } => match comes_back {
-            true => "leaves temporarily".to_owned(),
-            false => format!("leaves{}", reason_suffix(reason)),
-        },
+        GroupEventKind::Left { comes_back: true, .. } => "leaves temporarily".into(),
+        GroupEventKind::Left { reason, .. } => format!("leaves{}", reason_suffix(reason)).into(),
         GroupEventKind::Gone { since, timeout_ms } => {
-            dropout_text(group, event, *since, *timeout_ms)
+            dropout_text(group, event, *since, *timeout_ms).into()
         }
         GroupEventKind::Failed(failed) if event.member.is_some() => {
-            format!("receives {}", failure(failed))
+            format!("receives {}", failure(failed)).into()
         }
-        GroupEventKind::Failed(failed) => failure(failed),
+        GroupEventKind::Failed(failed) => failure(failed).into(),
     }
 }
 
 /// Describes an assignment of Connect or Streams, e.g. `is assigned logins-1; task 0_1`.
-fn workload_text(partitions: Option<&[Assigned]>, workload: &Workload) -> String {
+fn workload_text(partitions: Option<&[Assigned]>, workload: &Workload) -> Text {
     let list = |noun: &str, names: &[String]| match names {
-        [] => None,
-        [name] => Some(format!("{noun} {}", escape_str(name))),
-        _ => Some(format!("{noun}s {}", escape_str(&names.join(", ")))),
+        [] => Text::default(),
+        [name] => format!("{noun} {}", escape_str(name)).into(),
+        _ => format!("{noun}s {}", escape_str(&names.join(", "))).into(),
     };
-    let join = |lists: &[Option<String>]| {
-        lists.iter().filter_map(Option::as_deref).collect::<Vec<_>>().join("; ")
-    };
-    let given = join(&[
-        partitions.map(assigned),
+    let given = [
+        partitions.map(assigned).unwrap_or_default(),
         list("connector", &workload.connectors),
         list("task", &workload.tasks),
         list("standby task", &workload.standby_tasks),
-    ]);
-    let revoked = join(&[
-        list("connector", &workload.revoked_connectors),
-        list("task", &workload.revoked_tasks),
-    ]);
+    ];
+    let revoked =
+        [list("connector", &workload.revoked_connectors), list("task", &workload.revoked_tasks)];
+    let (given, revoked) = (Text::joined("; ", given), Text::joined("; ", revoked));
     match (given.as_str(), revoked.as_str()) {
-        ("", "") => "is assigned no new connectors or tasks".to_owned(),
-        (_, "") => format!("is assigned {given}"),
-        ("", _) => format!("must stop {revoked}"),
-        _ => format!("is assigned {given} and must stop {revoked}"),
+        ("", "") => "is assigned no new connectors or tasks".into(),
+        (_, "") => "is assigned " + given,
+        ("", _) => "must stop " + revoked,
+        _ => "is assigned " + given + " and must stop " + revoked,
     }
 }
 
-pub(crate) fn epoch_start_text(analysis: &GroupAnalysis<'_>, at: usize) -> String {
+pub(crate) fn epoch_start_text(analysis: &GroupAnalysis<'_>, at: usize) -> Text {
     let group = analysis.group;
     let Some(epoch) = group.epochs.get(at) else {
-        return String::new();
+        return Text::default();
     };
-    let mut text = format!("{} {} begins", epoch_term(group), epoch.number);
+    let mut text = Text::from(format!("{} {} begins", epoch_term(group), epoch.number));
     if group.kind == Some(GroupKind::Classic) && !epoch.members.is_empty() {
         let mut members = epoch.members.clone();
         members.sort_unstable();
-        let texts: Vec<String> = members.iter().map(|&at| name(analysis, at)).collect();
         let known = if epoch.is_complete { "" } else { " (possibly more)" };
-        let _ = write!(text, " with {}{known}", texts.join(", "));
+        text += " with " + Text::joined(", ", members.iter().map(|&at| name(analysis, at))) + known;
     }
     if let Some(leader) = epoch.leader {
-        let _ = write!(text, ", leader {}", name(analysis, leader));
+        text += ", leader " + name(analysis, leader);
     }
     if let Some(protocol) = &epoch.protocol {
-        let _ = write!(text, ", protocol {}", escape_str(protocol));
+        text += format!(", protocol {}", escape_str(protocol));
     }
     if let Some(took) = epoch.took() {
-        let _ = write!(text, ", all assigned {} after the first join request", duration(took));
+        text += format!(", all assigned {} after the first join request", duration(took));
     }
     text
 }
@@ -346,21 +321,23 @@ fn dropout_text(group: &Group, event: &Event, since: i64, timeout_ms: Option<i64
 }
 
 /// Formats an assignment, e.g. `orders 0-2,5; payments-1`.
-pub(crate) fn assigned(assignment: &[Assigned]) -> String {
+pub(crate) fn assigned(assignment: &[Assigned]) -> Text {
     let parts = assignment.iter().filter(|assigned| !assigned.partitions.is_empty());
-    let parts = Vec::from_iter(parts.map(|Assigned { of, partitions }| match of {
+    let parts = parts.map(|Assigned { of, partitions }| match of {
         AssignmentTarget::Topic(name) => {
-            escape_str(&partition_list(partitions.iter().map(|&index| (&**name, index))))
+            let partitions = partitions.iter().map(|&index| (&**name, index));
+            Text::joined("", Text::by_topic(partitions, |_| false))
         }
         AssignmentTarget::Subtopology { id, task } => {
             let task = match task {
                 Task::Active => String::new(),
                 task => format!(" ({})", task.name()),
             };
-            format!("subtopology {}{task} {}", escape_str(id), ranges(partitions.iter().copied()))
+            format!("subtopology {id}{task} {}", ranges(partitions.iter().copied())).into()
         }
-    }));
-    if parts.is_empty() { "no partitions".to_owned() } else { parts.join("; ") }
+    });
+    let text = Text::joined("; ", parts).escaped(escape_str);
+    if text.is_empty() { "no partitions".into() } else { text }
 }
 
 #[cfg(test)]
@@ -369,8 +346,9 @@ mod tests {
 
     #[test]
     fn truncates_topics_unless_wide() {
-        let topics: Vec<Box<str>> = ["a", "b", "c", "d", "e", "f"].map(Into::into).into();
-        assert_eq!(names(&topics, Truncation::Short), "a, b, c, d, e and 1 more");
-        assert_eq!(names(&topics, Truncation::Wide), "a, b, c, d, e, f");
+        let mut member = Member::default();
+        member.topics = ["a", "b", "c", "d", "e", "f"].map(Into::into).into();
+        assert!(member_text(&member, Truncation::Short).ends_with(" a, b, c, d, e and 1 more"));
+        assert!(member_text(&member, Truncation::Wide).ends_with(" a, b, c, d, e, f"));
     }
 }

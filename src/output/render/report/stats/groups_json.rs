@@ -19,7 +19,7 @@ pub fn group_json(group: &Group) -> Vec<Json> {
     let analysis = GroupAnalysis::of(group);
     let members = group.members.iter().enumerate();
     let members: Vec<Json> =
-        members.map(|(at, member)| member_json(member, analysis.member_name(at))).collect();
+        members.map(|(at, member)| member_json(member, &analysis.member_name(at))).collect();
     let epochs = group.epochs.iter().zip(&analysis.rebalances);
     let epochs: Vec<Json> =
         epochs.map(|(epoch, rebalance)| epoch_json(&analysis, epoch, rebalance)).collect();
@@ -86,7 +86,7 @@ fn epoch_json(analysis: &GroupAnalysis<'_>, epoch: &Epoch, rebalance: &Rebalance
             "trigger": rebalance.trigger.name(),
             "member_id": rebalance.member.and_then(member_id),
             "n": rebalance.n,
-            "text": analysis.cause(rebalance),
+            "text": analysis.cause(rebalance).as_str(),
         },
         "unowned": rebalance.unowned.as_deref().map(assignment_json),
         "in_loop": analysis.loops.iter().any(|range| range.contains(&rebalance.epoch)),

@@ -47,6 +47,7 @@ pub(crate) use tables::{entity_table_text, table_text};
 pub(crate) use text_table::Fit;
 pub use text_table::LineWidth;
 pub(crate) use topic_clients::topic_clients_table;
+pub(crate) use transactions::named_transactions_text;
 pub use transactions::transactions_text;
 pub use transactions_json::transactions_json;
 pub(crate) use waits::waits_table;

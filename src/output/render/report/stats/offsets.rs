@@ -14,9 +14,8 @@ use crate::analysis::history::{
     offsets::{Consumer, ConsumerProgress, Detail, Duplicate, Jump, Offsets, Position, Progress},
     topology::{TopicPartition, Topology},
 };
-use crate::analysis::model::escape_unquoted;
+use crate::analysis::model::{Text, escape_unquoted};
 use crate::output::render::text::time_of_day;
-use crate::protocol::event::INFERRED_MARK;
 use crate::source::session::{Index, Partition, Session};
 
 const COLUMNS: [TableColumn; 13] = [
@@ -131,18 +130,16 @@ fn row(
     let instance = offsets.reader.instance(partition.topic);
     let cluster_id = topology.cluster_ids.get(instance.cluster);
     let is_inferred = offsets.is_inferred(partition.topic);
-    let mut label = offsets.reader.label(partition);
+    let mut suffix = format!("-{}", partition.index);
     if let Some(id) = cluster_id.filter(|_| topology.cluster_ids.len() > 1) {
-        label += &format!(" in {id}");
+        suffix += &format!(" in {id}");
     }
     if instance.generation > 0 {
-        label += &format!(" (recreation {})", instance.generation);
+        suffix += &format!(" (recreation {})", instance.generation);
     }
-    if is_inferred {
-        label += INFERRED_MARK;
-    }
-    let label = escape_unquoted(&label);
-    let name = escape_unquoted(&consumer.map(ToString::to_string).unwrap_or_default());
+    let label = Text::topic(offsets.reader.topic(partition), &suffix, is_inferred);
+    let label = label.escaped(escape_unquoted);
+    let name = consumer.map(Consumer::text).unwrap_or_default().escaped(escape_unquoted);
     let optional = |n: Option<i64>| n.map_or_else(TableCell::missing, number);
     let range = |ends: Option<(Position, Position)>| match ends {
         Some((first, last)) => {

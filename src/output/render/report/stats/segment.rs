@@ -6,14 +6,14 @@ use serde_json::{Value as Json, json};
 
 use super::{
     cells::{
-        TableCell, TableColumn, bytes, count, errors, number, number_column, text, text_column,
+        TableCell, TableColumn, bytes, count, errors, name, number, number_column, text,
+        text_column,
     },
     date_time, duration,
     headline::with_unit,
     rfc3339,
     text_table::{Fit, write_table},
 };
-use crate::analysis::model::escape_str;
 use crate::analysis::stats::SegmentStats;
 use crate::output::render::{list::codec_name, text::Palette};
 use crate::protocol::event::counted;
@@ -53,7 +53,7 @@ pub(crate) fn partition_cells(partition: &Partition, stats: &SegmentStats) -> Ve
     let offsets = |(first, last)| TableCell::number(format!("{first}-{last}"), first);
     let latest = |(_, last)| TableCell::number(date_time(nanos(last)), last);
     vec![
-        text(escape_str(&partition.label())),
+        name(&partition.label()),
         number(partition.files.len()),
         count(stats.batches),
         count(stats.records),

@@ -3,12 +3,11 @@
 use std::fmt::{self, Write};
 
 use super::{
-    cells::text,
+    cells::name,
     chart::{self, Glyphs, chart},
     columns::{Figures, entity_column, key_cells, key_columns},
     text_table::{Fit, LineWidth, write_table},
 };
-use crate::analysis::model::escape_str;
 use crate::analysis::stats::{Attributions, By, EntityTable, Table};
 use crate::output::render::text::{Palette, wrap};
 
@@ -59,10 +58,9 @@ pub(crate) fn table_text(
     let visible = table.rows.iter().take(shown);
     let visible = visible.map(|row| (row, attributions.get(&row.key)));
     let rows = visible.clone().map(|(row, attribution)| {
-        let key = key_cells(row, attribution).into_iter().map(text).collect();
-        Figures::of_row(table.by, row, attribution).cells_after(key)
+        Figures::of_row(table.by, row, attribution).cells_after(key_cells(row, attribution))
     });
-    let columns = Figures::columns_after(key_columns(table.by));
+    let columns = Figures::columns_after(key_columns(table.by), fit.sort);
     write_table(out, &columns, rows, fit, palette)?;
     if shown < table.rows.len() {
         writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
@@ -87,10 +85,9 @@ pub(crate) fn entity_table_text(
     let shown = row_limit.of(table.rows.len());
     let visible = table.rows.iter().take(shown);
     let rows = visible.clone().map(|row| {
-        let key = vec![text(escape_str(&row.id))];
-        Figures::of_entity(&row.tally, row.shared_exchanges).cells_after(key)
+        Figures::of_entity(&row.tally, row.shared_exchanges).cells_after(vec![name(&row.id)])
     });
-    let columns = Figures::columns_after(vec![key]);
+    let columns = Figures::columns_after(vec![key], fit.sort);
     write_table(out, &columns, rows, fit, palette)?;
     if shown < table.rows.len() {
         writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;

@@ -1,12 +1,13 @@
-//! A text table that sizes its columns to their content and omits empty ones.
+//! A table that sizes its columns to their content and omits empty ones.
 
 use std::fmt::{self, Write};
 
 use unicode_width::UnicodeWidthStr;
 
 use super::cells::{FIRST_OPTIONAL_RANK, Sizing, TableCell, TableColumn};
+use crate::analysis::stats::Sort;
 use crate::output::render::{
-    names::Names,
+    names::{CellRoom, ColumnContent, Names},
     text::{ColumnWidth, MAX_ALIGNED_WIDTH, Palette, fit_columns, wrap},
 };
 
@@ -33,6 +34,8 @@ impl LineWidth {
 pub(crate) struct Fit<'n> {
     pub(crate) width: LineWidth,
     pub(crate) names: &'n Names,
+    /// The order that the user chose, whose columns are never hidden.
+    pub(crate) sort: Option<Sort>,
 }
 
 impl Fit<'_> {
@@ -40,7 +43,7 @@ impl Fit<'_> {
     pub(crate) const UNLIMITED: Fit<'static> = Fit::without_names(LineWidth::Free(0));
 
     pub(crate) const fn without_names(width: LineWidth) -> Fit<'static> {
-        Fit { width, names: Names::NONE }
+        Fit { width, names: Names::NONE, sort: None }
     }
 }
 
@@ -76,14 +79,21 @@ pub(super) fn write_table(
     lines.iter().flatten().try_for_each(|line| writeln!(out, "  {dim}{line}{dim:#}"))
 }
 
-/// Each column with the width of its widest cell.
-#[derive(Debug)]
-pub(crate) struct TextTable(Vec<(TableColumn, usize)>);
+/// The columns of a table and what they contain. The commands and the TUI lay it out alike.
+#[derive(Clone, Debug)]
+pub(crate) struct TextTable(Vec<(TableColumn, ColumnContent)>);
 
-/// The columns of a [`TextTable`] for one width.
+/// A column that is shown.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Slot {
+    pub(crate) idx: usize,
+    pub(crate) column: TableColumn,
+    pub(crate) room: CellRoom,
+}
+
+/// The columns of a [`TextTable`] in printed lines.
 pub(crate) struct TextLayout {
-    /// The index, sizing and width of each column that is shown.
-    shown: Vec<(usize, Sizing, usize)>,
+    shown: Vec<Slot>,
     /// The columns that did not fit, although they are not optional.
     hidden: Vec<TableColumn>,
     is_fitted: bool,
@@ -91,58 +101,100 @@ pub(crate) struct TextLayout {
 
 impl TextTable {
     pub(crate) fn measured(columns: &[TableColumn], rows: &[Vec<TableCell>]) -> TextTable {
-        let measured = columns.iter().enumerate().map(|(idx, &column)| {
-            let cells = rows.iter().filter_map(|row| row.get(idx));
-            (column, cells.map(|cell| cell.text.width()).max().unwrap_or(0))
-        });
-        TextTable(measured.collect())
+        let mut table =
+            TextTable(columns.iter().map(|&it| (it, ColumnContent::default())).collect());
+        rows.iter().for_each(|row| table.measure(row));
+        table
+    }
+
+    /// Widens the columns for a row.
+    pub(crate) fn measure(&mut self, row: &[TableCell]) {
+        self.0.iter_mut().zip(row).for_each(|((_, content), cell)| content.add(&cell.text));
     }
 
     pub(crate) fn titles(&self) -> Vec<TableCell> {
         Vec::from_iter(self.0.iter().map(|(column, _)| TableCell::text(column.title)))
     }
 
-    /// Fits the columns into the `available` cells, if given. Optional columns are hidden before
-    /// any text is shortened, and the others only if the line would overflow.
+    /// The columns that have content, with their indexes.
+    pub(crate) fn filled(&self) -> impl Iterator<Item = (usize, TableColumn, &ColumnContent)> {
+        let columns = self.0.iter().enumerate().filter(|(_, (_, content))| content.widest > 0);
+        columns.map(|(idx, (column, content))| (idx, *column, content))
+    }
+
+    /// Fits columns into `available` cells, `gap` cells apart. `wanted` gets the index of a column,
+    /// the column and its widest cell, and returns `None` to leave it out.
+    pub(crate) fn slots(
+        &self,
+        gap: usize,
+        available: usize,
+        wanted: impl Fn(usize, TableColumn, usize) -> Option<ColumnWidth>,
+    ) -> Vec<Slot> {
+        let is_key = |column: TableColumn, content: &ColumnContent| {
+            column.hide_rank == 0 && content.has_long_names()
+        };
+        let n_keys = self.filled().filter(|&(_, column, content)| is_key(column, content)).count();
+        let columns = self.filled().filter_map(|(idx, column, content)| {
+            let mut width = wanted(idx, column, content.widest)?;
+            if is_key(column, content) {
+                width.min = width.min.max(content.name_width(available, n_keys).min(width.full));
+            }
+            Some(((idx, column, content), width))
+        });
+        let (columns, widths): (Vec<_>, Vec<_>) = columns.unzip();
+        let slots = fit_columns(&widths, gap, available).into_iter().filter_map(|(nth, width)| {
+            let &(idx, column, content) = columns.get(nth)?;
+            Some(Slot { idx, column, room: content.room(width) })
+        });
+        slots.collect()
+    }
+
+    /// The layout for lines of `available` cells, if given. Optional columns are hidden before any
+    /// text is shortened, and the others only if the line would overflow.
     pub(crate) fn layout(&self, available: Option<usize>) -> TextLayout {
-        let filled =
-            Vec::from_iter(self.0.iter().enumerate().filter(|(_, (_, widest))| *widest > 0));
-        let key_width = TableColumn::key_width(&self.0, available.unwrap_or(0));
-        let widths = filled.iter().map(|&(_, &(column, widest))| {
-            let max = available.map_or(MAX_ALIGNED_WIDTH, |_| usize::MAX);
-            let full = widest.min(max).max(column.title.len());
-            let min = match column.sizing {
-                _ if column.is_long_key(widest) => key_width,
-                Sizing::Text { .. } => MIN_TEXT_WIDTH.max(column.title.len()),
+        let max_width = available.map_or(MAX_ALIGNED_WIDTH, |_| usize::MAX);
+        let shown = self.slots(GAP.len(), available.unwrap_or(usize::MAX), |_, column, widest| {
+            let TableColumn { title, sizing, hide_rank, .. } = column;
+            let full = widest.min(max_width).max(title.len());
+            let min = match sizing {
+                Sizing::Text { .. } => MIN_TEXT_WIDTH.max(title.len()).min(full),
                 Sizing::Number | Sizing::Address => full,
             };
-            let is_optional = column.hide_rank >= FIRST_OPTIONAL_RANK;
-            let TableColumn { hide_rank, .. } = column;
-            ColumnWidth { min: full.min(min), preferred: full, full, hide_rank, is_optional }
+            let is_optional = hide_rank >= FIRST_OPTIONAL_RANK;
+            Some(ColumnWidth { min, preferred: full, full, hide_rank, is_optional })
         });
-        let widths = Vec::from_iter(widths);
-        let mut fitted = fit_columns(&widths, GAP.len(), available.unwrap_or(usize::MAX));
-        let (mut shown, mut hidden) = (Vec::new(), Vec::new());
-        for (nth, &(idx, &(column, _))) in filled.iter().enumerate() {
-            match fitted.iter().position(|&(other, _)| other == nth) {
-                Some(position) => shown.push((idx, column.sizing, fitted.remove(position).1)),
-                None => hidden.extend((column.hide_rank < FIRST_OPTIONAL_RANK).then_some(column)),
-            }
-        }
+        let hidden = self.filled().filter(|&(idx, column, _)| {
+            column.hide_rank < FIRST_OPTIONAL_RANK && shown.iter().all(|slot| slot.idx != idx)
+        });
+        let hidden = Vec::from_iter(hidden.map(|(_, column, _)| column));
         TextLayout { shown, hidden, is_fitted: available.is_some() }
+    }
+}
+
+impl Slot {
+    pub(crate) fn text(&self, cell: &TableCell, names: &Names) -> String {
+        names.cell(std::slice::from_ref(&cell.text), self.room)
+    }
+
+    /// The blank cells before `text`. Numbers are right-aligned.
+    pub(crate) fn indent(&self, text: &str) -> usize {
+        match self.column.sizing {
+            Sizing::Number => self.room.width.saturating_sub(text.width()),
+            Sizing::Text { .. } | Sizing::Address => 0,
+        }
     }
 }
 
 impl TextLayout {
     pub(crate) fn line(&self, cells: &[TableCell], names: &Names) -> String {
-        let padded = self.shown.iter().map(|&(idx, sizing, width)| {
-            let text = cells.get(idx).map_or("", |cell| cell.text.as_str());
-            let text = if self.is_fitted { names.fit(text, width) } else { text.into() };
-            let pad = " ".repeat(width.saturating_sub(text.width()));
-            match sizing {
-                Sizing::Number => format!("{pad}{text}"),
-                Sizing::Text { .. } | Sizing::Address => format!("{text}{pad}"),
-            }
+        let padded = self.shown.iter().map(|slot| {
+            let text = match cells.get(slot.idx) {
+                Some(cell) if self.is_fitted => slot.text(cell, names),
+                cell => cell.map(|cell| cell.text.to_string()).unwrap_or_default(),
+            };
+            let before = slot.indent(&text);
+            let after = slot.room.width.saturating_sub(before + text.width());
+            format!("{:before$}{text}{:after$}", "", "")
         });
         Vec::from_iter(padded).join(GAP).trim_end().to_owned()
     }

@@ -9,9 +9,9 @@ use super::{
     },
 };
 use crate::analysis::history::ExchangeFilter;
-use crate::analysis::model::escape_unquoted;
+use crate::analysis::model::{Text, escape_unquoted};
 use crate::analysis::stats::{ClientRole, topic_clients};
-use crate::protocol::event::{INFERRED_MARK, SECOND};
+use crate::protocol::event::SECOND;
 use crate::source::session::{Index, Session};
 
 const COLUMNS: [TableColumn; 11] = [
@@ -70,18 +70,17 @@ pub(crate) fn clients_table(
         let codecs = Vec::from_iter(usage.codecs);
         let rate = |n: f64| seconds.map(|seconds| (n / seconds * 10.0).round() / 10.0);
         let (records_rate, bytes_rate) = (rate(usage.records as f64), rate(usage.bytes as f64));
-        let mark = if usage.is_inferred { INFERRED_MARK } else { "" };
         let names = [
-            &format!("{topic}{mark}"),
-            role,
-            host.as_deref().unwrap_or_default(),
-            client.id,
-            &software.join(", "),
-            group.as_deref().unwrap_or_default(),
-            &Vec::from_iter(acks).join(", "),
-            &codecs.join(", "),
+            Text::topic(&topic, "", usage.is_inferred),
+            role.into(),
+            host.as_deref().unwrap_or_default().into(),
+            Text::name(client.id),
+            Text::joined(", ", &software),
+            Text::name(group.as_deref().unwrap_or_default()),
+            Text::joined(", ", acks),
+            codecs.join(", ").into(),
         ]
-        .map(|name| text(escape_unquoted(name)));
+        .map(|name| text(name.escaped(escape_unquoted)));
         let figures = [
             number(usage.records),
             records_rate.map_or_else(TableCell::missing, |rate| {

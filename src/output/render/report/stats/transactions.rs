@@ -10,10 +10,11 @@ use crate::analysis::history::transactions::{
     Event, Fault, FaultKind, Outcome, Producer, Transaction, TransactionEventKind as What,
     Transactional, Transactions,
 };
-use crate::analysis::model::escape_str;
+use crate::analysis::model::{Text, escape_str};
 use crate::output::render::text::Palette;
-use crate::protocol::event::{Severity, counted, partition_list};
+use crate::protocol::event::{Severity, counted};
 use crate::protocol::explain::ErrorCode;
+use crate::source::session::Index;
 
 /// Topic-partition pairs.
 pub(super) type Partitions = BTreeSet<(Box<str>, i32)>;
@@ -26,11 +27,23 @@ pub fn transactions_text(
     glyphs: Glyphs,
     row_limit: RowLimit,
 ) -> fmt::Result {
+    named_transactions_text(out, found, None, palette, glyphs, row_limit)
+}
+
+/// Like [`transactions_text`], with the names that the `index` has inferred for topic ids.
+pub(crate) fn named_transactions_text(
+    out: &mut impl Write,
+    found: &Transactions,
+    index: Option<&Index>,
+    palette: Palette,
+    glyphs: Glyphs,
+    row_limit: RowLimit,
+) -> fmt::Result {
     for (nth, id) in found.ids.iter().enumerate() {
         if nth > 0 {
             writeln!(out)?;
         }
-        timeline(out, id, palette, glyphs, row_limit)?;
+        timeline(out, id, index, palette, glyphs, row_limit)?;
     }
     // A transactional producer is listed separately only if its sequences have faults.
     let shown = found
@@ -41,7 +54,7 @@ pub fn transactions_text(
         if nth > 0 || !found.ids.is_empty() {
             writeln!(out)?;
         }
-        sequences(out, producer, palette, glyphs, row_limit)?;
+        sequences(out, producer, index, palette, glyphs, row_limit)?;
     }
     Ok(())
 }
@@ -49,6 +62,7 @@ pub fn transactions_text(
 fn timeline(
     out: &mut impl Write,
     id: &Transactional,
+    index: Option<&Index>,
     palette: Palette,
     glyphs: Glyphs,
     row_limit: RowLimit,
@@ -74,7 +88,7 @@ fn timeline(
             "  transaction {}  {style}{}{style:#}{}",
             at + 1,
             transaction.outcome.name(),
-            transaction_details(id, transaction)
+            transaction_details(id, transaction, index)
         )?;
     }
     let n_width = id.events.iter().map(|event| event.n).max();
@@ -95,7 +109,7 @@ fn timeline(
             "  {dim}{}  {:>n_width$}{dim:#}  {of}{style}{}{style:#}",
             time_of_day(event.time),
             event.n,
-            event_text(event)
+            event_text(event, index)
         )?;
     }
     write_omitted(out, glyphs, id.events.len() - shown)
@@ -114,7 +128,11 @@ fn write_omitted(out: &mut impl Write, glyphs: Glyphs, more: usize) -> fmt::Resu
     }
 }
 
-pub(crate) fn transaction_details(id: &Transactional, transaction: &Transaction) -> String {
+pub(crate) fn transaction_details(
+    id: &Transactional,
+    transaction: &Transaction,
+    index: Option<&Index>,
+) -> String {
     let mut text = String::new();
     if transaction.outcome == Outcome::Unknown {
         text.push_str(" (its end may not have been captured)");
@@ -141,7 +159,7 @@ pub(crate) fn transaction_details(id: &Transactional, transaction: &Transaction)
         );
     }
     if !transaction.partitions.is_empty() {
-        let _ = write!(text, ", {}", partitions(&transaction.partitions));
+        let _ = write!(text, ", {}", partitions(&transaction.partitions, index));
     }
     for group in &transaction.groups {
         let _ = write!(text, ", offsets of group {}", escape_str(group));
@@ -150,41 +168,38 @@ pub(crate) fn transaction_details(id: &Transactional, transaction: &Transaction)
     text
 }
 
-pub(crate) fn event_text(event: &Event) -> String {
+pub(crate) fn event_text(event: &Event, index: Option<&Index>) -> Text {
+    let partitions = |found| partitions(found, index);
+    let group = |id| Text::named("group", &escape_str(id));
     match &event.what {
         What::Initialised { producer_id, epoch } => {
-            format!("initialised: producer {producer_id}, epoch {epoch}")
+            format!("initialised: producer {producer_id}, epoch {epoch}").into()
         }
-        What::Partitions(found) => format!("adds {}", partitions(found)),
-        What::Group(group) => format!("adds the offsets of group {}", escape_str(group)),
-        What::Offsets { group, partitions: found } => {
-            format!("commits offsets of group {} for {}", escape_str(group), partitions(found))
+        What::Partitions(found) => "adds " + partitions(found),
+        What::Group(id) => "adds the offsets of " + group(id),
+        What::Offsets { group: id, partitions: found } => {
+            "commits offsets of " + group(id) + " for " + partitions(found)
         }
         What::Produced { partitions: found, records, requests, last_time, .. } => {
-            let mut text =
-                format!("writes {} to {}", counted(*records, "record"), partitions(found));
+            let mut text = Text::from("writes ") + counted(*records, "record");
+            text += " to " + partitions(found);
             if *requests > 1 {
-                let until = time_of_day(*last_time);
-                let _ = write!(text, ", in {requests} requests until {until}");
+                text += format!(", in {requests} requests until {}", time_of_day(*last_time));
             }
             text
         }
-        What::Ended { commits, is_answered } => {
-            let what = if *commits { "COMMIT" } else { "ABORT" };
-            match is_answered {
-                true => format!("ends with {what}"),
-                false => format!("requests {what}; no response captured"),
-            }
+        What::Ended { commits, is_answered: true } => Text::from("ends with ") + marker(*commits),
+        What::Ended { commits, .. } => {
+            format!("requests {}; no response captured", marker(*commits)).into()
         }
         What::MarkersWritten { commits, partitions: found } => {
-            format!("{} markers for {}", marker(*commits), partitions(found))
+            Text::from(marker(*commits)) + " markers for " + partitions(found)
         }
-        What::MarkerFetched { commits, topic, partition, offset } => format!(
-            "{} marker fetched from {} at offset {offset}",
-            marker(*commits),
-            partition_text(topic, *partition)
-        ),
-        What::Failed(failed) => failure(failed),
+        What::MarkerFetched { commits, topic, partition, offset } => {
+            let start = Text::from(marker(*commits)) + " marker fetched from ";
+            start + partition_text(topic, *partition, index) + format!(" at offset {offset}")
+        }
+        What::Failed(failed) => failure(failed).into(),
     }
 }
 
@@ -192,17 +207,21 @@ fn marker(commits: bool) -> &'static str {
     if commits { "COMMIT" } else { "ABORT" }
 }
 
-fn partition_text(topic: &str, index: i32) -> String {
-    escape_str(&partition_list([(topic, index)]))
+fn partition_text(topic: &str, partition: i32, index: Option<&Index>) -> Text {
+    partitions(&[(topic.into(), partition)].into(), index)
 }
 
-/// Formats partitions, e.g. `orders 0-2; payments-1`.
-pub(crate) fn partitions(found: &Partitions) -> String {
+/// Formats partitions, e.g. `orders 0-2; payments-1`. A topic that they have by both its id and its
+/// inferred name becomes one.
+pub(crate) fn partitions(found: &Partitions, index: Option<&Index>) -> Text {
     if found.is_empty() {
-        "no partitions".to_owned()
-    } else {
-        escape_str(&partition_list(found.iter().map(|(topic, idx)| (&**topic, *idx))))
+        return "no partitions".into();
     }
+    let inferred = found.iter().map(|(topic, _)| index?.inferred_name(topic));
+    let named = found.iter().zip(inferred.clone());
+    let named = named.map(|((topic, partition), name)| (name.unwrap_or(topic), *partition));
+    let inferred = BTreeSet::from_iter(inferred.flatten());
+    Text::joined("; ", Text::by_topic(named, |name| inferred.contains(name))).escaped(escape_str)
 }
 
 /// The summary line of a producer.
@@ -230,6 +249,7 @@ pub(crate) fn heading(producer: &Producer) -> String {
 fn sequences(
     out: &mut impl Write,
     producer: &Producer,
+    index: Option<&Index>,
     palette: Palette,
     glyphs: Glyphs,
     row_limit: RowLimit,
@@ -241,7 +261,7 @@ fn sequences(
         writeln!(
             out,
             "  {}  epoch {}, sequence {} to {}, {} in {}",
-            partition_text(&sequence.topic, sequence.partition),
+            partition_text(&sequence.topic, sequence.partition, index),
             sequence.epoch,
             sequence.first,
             sequence.last,
@@ -261,22 +281,22 @@ fn sequences(
             "  {dim}{}  {}{dim:#}  {style}{}{style:#}",
             time_of_day(fault.time),
             fault.n,
-            fault_text(fault)
+            fault_text(fault, index)
         )?;
     }
     write_omitted(out, glyphs, producer.faults.len() - shown)
 }
 
-pub(crate) fn fault_text(fault: &Fault) -> String {
-    let partition = partition_text(&fault.topic, fault.partition);
-    match fault.trouble {
+pub(crate) fn fault_text(fault: &Fault, index: Option<&Index>) -> Text {
+    let what = match fault.trouble {
         FaultKind::Gap { expected, found } => format!(
-            "{partition}: sequence continues at {found}, expected {expected}; batches were rejected, not \
+            "sequence continues at {found}, expected {expected}; batches were rejected, not \
              sent or not captured"
         ),
         FaultKind::Again { first, last } => {
-            format!("{partition}: sequence {first} to {last} is used again")
+            format!("sequence {first} to {last} is used again")
         }
-        FaultKind::Refused { code } => format!("{partition}: {}", ErrorCode(code)),
-    }
+        FaultKind::Refused { code } => ErrorCode(code).to_string(),
+    };
+    partition_text(&fault.topic, fault.partition, index) + ": " + what
 }

@@ -13,7 +13,7 @@ pub(crate) use super::{
     latency,
     offsets::topic_offsets_table,
     segment::{PARTITION_COLUMNS, codecs, partition_cells, segment_lines},
-    text_table::TextTable,
+    text_table::{Slot, TextTable},
     topic_clients::clients_table,
     transactions::{
         clients, event_text as transaction_event, fault_text, heading as producer_summary,

@@ -14,7 +14,7 @@ use crate::analysis::check::{
         incident::Incident,
         kind::{Impact, IncidentKind},
         network::connections::{TcpConnection, outcome, scope_of},
-        phrases::list,
+        phrases::{list, list_of},
         traffic::{ClientKey, Traffic},
     },
 };
@@ -206,9 +206,9 @@ fn incident<'a>(
     }
     let name = |&client: &ClientKey<'a>| match client.address {
         Some(host) if client.id.is_empty() && progress.stage(client) > Stage::Unanswered => {
-            format!("one of the clients at {host}")
+            format!("one of the clients at {host}").into()
         }
-        _ => client.to_string(),
+        _ => client.text(),
     };
     let are_most =
         |is_counted: fn(&TcpConnection<'_>) -> bool| 2 * count(failed, is_counted) > failed.len();
@@ -280,7 +280,7 @@ fn incident<'a>(
         explained_connections: failed.iter().chain(relayed).map(|it| it.n).collect(),
         ..Incident::new(
             IncidentKind::NoProgress,
-            list(clients.iter().map(name)),
+            list_of(clients.iter().map(name)),
             evidence.collect(),
         )
     })

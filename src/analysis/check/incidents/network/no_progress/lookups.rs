@@ -123,6 +123,6 @@ fn incident(
         ],
         impact: Impact::Waste,
         absences: vec![Absence { period, client: Some(host), server: None }],
-        ..Incident::new(IncidentKind::NoProgress, client.to_string(), evidence.collect())
+        ..Incident::new(IncidentKind::NoProgress, client.text(), evidence.collect())
     })
 }

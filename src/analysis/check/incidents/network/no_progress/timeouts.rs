@@ -151,6 +151,6 @@ fn incident(
         scope: traffic.scope(all.iter().map(|it| &it.request)),
         figures,
         periods: all.iter().map(|it| it.wait).collect(),
-        ..Incident::new(IncidentKind::NoProgress, client.to_string(), evidence.collect())
+        ..Incident::new(IncidentKind::NoProgress, client.text(), evidence.collect())
     })
 }

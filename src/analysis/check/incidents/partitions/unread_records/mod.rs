@@ -28,6 +28,7 @@ use crate::analysis::history::{
     offsets::{Offsets, latest},
     periods::Period,
 };
+use crate::analysis::model::Text;
 use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::{Exchange, Partition};
@@ -101,7 +102,7 @@ fn incident(
         }
     }
     let kind = IncidentKind::UnreadRecords;
-    let subject = format!("group {}", group.id);
+    let subject = Text::named("group", &group.id);
     let mut incident = evidence.incident(traffic, offsets, kind, subject, Some(&group.id));
     let members: BTreeSet<_> = waits.iter().map(|wait| wait.ownership.member).collect();
     let members: Vec<_> = members.iter().filter_map(|&idx| group.members.get(idx)).collect();

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use unicode_width::UnicodeWidthStr;
 
 use super::wording::{CAPTURE_GAP, clock, lane_name, mark_names, peak_text, scale_texts};
+use crate::analysis::model::Text;
 use crate::analysis::stats::timeline::{Axis, Lane, MarkKind, N_LEVELS, Reading, Span, Timeline};
 use crate::output::render::{
     names::Names,
@@ -79,7 +80,7 @@ impl Chart<'_> {
             let label = format!("{}{} ", self.symbol('╷', '|'), clock(time, interval));
             write_if_blank(&mut cells, self.axis.cell_at(time), &label, Tone::Dim);
         }
-        self.row("", Tone::Dim, cells, "")
+        self.row(&Text::default(), Tone::Dim, cells, "")
     }
 
     /// The row of findings, with worse findings drawn over lesser ones. A note is drawn only if it
@@ -101,7 +102,7 @@ impl Chart<'_> {
         }
         let first = spans.first().and_then(|span| span.periods.first());
         let start = first.map(|period| clock(period.start, SECOND));
-        self.row(FINDINGS, Tone::Normal, cells, &start.unwrap_or_default())
+        self.row(&FINDINGS.into(), Tone::Normal, cells, &start.unwrap_or_default())
     }
 
     /// Draws the periods of a finding. Returns whether any period had room for the finding's name.
@@ -205,7 +206,7 @@ impl Chart<'_> {
         parts.join("; ")
     }
 
-    fn row(&self, name: &str, tone: Tone, cells: Vec<(char, Tone)>, figure: &str) -> ChartRow {
+    fn row(&self, name: &Text, tone: Tone, cells: Vec<(char, Tone)>, figure: &str) -> ChartRow {
         let flag = match tone {
             Tone::Warning | Tone::Error => '!',
             _ => ' ',

@@ -37,7 +37,7 @@ pub(crate) fn timeline_json(timeline: &Timeline, n_cells: usize) -> impl Iterato
                 "finding": finding,
                 "severity": span.severity.name(),
                 "kind": span.kind,
-                "subject": span.subject,
+                "subject": span.subject.as_str(),
                 "start": rfc3339(period.start),
                 "end": rfc3339(period.end),
             })
@@ -71,7 +71,7 @@ fn lane_json(lane: &Lane, axis: &Axis, period: Period) -> Json {
             "start": rfc3339(mark.period.start),
             "end": rfc3339(mark.period.end),
             "exchange": mark.n,
-            "message": mark.text,
+            "message": mark.text.as_str(),
         })
     };
     let capture_gaps = lane
@@ -82,7 +82,7 @@ fn lane_json(lane: &Lane, axis: &Axis, period: Period) -> Json {
         "type": "lane",
         "kind": kind,
         "id": id,
-        "subject": lane.id.to_string(),
+        "subject": lane.id.text().as_str(),
         "findings": lane.spans.iter().map(|span_idx| span_idx + 1).collect::<Vec<_>>(),
         "measure": measure,
         "values": values.collect::<Vec<_>>(),

@@ -1,7 +1,7 @@
 //! The names and descriptions of what the timeline shows. All text is escaped.
 
 use crate::analysis::history::periods::Period;
-use crate::analysis::model::escape_unquoted;
+use crate::analysis::model::{Text, escape_unquoted};
 use crate::analysis::stats::timeline::{Lane, Mark, MarkKind, Reading, Sample, Span, Timeline};
 use crate::output::render::{
     report::stats::duration,
@@ -11,8 +11,8 @@ use crate::protocol::event::{MILLISECOND, SECOND};
 
 pub(crate) const CAPTURE_GAP: &str = "capture incomplete";
 
-pub(crate) fn lane_name(lane: &Lane) -> String {
-    escape_unquoted(&lane.id.to_string())
+pub(crate) fn lane_name(lane: &Lane) -> Text {
+    lane.id.text().escaped(escape_unquoted)
 }
 
 /// What a full bar in `lanes` stands for: a wait, and in the lane of a group a lag.
@@ -68,14 +68,14 @@ pub(crate) fn peak_text(readings: &[Reading<'_>]) -> String {
 }
 
 /// Describes one cell of a lane: any mark, then the wait or lag, then any gap in the capture.
-pub(crate) fn reading_text(reading: &Reading<'_>) -> String {
+pub(crate) fn reading_text(reading: &Reading<'_>) -> Text {
     let parts = [
         reading.mark.or(reading.ongoing).map(mark_text),
-        reading.sample.map(sample_text),
-        reading.is_capture_gap.then(|| CAPTURE_GAP.to_owned()),
+        reading.sample.map(|sample| sample_text(sample).into()),
+        reading.is_capture_gap.then(|| CAPTURE_GAP.into()),
     ];
-    let parts: Vec<_> = parts.into_iter().flatten().collect();
-    if parts.is_empty() { "nothing measured".to_owned() } else { parts.join("; ") }
+    let text = Text::joined("; ", parts.into_iter().flatten());
+    if text.is_empty() { "nothing measured".into() } else { text }
 }
 
 pub(crate) fn sample_text(sample: &Sample) -> String {
@@ -89,20 +89,20 @@ pub(crate) fn sample_text(sample: &Sample) -> String {
     }
 }
 
-pub(crate) fn mark_text(mark: &Mark) -> String {
-    let text = escape_unquoted(&mark.text);
+pub(crate) fn mark_text(mark: &Mark) -> Text {
+    let text = mark.text.escaped(escape_unquoted);
     match mark.period.length() {
-        nanos @ SECOND.. => format!("{text} in {}", duration(nanos)),
+        nanos @ SECOND.. => text + " in " + duration(nanos),
         _ => text,
     }
 }
 
 /// Describes one period of a finding: its kind, start, duration and subject.
-pub(crate) fn span_text(span: &Span, period: Period) -> String {
+pub(crate) fn span_text(span: &Span, period: Period) -> Text {
     let start = clock(period.start, MILLISECOND);
     let when = match period.length() {
         0 => format!("at {start}"),
         nanos => format!("from {start} for {}", duration(nanos)),
     };
-    format!("{} {when}: {}", span.kind, escape_unquoted(&span.subject))
+    Text::from(format!("{} {when}: ", span.kind)) + span.subject.escaped(escape_unquoted)
 }
