@@ -6,12 +6,10 @@ use std::{
     time::{Duration, Instant},
 };
 
-use crate::analysis::{
-    model::{ExchangeFields, Text},
-    stats::timeline::Selection,
-};
+use crate::analysis::{model::ExchangeFields, stats::timeline::Selection};
 use crate::message::tree::Secrecy;
 use crate::output::render::{NameSets, Names, info_forms};
+use crate::protocol::event::Text;
 
 use super::{
     Exchanges, Pattern,

@@ -13,8 +13,7 @@ use super::{
     incidents::Causes,
     routine::Routine,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::SECOND;
+use crate::protocol::event::{SECOND, Text};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::Direction;
 

@@ -12,8 +12,7 @@ use super::{
     routine::Routine,
 };
 use crate::analysis::history::{History, periods::Period};
-use crate::analysis::model::Text;
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 
 /// What a report says if it has no notable entry. That is not proof of health.
 pub(crate) const QUIET: &str = "no known incident";

@@ -12,8 +12,7 @@ use super::{
     offsets::Offsets,
     topology::{AdminOperation, Node, PartitionState, Topic, TopicPartition, Topology},
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::SECOND;
+use crate::protocol::event::{SECOND, Text};
 
 /// All changes to brokers, topics, partitions and groups, in time order.
 #[derive(Default)]

@@ -13,7 +13,6 @@ mod json;
 mod json_item;
 mod node_text;
 mod record;
-mod text;
 mod time;
 
 pub(crate) use detail_label::DetailLabel;
@@ -39,6 +38,5 @@ pub(crate) use node_text::{
 };
 pub use node_text::{NodeText, Truncation, Wording, node_text, range};
 pub(crate) use record::{RecordField, RecordRow, RecordType, RecordValue};
-pub(crate) use text::{Piece, Text};
 pub use time::date;
 pub(crate) use time::timestamp;

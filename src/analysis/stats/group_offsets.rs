@@ -9,7 +9,7 @@ use crate::analysis::history::{
     offsets::{Consumer, Detail, Ends, Offsets, Position, Progress},
     topology::{Topic, TopicPartition, Topology},
 };
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::source::session::{Endpoint, Partition};
 
 /// The owners and offsets of one group's partitions at the end of the capture.

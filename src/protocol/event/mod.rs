@@ -11,6 +11,7 @@ mod node;
 mod partitions;
 mod problem;
 mod sinks;
+mod text;
 mod units;
 mod value;
 mod walker;
@@ -22,6 +23,7 @@ pub use node::{Node, Role, Section, Shape};
 pub(crate) use partitions::ranges;
 pub use problem::{Code, FieldRef, Problem, RejectedAt, Severity};
 pub(crate) use sinks::{DynSink, FieldSink, OnField, ProblemSink, Scope};
+pub(crate) use text::{Piece, Text};
 pub use units::n_bytes;
 pub(crate) use units::{
     DAY, HOUR, MICROSECOND, MILLISECOND, MINUTE, SECOND, counted, duration, listed,

@@ -4,10 +4,10 @@ use ratatui::{layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::App;
-use crate::analysis::model::{ExchangeField, Text, Truncation, escape_str, node_text};
+use crate::analysis::model::{ExchangeField, Truncation, escape_str, node_text};
 use crate::message::tree::NodeId;
 use crate::output::render::problem_label;
-use crate::protocol::event::{Problem, Role, Value};
+use crate::protocol::event::{Problem, Role, Text, Value};
 use crate::protocol::explain::ErrorCode;
 use crate::tui::{
     layout::Areas,

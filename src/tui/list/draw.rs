@@ -10,9 +10,10 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
-use crate::analysis::model::{ExchangeField, Text, escape_unquoted};
+use crate::analysis::model::{ExchangeField, escape_unquoted};
 use crate::analysis::query::INFO;
 use crate::output::render::{CellRoom, cut_to_width, latency_text, time_of_day};
+use crate::protocol::event::Text;
 use crate::tui::{
     Pane, Row,
     widgets::{

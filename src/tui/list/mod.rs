@@ -13,6 +13,7 @@ mod scope;
 mod unit;
 mod window;
 
+use crate::protocol::event::Text;
 use std::{slice, sync::Arc};
 
 use ratatui::layout::Rect;
@@ -21,7 +22,6 @@ use super::{
     Effect, History, Query, QueryResult, Row, Work,
     widgets::{scroll_to_show, scrollbar},
 };
-use crate::analysis::model::Text;
 use active_query::ActiveQuery;
 use columns::ColumnLayout;
 

@@ -1,9 +1,8 @@
 //! Names the nodes that enclose the selection in one line: `orders-0 › batch 3-4, zstd › record 1`.
 
 use super::{open_message::OpenMessage, summary::Summariser};
-use crate::analysis::model::Text;
 use crate::message::tree::NodeId;
-use crate::protocol::event::{Role, Shape};
+use crate::protocol::event::{Role, Shape, Text};
 
 pub(super) const SEPARATOR: &str = " › ";
 

@@ -6,10 +6,10 @@
 use std::collections::BTreeSet;
 
 use super::{leaf_index::LeafIndex, summary_line::Summary};
-use crate::analysis::model::{MAX_WHOLE_STRING_BYTES, Text, escape, hex};
+use crate::analysis::model::{MAX_WHOLE_STRING_BYTES, escape, hex};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::cut_to_width;
-use crate::protocol::event::{Attributes, Meaning, Node, Role, Shape, Value, ranges};
+use crate::protocol::event::{Attributes, Meaning, Node, Role, Shape, Text, Value, ranges};
 use crate::protocol::explain::{self, ErrorCode};
 use crate::protocol::schema::secrets::HIDDEN;
 use crate::protocol::wire::Span;

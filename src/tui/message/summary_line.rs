@@ -1,6 +1,6 @@
 //! The parts of the summary of a compound node, and its forms for different widths.
 
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 
 /// A line that can be shortened by omitting details from its end.
 #[derive(Debug, Default)]

@@ -2,8 +2,9 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::analysis::model::{Text, timestamp};
+use crate::analysis::model::timestamp;
 use crate::output::render::{ColumnContent, latency_text};
+use crate::protocol::event::Text;
 use crate::tui::{
     list::Unit,
     source::records::{Overview, RecordColumn, RecordId, RecordRow},

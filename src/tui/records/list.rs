@@ -5,7 +5,7 @@ use std::{collections::HashMap, sync::Arc};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::columns::{Presentation, columns};
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::tui::{
     list::Unit,
     source::records::{

@@ -1,8 +1,8 @@
 //! The title of a list of records.
 
 use super::list::{Anchor, RecordList};
-use crate::analysis::model::{Text, escape_user_input};
-use crate::protocol::event::counted;
+use crate::analysis::model::escape_user_input;
+use crate::protocol::event::{Text, counted};
 use crate::tui::source::records::RecordSelection;
 
 /// The position, state and filter of `list`, then the values that all its records share.

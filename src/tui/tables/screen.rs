@@ -11,7 +11,8 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{details, open_table::OpenTable};
-use crate::analysis::model::{Text, escape_user_input};
+use crate::analysis::model::escape_user_input;
+use crate::protocol::event::Text;
 use crate::tui::{
     keys::Action,
     list::Unit,

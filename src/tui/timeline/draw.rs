@@ -9,9 +9,9 @@ use ratatui::{
 };
 
 use super::{FIXED_ROWS, TimelineView};
-use crate::analysis::model::Text;
 use crate::analysis::stats::timeline::Axis;
 use crate::output::render::timeline::{Chart, ChartRow, wording};
+use crate::protocol::event::Text;
 use crate::tui::{
     Theme,
     source::tables::model::Tone,

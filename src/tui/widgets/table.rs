@@ -14,11 +14,11 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at};
-use crate::analysis::model::Text;
 use crate::output::render::{
     ColumnWidth, cut_to_width,
     wording::{Slot, TextTable},
 };
+use crate::protocol::event::Text;
 use crate::tui::{Theme, keys::Action};
 
 pub(crate) use crate::tui::source::tables::model::{Sizing, TableCell, TableColumn, Tone};

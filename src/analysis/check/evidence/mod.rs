@@ -13,8 +13,8 @@ pub(crate) use places::{Places, places};
 pub(crate) use segment::SegmentRef;
 pub(super) use segment::Sign;
 
-use crate::analysis::model::Text;
 use crate::message::tree::{NodeId, Tree};
+use crate::protocol::event::Text;
 use crate::protocol::schema::Direction;
 use crate::source::session::Exchange;
 use field::StructIndex;

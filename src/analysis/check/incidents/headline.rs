@@ -7,8 +7,7 @@ use super::{
     incident::{Incident, RecordHarm},
     kind::{Impact, IncidentKind::*},
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 
 impl Incident {
     /// The worst harm that the incident or its symptoms did, such as `355 records of orders were

@@ -13,7 +13,7 @@ use crate::analysis::history::{
     offsets::ClientKey,
     periods::{Period, Periods},
 };
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 
 /// A failure or wasteful pattern, with its evidence. Strings from the wire are not escaped.
 #[derive(Clone, Debug, PartialEq)]

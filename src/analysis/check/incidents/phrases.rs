@@ -1,7 +1,6 @@
 //! The wording of repetitions and lists in incident summaries.
 
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, SECOND, duration, times};
+use crate::protocol::event::{MILLISECOND, SECOND, Text, duration, times};
 
 /// How often and for how long, e.g. `once, for 7.2 s` or `twice, for about 6 s each`.
 pub(super) fn occasions(lengths: &[i64]) -> String {

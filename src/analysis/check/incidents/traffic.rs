@@ -19,7 +19,7 @@ use crate::analysis::history::{
     groups::Group,
     usable::usable_exchange,
 };
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Index, Session};
 

@@ -10,7 +10,7 @@ use super::{
     waits::{MemberWait, waits},
 };
 use crate::analysis::history::periods::{Period, Periods};
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::source::session::Index;
 
 /// The rebalances and faults of a group. Strings from the wire are not escaped.

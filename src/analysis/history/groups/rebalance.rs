@@ -1,7 +1,7 @@
 //! A rebalance and its trigger.
 
 use super::{Assigned, Group, GroupKind};
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 

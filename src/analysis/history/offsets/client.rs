@@ -2,7 +2,7 @@
 
 use std::{fmt, net::IpAddr};
 
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::source::session::{Exchange, Index};
 
 /// A client application, identified by its client id and address.

@@ -13,7 +13,7 @@ use super::{
     collect::Offsets,
     log::{Position, latest},
 };
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::source::session::Partition;
 
 /// How many committed offsets of a topic name must equal fetch offsets of a topic id to pair the

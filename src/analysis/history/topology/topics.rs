@@ -9,7 +9,7 @@ use super::{
     admin::{AdminAction, AdminOperation},
     metadata::{MetadataSnapshot, Node, PartitionRow, TopicRow},
 };
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::source::session::{TopicInstance, TopicInstances};
 
 /// A topic of one cluster, from its creation to its deletion.

@@ -4,11 +4,10 @@ use std::sync::OnceLock;
 
 use serde_json::Value as Json;
 
-use crate::analysis::model::Text;
 use crate::analysis::model::json::{DecodedAs, json_message};
 use crate::message::tree::{Builder, Secrecy};
 use crate::protocol::decode::{control_value_format, structure};
-use crate::protocol::event::Topic;
+use crate::protocol::event::{Text, Topic};
 use crate::protocol::payload::{self, ContentFormat};
 use crate::protocol::records::{Part, Payload};
 use crate::protocol::value_format::{

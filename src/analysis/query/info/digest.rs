@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use uuid::Uuid;
 
-use crate::analysis::{history::fields::Fields, model::Text};
-use crate::protocol::event::Node;
+use crate::analysis::history::fields::Fields;
+use crate::protocol::event::{Node, Text};
 use crate::protocol::explain;
 use crate::protocol::schema::ApiKey;
 

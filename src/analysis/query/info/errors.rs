@@ -8,7 +8,7 @@ use super::{
     phrases::{Sides, after, sorted},
     reader::Messages,
 };
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Direction, error_codes::is_protocol_step};
 

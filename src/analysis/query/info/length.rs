@@ -1,6 +1,6 @@
 //! Keeps a line within the length of the field: names are shortened before any fact is left out.
 
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 
 /// The most characters of the field.
 const MAX_CHARS: usize = 200;

@@ -9,8 +9,7 @@ use super::{
     digest::{Digest, Partition, Topic, are_same},
     reader::Messages,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{self, counted};
+use crate::protocol::event::{self, Text, counted};
 use crate::protocol::schema::Direction;
 
 /// The most names or partitions that are listed. More become a total.

@@ -21,8 +21,8 @@ use crate::analysis::history::{
     groups::Group,
     periods::{Period, Periods},
 };
-use crate::analysis::model::Text;
 use crate::analysis::stats::tally::failures;
+use crate::protocol::event::Text;
 use crate::protocol::{explain::ErrorCode, schema::error_codes::is_protocol_step};
 use crate::source::session::{Endpoint, Exchange};
 

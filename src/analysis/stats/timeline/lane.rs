@@ -7,7 +7,7 @@ use crate::analysis::history::{
     periods::{Period, Periods},
     topology::Node,
 };
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Endpoint;
 

@@ -20,8 +20,7 @@ pub(crate) use selection::Selection;
 use std::collections::BTreeSet;
 
 use crate::analysis::history::periods::Period;
-use crate::analysis::model::Text;
-use crate::protocol::event::{SECOND, Severity};
+use crate::protocol::event::{SECOND, Severity, Text};
 
 /// The number of heights that a bar can have.
 pub(crate) const N_LEVELS: usize = 8;

@@ -5,11 +5,12 @@ use std::{io::Write, net::IpAddr};
 use serde_json::Value as Json;
 
 use crate::analysis::model::{
-    DEFAULT_COLUMNS, ExchangeField as F, ExchangeFields, FieldValue, Text, escape_str,
-    escape_unquoted, is_plain, push_error,
+    DEFAULT_COLUMNS, ExchangeField as F, ExchangeFields, FieldValue, escape_str, escape_unquoted,
+    is_plain, push_error,
 };
 use crate::analysis::query::{Bodies, Column, ColumnSource, Info, default_columns};
 use crate::output::render::text::{push_integer, push_latency, push_spaces, push_time_of_day};
+use crate::protocol::event::Text;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange, Index, Kind, Message, Session};
 

@@ -1,8 +1,9 @@
 //! The default cells of one exchange as owned strings, for the TUI and for titles.
 
 use super::cells::{push_cell, topics_text};
-use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeField, Text};
+use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeField};
 use crate::analysis::stats::Stalls;
+use crate::protocol::event::Text;
 use crate::source::session::{Exchange, Index, Status};
 
 use ExchangeField as F;

@@ -8,13 +8,13 @@ use std::borrow::Cow;
 use unicode_width::UnicodeWidthStr;
 
 use super::tree_format::{GAP, TreeColumn, TreeFormat};
-use crate::analysis::model::{NodeText, Text, escape_str, fault_note, length_note_of, value_label};
+use crate::analysis::model::{NodeText, escape_str, fault_note, length_note_of, value_label};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{
     names::{CellRoom, Names},
     text::{cut_between_facts, cut_to_width},
 };
-use crate::protocol::event::{Role, Value};
+use crate::protocol::event::{Role, Text, Value};
 
 /// The start of a value, as in `= 42`.
 pub(crate) const EQUALS: &str = "= ";

@@ -16,8 +16,8 @@ use super::{
     shorten::ID_CHARS,
     words::uuid_at,
 };
-use crate::analysis::model::{Piece, Text};
 use crate::output::render::text::{cut_between_facts, cut_to_width};
+use crate::protocol::event::{Piece, Text};
 
 /// Outside a column, a name is shortened to this width before any word is cut.
 const MIN_NAME_WIDTH: usize = 12;

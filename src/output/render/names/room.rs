@@ -1,11 +1,11 @@
 //! Chooses how wide the labels in a column are, and how wide a column of long names should be.
 
+use crate::protocol::event::{Piece, Text};
 use std::collections::BTreeSet;
 
 use unicode_width::UnicodeWidthStr;
 
 use super::{AMPLE_NAME_WIDTH, SHORT_INFERRED_MARK};
-use crate::analysis::model::{Piece, Text};
 
 /// Nearly all labels of this width have whole words.
 pub(super) const LEGIBLE_LABEL_WIDTH: usize = 20;

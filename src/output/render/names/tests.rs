@@ -5,7 +5,8 @@ use unicode_width::UnicodeWidthStr;
 use uuid::Uuid;
 
 use super::{CellRoom, ColumnContent, Names, Use};
-use crate::{analysis::model::Text, protocol::explain::base64};
+use crate::protocol::event::Text;
+use crate::protocol::explain::base64;
 
 const WORDS: [&str; 14] = [
     "orders",

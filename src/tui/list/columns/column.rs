@@ -2,9 +2,10 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::analysis::model::{ExchangeField, Text};
+use crate::analysis::model::ExchangeField;
 use crate::analysis::query::{Column, INFO, column_names};
 use crate::output::render::{ColumnContent, ColumnWidth, typed_cell};
+use crate::protocol::event::Text;
 use crate::tui::{Row, source::BatchColumn, suggest::unknown_name};
 
 /// Sizing rules for a default column, whose cells are available in every row without decoding.

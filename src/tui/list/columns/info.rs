@@ -4,7 +4,8 @@
 use std::collections::HashMap;
 
 use super::MAX_CACHED_ROWS;
-use crate::analysis::model::{ExchangeField, Text};
+use crate::analysis::model::ExchangeField;
+use crate::protocol::event::Text;
 use crate::tui::Row;
 
 /// Each exchange is stored with its message sizes, which change when a response arrives.

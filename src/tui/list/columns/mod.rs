@@ -9,10 +9,8 @@ use std::collections::HashMap;
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::analysis::{
-    model::{ExchangeField as F, Text},
-    query::INFO,
-};
+use crate::analysis::{model::ExchangeField as F, query::INFO};
+use crate::protocol::event::Text;
 use crate::tui::{Row, source::BATCH_COLUMNS};
 
 use column::{ListColumn, MAX_WIDTH, MIN_WIDTH};

@@ -8,9 +8,10 @@ use super::{
     row_fields::RowFields,
 };
 use crate::analysis::model::{
-    self, RecordField, RecordValue, Text, escape_unquoted, hex, is_hidden, timestamp,
+    self, RecordField, RecordValue, escape_unquoted, hex, is_hidden, timestamp,
 };
 use crate::analysis::query::text_literal;
+use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::records::Payload;
 use crate::protocol::value_format::interpret;

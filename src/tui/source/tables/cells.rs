@@ -1,8 +1,9 @@
 //! Columns, cells and details that several tables share.
 
 use super::model::{Detail, TableCell, Tone};
-use crate::analysis::model::{Text, escape_unquoted};
+use crate::analysis::model::escape_unquoted;
 use crate::output::render::{time_of_day, wording};
+use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 
 pub(super) use crate::output::render::wording::cells::{

@@ -8,10 +8,10 @@ use super::{
     model::{RowTarget, SegmentScope, TableCell, TableData, TableId, TableRow, Tone},
 };
 use crate::analysis::history::endings::{Endings, TcpConnection};
-use crate::analysis::model::{Text, escape_str};
+use crate::analysis::model::escape_str;
 use crate::analysis::stats::is_unanswered;
 use crate::output::render::{ending_cells, ending_text, wording};
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 use crate::source::session::{Connection, NameId, StallCause};
 
 /// What the selected exchanges of a connection add up to.

@@ -4,11 +4,11 @@ use super::{
     cells::{details, text, text_column},
     model::{TableData, TableRow},
 };
-use crate::analysis::model::{Text, Truncation};
+use crate::analysis::model::Truncation;
 use crate::message::compare::Difference;
 use crate::message::tree::Tree;
 use crate::output::render::DifferenceText;
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 
 /// Maximum number of rows. The trees mark all differences.
 pub(crate) const MAX_DIFFERENCES: usize = 10_000;

@@ -5,7 +5,8 @@ use super::{
     model::{Detail, TableCell, TableData, TableRow, Tone},
 };
 use crate::analysis::check::{Entry, Evidence, Incident, Pointer, Root};
-use crate::analysis::model::{Text, escape_unquoted};
+use crate::analysis::model::escape_unquoted;
+use crate::protocol::event::Text;
 use crate::protocol::schema::Direction;
 use crate::source::session::Index;
 use crate::tui::source::exchanges::Side;

@@ -8,8 +8,9 @@ use super::{
     model::{Detail, RowTarget, Sizing, TableCell, TableColumn, TableData, TableRow, Tone},
 };
 use crate::analysis::check::{Entry, QUIET, Root, Severity, excerpt::identity, routine_summary};
-use crate::analysis::model::{DetailLabel, Text, escape_unquoted};
+use crate::analysis::model::{DetailLabel, escape_unquoted};
 use crate::output::render::{entries_summary, entry_details, time_of_day};
+use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Index;
 use crate::tui::source::view::View;

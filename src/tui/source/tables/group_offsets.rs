@@ -7,9 +7,10 @@ use super::{
     model::{Detail, SortKey, TableCell, TableColumn, Tone},
 };
 use crate::analysis::history::OwnershipState;
-use crate::analysis::model::{Text, escape_unquoted};
+use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::{GroupOffsets, Owner, PartitionOffsets};
 use crate::output::render::{Names, wording::TextTable};
+use crate::protocol::event::Text;
 
 const UNKNOWN: &str = "?";
 

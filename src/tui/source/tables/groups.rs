@@ -17,11 +17,11 @@ use crate::analysis::history::{
     groups::{Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, Rebalance, Trigger},
     usable::timeline_caveat,
 };
-use crate::analysis::model::{Text, escape_str, escape_unquoted};
+use crate::analysis::model::{escape_str, escape_unquoted};
 use crate::analysis::query::text_literal;
 use crate::analysis::stats::{self, GroupOffsets};
 use crate::output::render::wording::{self, Trouble};
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 use crate::protocol::schema::error_codes::REBALANCE_IN_PROGRESS;
 use crate::source::session::Entity;
 

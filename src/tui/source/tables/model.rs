@@ -5,9 +5,9 @@
 use std::{ops::Range, sync::Arc};
 
 use super::evidence::EvidenceList;
-use crate::analysis::model::Text;
 use crate::analysis::{check::SegmentRef, stats::By};
 use crate::output::render::wording::TextTable;
+use crate::protocol::event::Text;
 use crate::tui::source::{exchanges::Side, view::View};
 
 pub(crate) use crate::output::render::wording::cells::{

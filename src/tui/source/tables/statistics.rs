@@ -8,7 +8,6 @@ use super::{
     model::{Detail, RowTarget, SortOrder, TableCell, TableColumn, TableData, TableRow, Tone},
 };
 use crate::analysis::history::{History, endings::Endings};
-use crate::analysis::model::Text;
 use crate::analysis::query::text_literal;
 use crate::analysis::stats::{
     Attribution, By, InferredTopics, Key, Row, Sort, Stats, clients::Clients, encrypted,
@@ -18,7 +17,7 @@ use crate::output::render::{
     clients::RowAccounts,
     wording::{self, Figures},
 };
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 use crate::source::session::Entity;
 use crate::tui::source::stats_filter::row_filter;
 

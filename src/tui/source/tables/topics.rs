@@ -8,11 +8,11 @@ use super::{
     model::{ExchangeSet, RowTarget, TableData, TableId, TableRow, TopicTable},
     statistics::extended,
 };
-use crate::analysis::model::{Text, escape_str};
+use crate::analysis::model::escape_str;
 use crate::analysis::query::text_literal;
 use crate::analysis::stats::{By, ClientRole, Key, partition_exchanges, topic_clients};
 use crate::output::render::wording::{self, AccountTable};
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 use crate::source::session::Exchange;
 
 /// Exchange numbers that the partition rows hold in total, at four bytes each. One Fetch can count

@@ -17,10 +17,10 @@ use crate::analysis::history::{
     },
     usable::timeline_caveat,
 };
-use crate::analysis::model::{Text, escape_str};
+use crate::analysis::model::escape_str;
 use crate::analysis::stats;
 use crate::output::render::wording;
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 use crate::protocol::schema::error_codes::CONCURRENT_TRANSACTIONS;
 use crate::source::session::{Entity, Index};
 

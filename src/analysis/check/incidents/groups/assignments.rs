@@ -10,8 +10,7 @@ use crate::analysis::check::{
     incidents::{incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic},
 };
 use crate::analysis::history::groups::{AssignmentTarget, Event, Group, GroupEventKind, Member};
-use crate::analysis::model::Text;
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 
 /// A partition that a member received.
 #[derive(Clone, Copy)]

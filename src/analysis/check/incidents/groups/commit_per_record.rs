@@ -17,8 +17,7 @@ use crate::analysis::history::{
     defaults::AUTO_COMMIT_INTERVAL,
     offsets::{Offsets, Position},
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, counted, duration};
+use crate::protocol::event::{MILLISECOND, Text, counted, duration};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Partition};
 

@@ -10,7 +10,7 @@ use crate::analysis::history::{
     groups::{Group, GroupAnalysis, GroupEventKind, GroupKind, Member},
     periods::{Period, Periods},
 };
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 
 /// How long a member may take to learn of a rebalance: until its next heartbeat.

@@ -10,8 +10,7 @@ use crate::analysis::check::{
     incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
 };
 use crate::analysis::history::groups::{Event, Group, GroupEventKind, GroupKind, Member};
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, counted, duration};
+use crate::protocol::event::{MILLISECOND, Text, counted, duration};
 
 /// The members of a group that have no partitions.
 struct IdleMembers<'g> {

@@ -14,8 +14,7 @@ use crate::analysis::check::{
         traffic::Traffic,
     },
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::times;
+use crate::protocol::event::{Text, times};
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::Exchange;
 

@@ -14,8 +14,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::defaults::FETCH_MAX_WAIT;
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, counted, duration};
+use crate::protocol::event::{MILLISECOND, Text, counted, duration};
 use crate::protocol::schema::{ApiKey, error_codes::UNKNOWN_MEMBER_ID};
 use crate::source::session::Exchange;
 

@@ -14,8 +14,7 @@ use crate::analysis::history::{
     groups::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign},
     periods::Period,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, duration, times};
+use crate::protocol::event::{MILLISECOND, Text, duration, times};
 
 pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
     let group = analysis.group;

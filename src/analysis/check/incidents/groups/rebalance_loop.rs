@@ -15,8 +15,7 @@ use crate::analysis::history::{
     groups::{GroupAnalysis, GroupKind, Rebalance, Trigger},
     periods::Period,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, counted, duration, times};
+use crate::protocol::event::{MILLISECOND, Text, counted, duration, times};
 use crate::protocol::schema::error_codes::FENCED_INSTANCE_ID;
 
 /// How many of a rebalance loop's most frequent causes the summary names.

@@ -19,8 +19,7 @@ use crate::analysis::history::{
     periods::Period,
     waits::allowed_wait,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, duration};
+use crate::protocol::event::{MILLISECOND, Text, duration};
 use crate::protocol::schema::{ApiKey, error_codes::*};
 
 /// Reports a group's longest wait for a member, and counts the other waits. Omits the waits that

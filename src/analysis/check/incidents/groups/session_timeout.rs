@@ -19,8 +19,7 @@ use crate::analysis::history::{
     groups::{GroupAnalysis, GroupEventKind, Member},
     periods::Period,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, duration, times};
+use crate::protocol::event::{MILLISECOND, Text, duration, times};
 
 pub(super) struct Eviction<'g> {
     member: &'g Member,

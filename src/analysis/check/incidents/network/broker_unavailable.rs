@@ -32,8 +32,7 @@ use crate::analysis::history::{
     periods::Period,
     topology::{LeaderMove, Node, TopicPartition, Topology},
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, counted, duration};
+use crate::protocol::event::{MILLISECOND, Text, counted, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Close, Exchange, Handshake};

@@ -18,8 +18,7 @@ use crate::analysis::history::{
     periods::Period,
     topology::{Node, PartitionState, Topic, TopicPartition},
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, duration};
+use crate::protocol::event::{MILLISECOND, Text, duration};
 use crate::protocol::schema::{
     ApiKey,
     error_codes::{LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND},

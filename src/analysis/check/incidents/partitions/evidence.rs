@@ -15,8 +15,7 @@ use crate::analysis::history::{
     offsets::{Consumer, ConsumerProgress, Jump, JumpCause, Offsets, Position},
     periods::Period,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Partition;
 

@@ -14,8 +14,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::offsets::{Offsets, Position, partition_of, visit_records};
-use crate::analysis::model::Text;
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 use crate::source::session::Partition;
 
 /// A partition in which most records have one key is hot if it grows this many times as fast as the

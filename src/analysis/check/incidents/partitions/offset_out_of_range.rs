@@ -25,8 +25,7 @@ use crate::analysis::history::{
     offsets::{ConsumerProgress, Jump, JumpCause, Offsets, Position},
     retries::Resolution,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{counted, times};
+use crate::protocol::event::{Text, counted, times};
 use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
 use crate::source::session::Partition;
 

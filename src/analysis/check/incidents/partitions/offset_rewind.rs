@@ -11,8 +11,7 @@ use crate::analysis::history::{
     Subject,
     offsets::{ConsumerProgress, JumpCause, Offsets, Position, latest},
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::times;
+use crate::protocol::event::{Text, times};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Partition;
 

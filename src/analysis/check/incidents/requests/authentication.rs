@@ -13,9 +13,8 @@ use super::{
 use crate::analysis::check::incidents::{
     incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
 };
-use crate::analysis::model::Text;
 use crate::analysis::stats::{Software, software};
-use crate::protocol::event::times;
+use crate::protocol::event::{Text, times};
 use crate::protocol::schema::{
     ApiKey,
     error_codes::{SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM},

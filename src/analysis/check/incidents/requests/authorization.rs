@@ -16,8 +16,7 @@ use crate::analysis::check::incidents::{
     phrases::list,
     traffic::Traffic,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 

@@ -7,7 +7,7 @@ use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::traffic::Traffic,
 };
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{
     ApiKey,

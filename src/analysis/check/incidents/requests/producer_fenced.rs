@@ -14,8 +14,7 @@ use crate::analysis::check::{
     incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
 };
 use crate::analysis::history::transactions::{Transactional, is_epoch_error};
-use crate::analysis::model::Text;
-use crate::protocol::event::{counted, times};
+use crate::protocol::event::{Text, counted, times};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 

@@ -12,8 +12,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     TopicLimit, fields::Fields, offsets::visit_records, topology::TopicPartition,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
+use crate::protocol::event::{MILLISECOND, SECOND, Text, counted, duration};
 use crate::protocol::records::LOG_OVERHEAD;
 use crate::protocol::schema::error_codes::*;
 use crate::source::session::Exchange;

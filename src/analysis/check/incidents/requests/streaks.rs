@@ -20,7 +20,7 @@ use crate::analysis::history::{
     periods::Period,
     retries::{Resolution, outlasts_retries},
 };
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Exchange;
 

@@ -20,8 +20,7 @@ use crate::analysis::check::incidents::{
     traffic::Traffic,
 };
 use crate::analysis::history::periods::Period;
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, counted, duration};
+use crate::protocol::event::{MILLISECOND, Text, counted, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{
     ApiKey,

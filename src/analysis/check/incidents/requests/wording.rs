@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 use crate::analysis::check::incidents::{
     libraries::Library, phrases::list_of, settings::Setting, traffic::ClientKey,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::SECOND;
+use crate::protocol::event::{SECOND, Text};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;

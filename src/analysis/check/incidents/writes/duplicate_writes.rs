@@ -24,8 +24,7 @@ use crate::analysis::history::{
     offsets::{Duplicate, Offsets},
     periods::Period,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{counted, times};
+use crate::protocol::event::{Text, counted, times};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::error_codes::NOT_LEADER_OR_FOLLOWER;
 

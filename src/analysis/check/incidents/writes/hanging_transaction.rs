@@ -28,8 +28,7 @@ use crate::analysis::history::{
     offsets::{ClientKey, Log, Offsets, Replica, Watermarks},
     transactions::{Outcome, Transaction, Transactional},
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, Severity, duration};
+use crate::protocol::event::{MILLISECOND, Severity, Text, duration};
 use crate::source::session::Exchange;
 
 /// How long a transaction that its producer has abandoned must block a partition: the interval at

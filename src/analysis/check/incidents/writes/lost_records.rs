@@ -23,8 +23,7 @@ use crate::analysis::history::{
     Subject,
     offsets::{RepeatedAck, Truncation},
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 
 /// Reports one incident per topic. A truncation within a leader epoch is a broken guarantee.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {

@@ -18,7 +18,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{offsets::visit_records, periods::Period, topology::Topic};
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 

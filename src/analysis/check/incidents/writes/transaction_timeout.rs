@@ -21,8 +21,7 @@ use crate::analysis::history::{
     failure::Failure,
     transactions::{Transaction, TransactionEventKind, Transactional},
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, counted, duration, times};
+use crate::protocol::event::{MILLISECOND, Text, counted, duration, times};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::Exchange;

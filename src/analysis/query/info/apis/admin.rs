@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use super::{Entry, answers, asks, names_subjects};
+use crate::analysis::history::fields::Fields;
 use crate::analysis::query::info::{
     digest::Partition,
     phrases::{Detail, MAX_LISTED, Sides, after, listed, or, sorted, when},
 };
-use crate::analysis::{history::fields::Fields, model::Text};
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 use crate::protocol::schema::ApiKey;
 
 // No line has the value of a configuration, which may be a password.

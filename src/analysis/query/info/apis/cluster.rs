@@ -1,9 +1,9 @@
 //! The APIs that describe a cluster, and those between its brokers and controllers.
 
 use super::{Entry, admin::with_brokers, answers, asks, names_subjects};
+use crate::analysis::history::fields::Fields;
 use crate::analysis::query::info::phrases::{Detail, Sides, listed, numbered, or, when};
-use crate::analysis::{history::fields::Fields, model::Text};
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 use crate::protocol::schema::ApiKey;
 
 pub(super) fn entry(api: ApiKey) -> Option<Entry> {

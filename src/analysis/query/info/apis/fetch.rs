@@ -4,14 +4,14 @@ use super::{
     Entry, asks,
     records::{new_leader, records_of},
 };
-use crate::analysis::model::{Text, has_only_error_codes};
+use crate::analysis::model::has_only_error_codes;
 use crate::analysis::query::info::{
     aborted::n_aborted,
     digest::{Digest, Partition, are_same},
     phrases::{Detail, MAX_LISTED, Sides, after, labelled, numbered, sorted, when},
     reader::{Messages, Paths},
 };
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 use crate::protocol::schema::{ApiKey, Direction};
 
 /// The epochs with which a request opens and closes its session (KIP-227).

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use super::{Entry, answers, asks};
+use crate::analysis::history::groups::Workload;
 use crate::analysis::query::info::{
     digest::Digest,
     phrases::{Detail, MAX_LISTED, Sides, after, labelled, listed, numbered, or},
 };
-use crate::analysis::{history::groups::Workload, model::Text};
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 use crate::protocol::schema::ApiKey;
 
 /// The assignments of a consumer, of Kafka Streams and of Kafka Connect.

@@ -10,7 +10,7 @@ mod security;
 mod transactions;
 
 use super::{phrases::Sides, reader::Paths};
-use crate::analysis::model::Text;
+use crate::protocol::event::Text;
 use crate::protocol::schema::ApiKey;
 
 pub(super) use fetch::read_empty_fetch;

@@ -1,13 +1,12 @@
 //! The APIs that write and delete records, or look up their offsets.
 
 use super::{Entry, asks, names_subjects};
-use crate::analysis::model::Text;
 use crate::analysis::query::info::{
     digest::{Digest, Partition},
     phrases::{Detail, Sides, amount, labelled},
     reader::Paths,
 };
-use crate::protocol::event::{Value, counted};
+use crate::protocol::event::{Text, Value, counted};
 use crate::protocol::explain::{self, ClusterLookup};
 use crate::protocol::schema::{
     ApiKey, Direction,

@@ -1,9 +1,9 @@
 //! The APIs of logins, credentials and ACLs.
 
 use super::{Entry, admin::text, answers, asks};
+use crate::analysis::history::fields::Fields;
 use crate::analysis::query::info::phrases::{Sides, after, listed, when};
-use crate::analysis::{history::fields::Fields, model::Text};
-use crate::protocol::event::{MILLISECOND, duration};
+use crate::protocol::event::{MILLISECOND, Text, duration};
 use crate::protocol::schema::ApiKey;
 
 const CREATE_ACLS: &[&str] = &[

@@ -1,10 +1,10 @@
 //! The APIs of producer ids and transactions.
 
 use super::{Entry, answers, asks, groups::states, names_subjects};
-use crate::analysis::model::Text;
 use crate::analysis::query::info::phrases::{
     Detail, Sides, after, labelled, listed, numbered, when,
 };
+use crate::protocol::event::Text;
 use crate::protocol::schema::ApiKey;
 
 pub(super) fn entry(api: ApiKey) -> Option<Entry> {

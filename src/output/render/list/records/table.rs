@@ -3,7 +3,7 @@
 use std::{io::Write, sync::Arc};
 
 use crate::analysis::model::{
-    RecordField as F, RecordRow, RecordValue, Text, escape_unquoted, is_plain, timestamp,
+    RecordField as F, RecordRow, RecordValue, escape_unquoted, is_plain, timestamp,
 };
 use crate::analysis::query::{ListColumn, RecordColumn};
 use crate::output::render::{
@@ -17,6 +17,7 @@ use crate::output::render::{
         write_json,
     },
 };
+use crate::protocol::event::Text;
 use crate::source::record_scan::{Headers, Outcome, OwnedRecord};
 
 /// Default columns to drop, in this order, when the table does not fit.

@@ -1,7 +1,7 @@
 //! The columns and cells of a table, which the CLI prints and the TUI draws and sorts.
 
-use crate::analysis::model::{Text, escape_str};
-use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::analysis::model::escape_str;
+use crate::protocol::event::{MILLISECOND, SECOND, Text};
 
 /// The CLI, which cannot scroll, hides columns of at least this rank before it shortens any text.
 pub(super) const FIRST_OPTIONAL_RANK: u8 = 9;

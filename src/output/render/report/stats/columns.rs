@@ -7,8 +7,9 @@ use super::{
     },
     date_time, latency,
 };
-use crate::analysis::model::{Text, escape_str};
+use crate::analysis::model::escape_str;
 use crate::analysis::stats::{Attribution, By, Key, Quantiles, Row, Software, Sort, Tally};
+use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Entity;

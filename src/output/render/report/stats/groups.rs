@@ -14,9 +14,9 @@ use crate::analysis::history::groups::{
     Assigned, AssignmentTarget, Event, Group, GroupAnalysis, GroupEventKind, GroupKind, Member,
     Task, Workload,
 };
-use crate::analysis::model::{Text, Truncation, escape_str};
+use crate::analysis::model::{Truncation, escape_str};
 use crate::output::render::text::Palette;
-use crate::protocol::event::{Severity, counted, ranges};
+use crate::protocol::event::{Severity, Text, counted, ranges};
 
 /// Members listed for a group with a folded loop, in which each restart adds one.
 const MAX_FOLDED_MEMBERS: usize = 5;

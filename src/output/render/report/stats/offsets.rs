@@ -14,8 +14,9 @@ use crate::analysis::history::{
     offsets::{Consumer, ConsumerProgress, Detail, Duplicate, Jump, Offsets, Position, Progress},
     topology::{TopicPartition, Topology},
 };
-use crate::analysis::model::{Text, escape_unquoted};
+use crate::analysis::model::escape_unquoted;
 use crate::output::render::text::time_of_day;
+use crate::protocol::event::Text;
 use crate::source::session::{Index, Partition, Session};
 
 const COLUMNS: [TableColumn; 13] = [

@@ -9,9 +9,9 @@ use super::{
     },
 };
 use crate::analysis::history::ExchangeFilter;
-use crate::analysis::model::{Text, escape_unquoted};
+use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::{ClientRole, topic_clients};
-use crate::protocol::event::SECOND;
+use crate::protocol::event::{SECOND, Text};
 use crate::source::session::{Index, Session};
 
 const COLUMNS: [TableColumn; 11] = [

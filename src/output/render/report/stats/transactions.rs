@@ -10,9 +10,9 @@ use crate::analysis::history::transactions::{
     Event, Fault, FaultKind, Outcome, Producer, Transaction, TransactionEventKind as What,
     Transactional, Transactions,
 };
-use crate::analysis::model::{Text, escape_str};
+use crate::analysis::model::escape_str;
 use crate::output::render::text::Palette;
-use crate::protocol::event::{Severity, counted};
+use crate::protocol::event::{Severity, Text, counted};
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Index;
 

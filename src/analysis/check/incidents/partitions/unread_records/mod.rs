@@ -28,8 +28,7 @@ use crate::analysis::history::{
     offsets::{Offsets, latest},
     periods::Period,
 };
-use crate::analysis::model::Text;
-use crate::protocol::event::{MILLISECOND, duration};
+use crate::protocol::event::{MILLISECOND, Text, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::{Exchange, Partition};
 use waits::{MIN_WAIT, Obstacle, UnreadSearch, Wait};

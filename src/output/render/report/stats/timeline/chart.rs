@@ -7,13 +7,12 @@ use std::collections::BTreeSet;
 use unicode_width::UnicodeWidthStr;
 
 use super::wording::{CAPTURE_GAP, clock, lane_name, mark_names, peak_text, scale_texts};
-use crate::analysis::model::Text;
 use crate::analysis::stats::timeline::{Axis, Lane, MarkKind, N_LEVELS, Reading, Span, Timeline};
 use crate::output::render::{
     names::Names,
     report::stats::{cells::Tone, chart::Glyphs},
 };
-use crate::protocol::event::{SECOND, Severity};
+use crate::protocol::event::{SECOND, Severity, Text};
 
 const FIGURE_WIDTH: usize = 9;
 const FINDINGS: &str = "findings";

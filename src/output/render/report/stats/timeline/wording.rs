@@ -1,13 +1,13 @@
 //! The names and descriptions of what the timeline shows. All text is escaped.
 
 use crate::analysis::history::periods::Period;
-use crate::analysis::model::{Text, escape_unquoted};
+use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::timeline::{Lane, Mark, MarkKind, Reading, Sample, Span, Timeline};
 use crate::output::render::{
     report::stats::duration,
     text::{latency_text, time_of_day},
 };
-use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::protocol::event::{MILLISECOND, SECOND, Text};
 
 pub(crate) const CAPTURE_GAP: &str = "capture incomplete";
 

@@ -7,7 +7,7 @@ use std::{
     ops::{Add, AddAssign, Deref},
 };
 
-use crate::protocol::event::ranges;
+use super::ranges;
 
 /// Follows the name of a topic, or a partition, if that name was inferred for a topic id.
 const INFERRED_MARK: &str = " (inferred)";
