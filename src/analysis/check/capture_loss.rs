@@ -30,7 +30,7 @@ pub(super) fn merge(entries: &mut Vec<Entry>, extent: Extent) {
         removed: None,
     };
     let evidence = causes().flat_map(|part| part.evidence.iter().cloned()).take(limit).collect();
-    let entry = Entry { parts, ..Entry::from(Cited { finding, evidence }) };
+    let entry = Entry { parts, ..Entry::from(Cited::new(finding, evidence)) };
     entries.insert(first_idx, entry);
 }
 

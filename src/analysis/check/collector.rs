@@ -287,12 +287,14 @@ impl Findings {
                 occurrences: Vec::new(),
                 removed: None,
             };
-            let evidence = Vec::new();
-            self.findings.push((Cited { finding, evidence }, cause));
+            self.findings.push((Cited::new(finding, Vec::new()), cause));
             self.findings.len() - 1
         });
-        if let Some((Cited { finding, evidence }, _)) = self.findings.get_mut(idx) {
+        if let Some((Cited { finding, evidence, senders, .. }, _)) = self.findings.get_mut(idx) {
             finding.count += 1;
+            if let Some((connection, n)) = occurrence.connection.zip(occurrence.n) {
+                senders.entry(connection).or_insert((n, 0)).1 += 1;
+            }
             if finding.occurrences.len() < self.extent.limit() {
                 let code = || self.by_subject.get(&finding.subject)?.error_code;
                 evidence.extend(pointer.map(|pointer| Evidence {

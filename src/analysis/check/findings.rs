@@ -1,8 +1,9 @@
 //! The finding types.
 
+use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 
-use super::{Severity, client::RemovedVersions, evidence::Evidence};
+use super::{Severity, Who, client::RemovedVersions, evidence::Evidence};
 
 /// The kinds of findings. Their names are part of the JSON contract.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -151,6 +152,15 @@ pub(crate) struct Cited {
     pub(crate) finding: Finding,
     /// One piece of evidence per stored occurrence; empty for a finding about a whole file.
     pub(crate) evidence: Vec<Evidence>,
+    /// For each connection, the first exchange with an occurrence and their number, stored or not.
+    pub(super) senders: BTreeMap<u32, (u32, u64)>,
+    pub(crate) who: Who,
+}
+
+impl Cited {
+    pub(super) fn new(finding: Finding, evidence: Vec<Evidence>) -> Cited {
+        Cited { finding, evidence, senders: BTreeMap::new(), who: Who::default() }
+    }
 }
 
 impl Deref for Cited {

@@ -29,8 +29,10 @@ mod removed_versions;
 mod report;
 mod routine;
 mod segment;
+mod senders;
 pub(crate) mod timeline;
 mod tolerated;
+mod who;
 
 pub use client::{Client, ClientUsage, RemovedVersions};
 pub use compat::*;
@@ -45,6 +47,7 @@ pub(crate) use redacted::{Differences, check_redacted, kinds, redact_capture};
 pub(crate) use report::{Entry, QUIET, Root, routine_summary};
 
 pub(crate) use segment::check_logs;
+pub(crate) use who::Who;
 
 pub use crate::protocol::event::Severity;
 
@@ -128,6 +131,7 @@ pub(crate) fn check_beside<'a>(
     let mut entries = report::merge(incidents, findings.finish_with_causes());
     capture_loss::merge(&mut entries, options.extent);
     report::add_nearby_errors(&mut entries, &history);
+    senders::complete(&mut entries, session, index);
     if index.exchanges().all(|exchange| keep(&exchange)) {
         report::number(&mut entries);
     }

@@ -3,7 +3,7 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use super::{
-    Severity,
+    Severity, Who,
     collector::{About, Cause, by_impact},
     evidence::{Evidence, Renumbering},
     findings::{Cited, Extent, Kind},
@@ -34,6 +34,8 @@ pub(crate) struct Entry {
     /// The number that `export --finding` expects. That command sees the whole capture, so the
     /// entries of a filtered report have none.
     pub(crate) number: Option<usize>,
+    /// Whether the capture has several client hosts, so that it matters which are at fault.
+    pub(crate) is_among_hosts: bool,
 }
 
 /// An incident, or a finding that nothing else accounts for.
@@ -63,6 +65,7 @@ impl Entry {
             parts: Vec::new(),
             nearby_errors: Vec::new(),
             number: None,
+            is_among_hosts: false,
         }
     }
 
@@ -85,6 +88,13 @@ impl Entry {
         match &self.root {
             Root::Incident(incident) => incident.subject.clone(),
             Root::Finding(finding) => finding.subject.as_str().into(),
+        }
+    }
+
+    pub(crate) fn who(&self) -> &Who {
+        match &self.root {
+            Root::Incident(incident) => incident.who(),
+            Root::Finding(finding) => &finding.who,
         }
     }
 

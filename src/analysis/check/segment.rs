@@ -67,7 +67,7 @@ pub(crate) fn check_logs<'l>(
 }
 
 /// Adds the file to the detail of each occurrence. `starts` has the first batch of each file.
-fn name_files(Cited { finding, evidence }: &mut Cited, starts: &[StoredBatch<'_>]) {
+fn name_files(Cited { finding, evidence, .. }: &mut Cited, starts: &[StoredBatch<'_>]) {
     for (occurrence, piece) in finding.occurrences.iter_mut().zip(evidence) {
         let n_started = starts.partition_point(|start| Some(start.batch.n) <= occurrence.batch);
         if let Some(start) = n_started.checked_sub(1).and_then(|idx| starts.get(idx)) {

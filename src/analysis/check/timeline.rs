@@ -1,5 +1,7 @@
 //! Places the findings on the timeline of their capture.
 
+use std::net::IpAddr;
+
 use super::{
     Entry, Incident, Options, Root, Scope, Severity, check_with_history, incidents::IncidentKind,
 };
@@ -41,12 +43,7 @@ pub(crate) fn spans(entries: &[Entry]) -> Vec<Span> {
             kind: entry.kind(),
             subject: entry.subject(),
             periods: periods.within(Period::ALWAYS).collect(),
-            clients: scope
-                .client_ids()
-                .into_iter()
-                .take(MAX_CLIENT_LANES)
-                .map(Into::into)
-                .collect(),
+            clients: client_lanes(entry, &scope),
             groups: scope.groups,
             brokers: scope.brokers,
             evidence: cited
@@ -56,6 +53,18 @@ pub(crate) fn spans(entries: &[Entry]) -> Vec<Span> {
         }
     };
     entries.iter().map(span).collect()
+}
+
+/// The clients at fault, or else those that `scope` has. If it has none, no client gets a lane.
+fn client_lanes(entry: &Entry, scope: &Scope) -> Vec<(String, Option<IpAddr>)> {
+    let at_fault = entry.who().0.iter().map(|(id, host)| (id.clone(), Some(*host)));
+    let mut clients = Vec::from_iter(at_fault.filter(|_| !scope.clients.is_empty()));
+    if clients.is_empty() {
+        clients.extend(scope.clients.iter().cloned());
+    }
+    clients.retain(|(id, _)| !id.is_empty());
+    clients.truncate(MAX_CLIENT_LANES);
+    clients
 }
 
 /// The part of an incident's scope that the incident is about. The scope also has the brokers that

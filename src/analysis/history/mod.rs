@@ -18,6 +18,7 @@ mod partition_owners;
 pub(crate) mod periods;
 pub(crate) mod reach;
 pub(crate) mod retries;
+mod shared_ids;
 pub(crate) mod topology;
 pub(crate) mod transactions;
 pub(crate) mod usable;
@@ -32,6 +33,7 @@ pub(crate) use error_fates::{ErrorFate, ErrorFates};
 pub(crate) use fetch_attribution::FetchAttribution;
 pub(crate) use inferred_names::{infer_broker, infer_topic_names};
 pub(crate) use partition_owners::{OwnershipPeriod, OwnershipState, PartitionOwners};
+pub(crate) use shared_ids::{SharedIds, host_of};
 
 use self::{
     endings::Endings,

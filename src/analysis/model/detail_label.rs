@@ -4,6 +4,7 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum DetailLabel {
     What,
+    Who,
     Context,
     Fix,
     When,
@@ -15,6 +16,7 @@ impl DetailLabel {
     pub(crate) fn name(self) -> &'static str {
         match self {
             DetailLabel::What => "what",
+            DetailLabel::Who => "who",
             DetailLabel::Context => "context",
             DetailLabel::Fix => "fix",
             DetailLabel::When => "when",

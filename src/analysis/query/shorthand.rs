@@ -1,7 +1,8 @@
 //! Expands a bare word into one filter condition for each kind of name that it is in the capture.
-//! `orders-37` is a partition unless it is such a name. A valid filter, such as `routine`, keeps its meaning.
+//! `orders-37` is a partition unless it is such a name, and an IP address is either end of a connection.
+//! A valid filter, such as `routine`, keeps its meaning.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, net::IpAddr};
 
 use super::{Column, Filter, ObservedValues, QueryError, RecordFilter, text_literal};
 use crate::protocol::explain::ErrorCode;
@@ -49,7 +50,8 @@ impl Shorthand {
         }
         let (KnownNames::All(observed) | KnownNames::SoFar(observed)) = known;
         let mut names = names_in_capture(word, observed);
-        if names.is_empty() && has_syntax(word) {
+        let address = word.trim_matches(['[', ']']).parse::<IpAddr>().ok();
+        if names.is_empty() && address.is_none() && has_syntax(word) {
             return None;
         }
         let mut partition = split_partition(word).filter(|_| names.is_empty());
@@ -69,6 +71,14 @@ impl Shorthand {
         let mut conditions = Vec::from_iter(key);
         conditions.extend(names.iter().map(|name| rows.name_condition(name)));
         conditions.extend(partition.map(|partition| rows.partition_condition(partition)));
+        // Stored records have no connection.
+        if let Some(address) =
+            address.filter(|_| rows == Rows::Exchanges || observed.of("client").is_some())
+        {
+            let is_proxied = rows == Rows::Exchanges && observed.of("proxied_client").is_some();
+            conditions.push(client_condition(address, is_proxied));
+            conditions.push(address_condition("server", address));
+        }
         conditions.extend(observed.fetches_of(word).map(str::to_owned));
         let filter = conditions.join(" || ");
         (!filter.is_empty()).then(|| Shorthand { word: word.to_owned(), filter })
@@ -134,6 +144,25 @@ impl Rows {
             }
             Rows::Records => format!("topic == {} && partition == {index}", text_literal(topic)),
         }
+    }
+}
+
+/// Selects the exchanges of the client at `address`, which a PROXY header may name if `is_proxied`.
+pub(crate) fn client_condition(address: IpAddr, is_proxied: bool) -> String {
+    let direct = address_condition("client", address);
+    if is_proxied {
+        let proxied = address_condition("proxied_client", address);
+        format!("{direct} || proxied_client != null && {proxied}")
+    } else {
+        direct
+    }
+}
+
+/// The colon before the port keeps `10.0.0.1` from matching `10.0.0.12`.
+fn address_condition(variable: &str, address: IpAddr) -> String {
+    match address {
+        IpAddr::V4(_) => format!("{variable}.startsWith(\"{address}:\")"),
+        IpAddr::V6(_) => format!("{variable}.startsWith(\"[{address}]:\")"),
     }
 }
 

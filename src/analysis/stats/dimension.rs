@@ -42,6 +42,11 @@ impl By {
         }
     }
 
+    /// Whether the bytes of a row are those of its records. A message may name thousands of topics.
+    pub(crate) fn has_own_bytes(self) -> bool {
+        matches!(self, By::Topic | By::Partition)
+    }
+
     /// The latency that a row shows. Rows that mix APIs leave out intended waits, such as the long
     /// poll of a Fetch.
     pub(crate) fn latency(self, tally: &Tally) -> Option<Quantiles> {
@@ -58,7 +63,7 @@ pub enum Sort {
     /// The row with the most exchanges comes first.
     #[default]
     Exchanges,
-    /// The row with the most bytes comes first.
+    /// The row with the most bytes comes first: for a topic or partition, those of its records.
     Bytes,
     /// The row with the highest p99 latency comes first.
     Latency,

@@ -126,6 +126,21 @@ impl<'s> PartitionCounter<'s> {
         PartitionCounter { reader: PartitionReader::new(session, rules), index, inferred }
     }
 
+    /// Passes the topic and the size of the batches of each partition that has any to `add`.
+    pub(super) fn record_bytes(&mut self, exchange: &Exchange, mut add: impl FnMut(&str, u64)) {
+        let direction = match exchange.api_key() {
+            ApiKey::PRODUCE => Direction::Request,
+            ApiKey::FETCH | ApiKey::SHARE_FETCH | ApiKey::FETCH_SNAPSHOT => Direction::Response,
+            _ => return,
+        };
+        self.reader.read(exchange, direction);
+        for row in self.reader.body.rows.iter().filter(|row| row.record_bytes > 0) {
+            if let Some(topic) = self.reader.topic_name(row.partition) {
+                add(self.inferred.key(self.index, topic).0, row.record_bytes);
+            }
+        }
+    }
+
     /// The counts for each partition in the request and the response.
     pub(super) fn count(&mut self, exchange: &Exchange) -> HashMap<Partition, PartitionCounts> {
         let mut by_partition: HashMap<Partition, PartitionCounts> = HashMap::new();

@@ -48,12 +48,21 @@ pub enum Key {
     Time(i64),
 }
 
+impl Key {
+    pub(crate) fn topic(&self) -> Option<&str> {
+        match self {
+            Key::Topic(topic) | Key::Partition(topic, _) => Some(topic),
+            _ => None,
+        }
+    }
+}
+
 /// A row of a table.
 #[derive(Clone, Debug)]
 pub struct Row {
     pub key: Key,
     pub tally: Tally,
-    /// For a partition row, the size of its batches on the wire, without decompression.
+    /// For a topic or partition row, the size of its batches on the wire, without decompression.
     pub record_bytes: u64,
     /// For a client row, its source addresses.
     pub hosts: BTreeSet<IpAddr>,
@@ -155,7 +164,10 @@ pub(crate) fn report(
 /// Sorts rows in descending order, breaking ties by key so that the output is deterministic.
 fn sort_rows(rows: &mut [Row], by: By, sort: Sort) {
     rows.sort_by_cached_key(|row| {
-        let rank = sort.rank(&row.tally, by.latency(&row.tally));
+        let rank = match sort {
+            Sort::Bytes if by.has_own_bytes() => (row.record_bytes, row.tally.exchanges),
+            _ => sort.rank(&row.tally, by.latency(&row.tally)),
+        };
         (std::cmp::Reverse(rank), row.key.clone())
     });
 }
@@ -251,8 +263,8 @@ impl TableBuilder<'_> {
             .collect()
     }
 
-    /// An exchange counts towards each of its topics. The messages are decoded only if the index
-    /// cannot determine which topic has the records and errors, or which records failed.
+    /// An exchange counts towards each of its topics. Both of its messages are decoded only if the
+    /// index cannot determine which topic has the records and errors, or which records failed.
     fn topic(&self, attributions: &mut Attributions) -> Vec<Row> {
         let mut counter = PartitionCounter::new(self.session, self.index, self.inferred);
         let mut by_key: HashMap<&str, AttributedRow> = HashMap::new();
@@ -291,6 +303,9 @@ impl TableBuilder<'_> {
                     self.is_wait(&exchange),
                 );
             }
+            counter.record_bytes(&exchange, |topic, n| {
+                by_key.get_mut(topic).into_iter().for_each(|row| row.record_bytes += n);
+            });
         }
         by_key
             .into_iter()

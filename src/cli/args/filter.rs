@@ -24,7 +24,8 @@ struct FilterFlags {
     /// The language is CEL: "orders" in topics, errors.size() > 0, response == null,
     /// body.TimeoutMs > 1000, time > "10:00:30". Names are those of the columns and of the --json
     /// output. Message fields are under body, request.body and response.body. A bare name of an
-    /// API, error, topic, group, transactional id or client id selects its exchanges.
+    /// API, error, topic, group, transactional id or client id selects its exchanges, and so does
+    /// the IP address of a client or server.
     #[arg(long, value_name = "EXPR")]
     filter: Option<String>,
 

@@ -110,6 +110,9 @@ pub(in crate::cli) enum StatsBy {
     /// Broker and the address on which it listens
     #[value(name = "broker", alias = "server")]
     Server,
+    /// Client address, with its client ids
+    #[value(alias = "hosts")]
+    Host,
     /// Error code and API
     #[value(alias = "errors")]
     Error,
@@ -138,7 +141,7 @@ pub(in crate::cli) enum StatsBy {
 pub(in crate::cli) enum StatsSort {
     #[value(aliases = ["-exchanges", "exchanges:desc"])]
     Exchanges,
-    /// Combined size of requests and responses
+    /// Combined size of requests and responses; for a topic or partition, of its records
     #[value(aliases = ["-bytes", "bytes:desc"])]
     Bytes,
     /// 99th percentile latency, as the table shows it

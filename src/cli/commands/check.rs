@@ -7,6 +7,7 @@ use crate::analysis::check::{
     check_index_file, check_logs,
 };
 use crate::analysis::history::endings::Endings;
+use crate::analysis::history::offsets::ClientKey;
 use crate::analysis::query::{Filter, Matches};
 use crate::analysis::stats::clients::Clients;
 use crate::cli::{
@@ -123,34 +124,39 @@ fn run_on_capture(
     Ok(args.fail_on.outcome(worst))
 }
 
-/// Gives each client the first warning or error that is about it. A host without a client id is
-/// known by its connections.
+/// Ranks first the clients that a `who:` line names, and then those that a warning or error affects.
 fn link_findings(clients: &mut Clients<'_>, entries: &[Entry], index: &Index) {
-    let (mut by_id, mut by_host) = (HashMap::new(), HashMap::new());
+    let mut ranks: HashMap<ClientKey<'_>, usize> = HashMap::new();
+    let named = entries.iter().filter(|entry| entry.is_among_hosts);
     let failures = entries.iter().filter(|entry| entry.severity() > Severity::Note);
-    for (entry_idx, entry) in failures.enumerate() {
-        // The evidence of an incident may be another client's.
-        let ids: Vec<&str> = match &entry.root {
-            Root::Incident(incident) => Vec::from_iter(incident.scope.client_ids()),
-            Root::Finding(finding) => {
-                let cited = finding.evidence.iter().filter_map(|it| index.exchange(it.n? as usize));
-                cited.filter_map(|exchange| Some(index.name(exchange.client_id?))).collect()
-            }
-        };
-        for id in ids {
-            by_id.entry(id).or_insert(entry_idx);
-        }
-        let cited = entry.evidence().iter().filter_map(|it| index.connection(it.connection?));
-        for connection in cited.filter(|connection| connection.n_exchanges == 0) {
-            by_host.entry(Some(connection.client.addr)).or_insert(entry_idx);
+    let named = named.flat_map(|entry| entry.who().clients()).map(|client| vec![client]);
+    for (rank, involved) in named.chain(failures.map(|it| affected(it, index))).enumerate() {
+        for client in involved {
+            ranks.entry(client).or_insert(rank);
         }
     }
     for account in &mut clients.accounts {
-        account.finding = match account.client.id {
-            "" => by_host.get(&account.client.address).copied(),
-            id => by_id.get(id).copied(),
-        };
+        account.finding = ranks.get(&account.client).copied();
     }
+}
+
+/// The clients that a finding affects. The evidence of an incident may be another client's.
+fn affected<'e>(entry: &'e Entry, index: &'e Index) -> Vec<ClientKey<'e>> {
+    let mut clients = match &entry.root {
+        Root::Incident(incident) => {
+            let clients = incident.scope.clients.iter();
+            Vec::from_iter(clients.map(|(id, address)| ClientKey { id, address: *address }))
+        }
+        Root::Finding(finding) => {
+            let cited = finding.evidence.iter().filter_map(|it| index.exchange(it.n? as usize));
+            cited.map(|exchange| ClientKey::of(index, &exchange)).collect()
+        }
+    };
+    clients.retain(|client| !client.id.is_empty());
+    let cited = entry.evidence().iter().filter_map(|it| index.connection(it.connection?));
+    let unused = cited.filter(|connection| connection.n_exchanges == 0);
+    clients.extend(unused.map(|it| ClientKey { id: "", address: Some(it.client.addr) }));
+    clients
 }
 
 fn run_on_logs(args: &CheckArgs, logs: &Logs, output: &mut Output) -> anyhow::Result<Outcome> {

@@ -38,7 +38,9 @@ pub use reference::{
     framed_tree, layout, layout_facts, layout_intro, notations, schema_notation, schema_text,
     smallest_frame, smallest_tree, value_notation, version_fact, wire,
 };
-pub(crate) use report::stats::{AccountTable, Fit, clients, named_transactions_text, timeline};
+pub(crate) use report::stats::{
+    AccountTable, Fit, clients, host_json, host_table_text, named_transactions_text, timeline,
+};
 pub(crate) use report::{
     AccountBuilder, account_text, changes_table, ending_cells, ending_text, endings_table,
     offsets_table, topic_clients_table, waits_table,

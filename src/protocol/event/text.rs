@@ -29,6 +29,10 @@ pub(crate) enum Piece {
     InferredName,
     /// The words that say so. A table has a short mark on the name instead.
     InferredMark,
+    /// A client id that several hosts use, and the end of the address that follows it. The two share
+    /// the width of one name. The number is the width of the id's widest such end.
+    SharedId(u8),
+    Host(u8),
     /// The value of any field, perhaps in quotes. It is a name only if the capture has that name.
     Value,
     /// The content of a record, which loses its end even if that is part of a number.
@@ -43,6 +47,11 @@ impl Text {
     /// A name after its noun, as in `group billing`.
     pub(crate) fn named(noun: &str, name: &str) -> Text {
         Text::from(noun) + " " + Text::name(name)
+    }
+
+    /// A client id and what tells its host from the others, of which the longest has `widest` cells.
+    pub(crate) fn at_host(id: &str, host: &str, widest: u8) -> Text {
+        Text::of(Piece::SharedId(widest), id) + Text::of(Piece::Host(widest), host)
     }
 
     pub(crate) fn value(value: &str) -> Text {
@@ -150,7 +159,7 @@ impl Text {
 
 impl Piece {
     pub(crate) fn is_name(self) -> bool {
-        matches!(self, Piece::Name | Piece::InferredName)
+        matches!(self, Piece::Name | Piece::InferredName | Piece::SharedId(_))
     }
 }
 

@@ -1,6 +1,6 @@
 //! A record with its provenance, outcome and marks.
 
-use std::{hash::BuildHasher, ops::Range, sync::Arc};
+use std::{hash::BuildHasher, net::IpAddr, ops::Range, sync::Arc};
 
 use foldhash::fast::FixedState;
 
@@ -59,6 +59,8 @@ pub(crate) struct Provenance {
     pub(crate) time: Option<i64>,
     pub(crate) connection: Option<u32>,
     pub(crate) client: Option<Endpoint>,
+    /// The address of the client, which through a proxy is not that of `client`.
+    pub(crate) host: Option<IpAddr>,
     pub(crate) server: Option<Endpoint>,
     pub(crate) client_id: Option<Arc<str>>,
     /// The share group that fetched the records. A Fetch request names no group.

@@ -15,7 +15,7 @@ use crate::tui::{Effect, Launch, Pane, Side};
 pub(super) struct LiveState {
     /// The exchange to open, until it is indexed or the user presses a key.
     pub(super) wanted_exchange: Option<usize>,
-    /// The bare word of `--filter`, until it has been looked up among the names of the whole input.
+    /// The bare word of the filter, until it has been looked up among the names of the whole input.
     shorthand: Option<Shorthand>,
     has_requested_names: bool,
     /// Whether the list follows new exchanges without the user having asked for that.
@@ -29,6 +29,12 @@ pub(super) struct LiveState {
     /// The size of the window, and what it has cost.
     window: Option<WindowSize>,
     window_warning: Option<String>,
+}
+
+impl LiveState {
+    pub(super) fn look_up_later(&mut self, shorthand: Option<Shorthand>) {
+        (self.shorthand, self.has_requested_names) = (shorthand, false);
+    }
 }
 
 impl App {
@@ -55,7 +61,7 @@ impl App {
             .then_some(Effect::Gather)
     }
 
-    /// Replaces the bare word of the command line with what it names, if it is still the filter.
+    /// Replaces a provisional bare word with what it names, if it is still the filter.
     pub(super) fn resolve_names(&mut self) -> Effect {
         let filter = &self.list.query().filter;
         let provisional = self.live.shorthand.take_if(|_| self.live.has_requested_names);
@@ -70,7 +76,7 @@ impl App {
                 self.list.set_query(self.list.with_filter(resolved))
             }
             Err(error) => {
-                self.notify(format!("--filter: {error}"));
+                self.notify(format!("filter: {error}"));
                 Effect::None
             }
         }

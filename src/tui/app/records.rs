@@ -1,6 +1,8 @@
 //! Connects the records view to the other components: its tasks, prompts, and jumps to and from the
 //! message panes.
 
+use std::sync::Arc;
+
 use super::App;
 use crate::analysis::query::conjunction;
 use crate::tui::{
@@ -34,6 +36,8 @@ impl App {
     /// Applies the output of a task to the state, like [`Self::update`].
     pub fn apply_output(&mut self, output: TaskOutput) -> Effect {
         if let TaskReply::Traffic(scan) = output.reply {
+            self.list.shared_ids = Arc::clone(&scan.shared_ids);
+            self.records.shared_ids = Arc::clone(&scan.shared_ids);
             self.traffic.finish(scan);
             if let Some(traffic) = self.traffic.traffic() {
                 self.list.set_widest(traffic.widest.clone());

@@ -250,7 +250,12 @@ impl App {
                 Effect::None
             }
             Command::Filter(word) => {
-                let filter = self.completer.expand_name(&word)?;
+                let early = self.completer.expand_early(&word);
+                let filter = match &early {
+                    Some(shorthand) => shorthand.filter.clone(),
+                    None => self.completer.expand_name(&word)?,
+                };
+                self.live.look_up_later(early);
                 let effect = self.apply_query(self.list.with_filter(filter.clone()))?;
                 self.list.scope.shorthand = Shorthand { word, filter };
                 self.note_filter_place();

@@ -10,6 +10,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
+use crate::analysis::history::offsets::ClientKey;
 use crate::analysis::model::{ExchangeField, escape_unquoted};
 use crate::analysis::query::INFO;
 use crate::output::render::{CellRoom, cut_to_width, latency_text, time_of_day};
@@ -130,6 +131,10 @@ impl ListWidget<'_> {
             };
             let text = match (&info, text) {
                 (Some(info), _) => info.clone(),
+                (_, Some(id)) if layout.shows_hosts && column.is(ExchangeField::ClientId) => {
+                    let client = self.list.shared_ids.text(ClientKey { id, address: row.host });
+                    ui.names.fit(&client, visible.width)
+                }
                 (_, Some(text)) => {
                     ui.names.cell(&[column.typed(text, row)], column.content.room(visible.width))
                 }

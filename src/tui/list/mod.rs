@@ -13,10 +13,12 @@ mod scope;
 mod unit;
 mod window;
 
+use crate::analysis::history::SharedIds;
 use crate::protocol::event::Text;
 use std::{slice, sync::Arc};
 
 use ratatui::layout::Rect;
+use unicode_width::UnicodeWidthStr;
 
 use super::{
     Effect, History, Query, QueryResult, Row, Work,
@@ -53,6 +55,7 @@ pub(super) struct ExchangeList {
     first_row: usize,
     /// The widest cells of the whole capture. Until they are known, the loaded rows are measured.
     widest: Option<Row>,
+    pub shared_ids: Arc<SharedIds>,
     /// The exchange to keep selected while a query delivers partial results.
     anchor: Option<usize>,
     /// The selected exchange and its row, if it has left the window. Its message stays open.
@@ -177,6 +180,7 @@ impl ExchangeList {
     fn measure_columns(&mut self) {
         let rows = self.widest.as_ref().map_or(self.rows.as_slice(), slice::from_ref);
         self.columns.observe_rows(rows);
+        self.columns.widest_shared_id = self.shared_ids.widest().width();
     }
 
     fn select(&mut self, position: usize) {

@@ -23,6 +23,7 @@ use crate::tui::{Effect, Theme, export::is_savable};
 pub(crate) struct Completer {
     /// The values seen in the capture.
     occurring: ObservedValues,
+    has_values: bool,
     /// The index revision for which those values were last requested.
     revision: Option<u64>,
     /// Whether a prompt that uses those values has just been opened.
@@ -66,7 +67,7 @@ impl Completer {
     }
 
     pub(crate) fn set_values(&mut self, values: ObservedValues) {
-        self.occurring = values;
+        (self.occurring, self.has_values) = (values, true);
     }
 
     /// Filters that select something in this capture; empty until its values are known.
@@ -95,6 +96,12 @@ impl Completer {
         let similar =
             Filter::parse(word).err().and_then(|_| shorthand::similar_names(word, &self.occurring));
         similar.map_or_else(|| Ok(word.to_owned()), Err)
+    }
+
+    /// What `word` may stand for, if it was entered before the names of the capture were known.
+    pub(crate) fn expand_early(&self, word: &str) -> Option<Shorthand> {
+        let known = KnownNames::SoFar(&self.occurring);
+        Shorthand::expand(word, Rows::Exchanges, known).filter(|_| !self.has_values)
     }
 
     /// The record filter that a bare word, such as a key, stands for.

@@ -1,7 +1,10 @@
 //! The columns of the records view.
 
+use std::sync::Arc;
+
 use unicode_width::UnicodeWidthStr;
 
+use crate::analysis::history::{SharedIds, offsets::ClientKey};
 use crate::analysis::model::timestamp;
 use crate::output::render::{ColumnContent, latency_text};
 use crate::protocol::event::Text;
@@ -56,6 +59,7 @@ pub(super) struct Presentation {
     pub hides_microseconds: bool,
     /// In a trace, the time of the first occurrence.
     pub origin: Option<i64>,
+    pub shared_ids: Arc<SharedIds>,
 }
 
 impl Presentation {
@@ -70,7 +74,7 @@ impl Presentation {
         use RecordColumn::{Client, Direction, Key, Outcome, Topic, Value};
         let mut columns = columns(unit);
         self.hides_microseconds = false;
-        let cells = self.cells(overview.last, &overview.widest);
+        let cells = self.widest_cells(overview);
         let filled = cells.iter().zip(&columns).filter(|(cell, _)| !cell.text.is_empty());
         let widths = filled.map(|(cell, column)| cell.text.width().max(column.title.width()) + GAP);
         self.hides_microseconds =
@@ -120,7 +124,25 @@ impl Presentation {
             // The delay is what a trace is for, so it is never cut.
             direction.sizing = Sizing::Text { min: usize::MAX };
         }
-        (columns, self.cells(overview.last, &overview.widest))
+        (columns, self.widest_cells(overview))
+    }
+
+    /// The client's cell is as wide as any, and has a host if any does.
+    fn widest_cells(&self, overview: &Overview) -> Vec<TableCell> {
+        let (mut cells, shared) =
+            (self.cells(overview.last, &overview.widest), self.shared_ids.widest());
+        if let Some(cell) = cells.get_mut(RecordColumn::Client as usize)
+            && !cell.text.is_empty()
+            && !shared.is_empty()
+        {
+            let host = "@".repeat(shared.width().saturating_sub(cell.text.width()).max(1));
+            cell.text = Text::at_host(&cell.text, &host, host.len().try_into().unwrap_or(u8::MAX));
+        }
+        cells
+    }
+
+    fn client(&self, row: &RecordRow) -> Option<Text> {
+        Some(self.shared_ids.text(ClientKey { id: row.client_id.as_ref()?, address: row.host }))
     }
 
     /// The cells of a row. Those of constant columns are empty, which hides the columns.
@@ -138,7 +160,7 @@ impl Presentation {
     pub(super) fn constants(&self, row: &RecordRow) -> impl Iterator<Item = Text> {
         self.constant.iter().filter_map(|column| match column {
             RecordColumn::Direction => Some(row.direction.into()),
-            RecordColumn::Client => Some(Text::named("client", row.client_id.as_ref()?)),
+            RecordColumn::Client => Some("client " + self.client(row)?),
             RecordColumn::Topic => Some("topic " + row.topic.clone()?),
             _ => Some(format!("partition {}", row.partition?).into()),
         })
@@ -165,7 +187,7 @@ fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Tabl
         TableCell::text((id.idx + 1).to_string()),
         TableCell::text(time.unwrap_or_default()).toned(Tone::Dim),
         TableCell::text(direction),
-        TableCell::text(Text::name(row.client_id.as_deref().unwrap_or_default())),
+        TableCell::text(presentation.client(row).unwrap_or_default()),
         TableCell::text(row.topic.clone().unwrap_or_default()),
         TableCell::text(row.partition.map(|index| index.to_string()).unwrap_or_default()),
         offset.unwrap_or_else(|| TableCell::text("-").toned(Tone::Dim)),

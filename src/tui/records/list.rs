@@ -5,6 +5,7 @@ use std::{collections::HashMap, sync::Arc};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::columns::{Presentation, columns};
+use crate::analysis::history::SharedIds;
 use crate::protocol::event::Text;
 use crate::tui::{
     list::Unit,
@@ -139,9 +140,12 @@ impl RecordList {
         (self.anchor, self.is_centring) = (Anchor::Cursor, true);
     }
 
-    pub(super) fn scroll_to_cursor(&mut self, area: Rect) {
+    pub(super) fn scroll_to_cursor(&mut self, area: Rect, shared_ids: &Arc<SharedIds>) {
         let width = usize::from(area.width);
-        if std::mem::replace(&mut self.available, width) != width {
+        let old_ids = std::mem::replace(&mut self.presentation.shared_ids, Arc::clone(shared_ids));
+        if std::mem::replace(&mut self.available, width) != width
+            || !Arc::ptr_eq(&old_ids, shared_ids)
+        {
             self.format_rows();
         }
         if std::mem::take(&mut self.is_centring) {

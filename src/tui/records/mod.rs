@@ -24,6 +24,7 @@ use super::{
     task::{TaskLane, TaskReply, TaskRequest},
     widgets::DrawContext,
 };
+use crate::analysis::history::SharedIds;
 use crate::message::tree::Secrecy;
 use list::{Anchor, RecordList};
 use search::RecordSearch;
@@ -32,6 +33,7 @@ use title::title;
 /// The state of the records view, which is kept while it is closed.
 #[derive(Debug, Default)]
 pub(super) struct RecordsView {
+    pub shared_ids: Arc<SharedIds>,
     /// What holds the records.
     pub unit: Unit,
     visibility: Visibility,
@@ -419,8 +421,9 @@ impl RecordsView {
 // Display.
 impl RecordsView {
     pub(super) fn scroll_to_cursor(&mut self, area: Rect) {
+        let shared_ids = Arc::clone(&self.shared_ids);
         if let Some(list) = self.top_mut() {
-            list.scroll_to_cursor(area);
+            list.scroll_to_cursor(area, &shared_ids);
         }
     }
 

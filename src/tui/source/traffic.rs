@@ -2,8 +2,10 @@
 //! its names, resuming as the index grows.
 
 use std::{
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeMap, HashMap, HashSet},
+    net::IpAddr,
     ops::RangeInclusive,
+    sync::Arc,
 };
 
 use unicode_width::UnicodeWidthStr;
@@ -13,13 +15,14 @@ use super::{
     sampling::{Sampler, digits, widen},
     session::list_row,
 };
+use crate::analysis::history::SharedIds;
 use crate::analysis::model::{
     DEFAULT_COLUMNS, ExchangeFields, has_only_harmless_faults, is_follower_fetch, is_routine,
     is_steady,
 };
 use crate::output::render::{NameScan, NameSets};
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Exchange, Index, Session};
+use crate::source::session::{Exchange, Index, NameId, Session};
 
 /// Exchanges examined while the index is locked.
 const BATCH: usize = 1 << 10;
@@ -133,6 +136,10 @@ pub(crate) struct TrafficScan {
     /// All names, if the last call found new ones.
     pub new_names: Option<NameSets>,
     names: NameScan,
+    pub shared_ids: Arc<SharedIds>,
+    /// Each client id and host so far, and whether one has been added since `shared_ids` was built.
+    senders: HashSet<(Option<NameId>, Option<IpAddr>)>,
+    has_new_sender: bool,
     /// Number of exchanges counted.
     examined: usize,
     /// The numbers of the counted exchanges whose outcome is not known yet.
@@ -173,7 +180,19 @@ impl TrafficScan {
         }
         self.examined = self.examined.max(len);
         self.names.add_hosts(session);
+        self.find_shared_ids(session);
         self.new_names = (self.names.sets.len() > n_names).then(|| self.names.sets.clone());
+    }
+
+    /// That takes a pass over all exchanges, so it waits for the end of a file.
+    fn find_shared_ids(&mut self, session: &Session) {
+        let is_due = session.progress().finished || session.capture().is_live();
+        if is_due && std::mem::take(&mut self.has_new_sender) {
+            let ids = HashSet::<_>::from_iter(self.senders.iter().map(|(id, _)| id));
+            if ids.len() < self.senders.len() {
+                self.shared_ids = Arc::new(SharedIds::of(session, &session.index()));
+            }
+        }
     }
 
     fn count(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
@@ -191,6 +210,8 @@ impl TrafficScan {
         };
         self.traffic.add(exchange.time(), interval);
         self.names.add(session, index, exchange);
+        let sender = (exchange.client_id, index.client_address(exchange.connection));
+        self.has_new_sender |= self.senders.insert(sender);
         self.measure(session, index, exchange, has_error || is_malformed);
         if !exchange.is_complete() {
             return self.pending.push(n);

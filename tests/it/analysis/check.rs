@@ -18,6 +18,7 @@ mod reads;
 mod survival;
 mod symptoms;
 mod topology;
+mod who;
 mod writes;
 
 use kafscope::schema::Direction;

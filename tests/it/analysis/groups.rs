@@ -159,11 +159,11 @@ fn classic_group_timeline_is_complete() {
 
     let text = classic().run(&["stats", "--groups"]).stdout;
     for part in [
-        "cause: the session of app#2 expired",
-        "app#2 dropped out without leaving: its 2.00 s session probably timed out",
-        "app#1 is assigned orders 0-3,5 in generation 2",
-        "app#1 receives REBALANCE_IN_PROGRESS from Heartbeat, 3 times until",
-        "app#1 leaves, reason: shut\\u{7}down",
+        "cause: the session of app@…0.2 expired",
+        "app@…0.2 dropped out without leaving: its 2.00 s session probably timed out",
+        "app@…0.1 is assigned orders 0-3,5 in generation 2",
+        "app@…0.1 receives REBALANCE_IN_PROGRESS from Heartbeat, 3 times until",
+        "app@…0.1 leaves, reason: shut\\u{7}down",
     ] {
         assert!(text.contains(part), "{part}\n{text}");
     }
@@ -285,11 +285,11 @@ fn heartbeat_groups_advance_through_epochs() {
     assert_eq!(of("s"), ["- began 4", "m joined 4", "m error null"]);
     let text = traffic.run(&["stats", "--groups"]).stdout;
     for part in [
-        "app#1 joins epoch 1 and is assigned orders 0-2",
-        "app#1 moves from epoch 1 to 2 and is assigned orders 0-1",
+        "app@…0.1 joins epoch 1 and is assigned orders 0-2",
+        "app@…0.1 moves from epoch 1 to 2 and is assigned orders 0-1",
         "joins epoch 4 and is assigned subtopology 0 1-2",
         "receives FENCED_MEMBER_EPOCH from StreamsGroupHeartbeat",
-        "app#2 is silent for 45.00 s",
+        "app@…0.2 is silent for 45.00 s",
     ] {
         assert!(text.contains(part), "{part}\n{text}");
     }

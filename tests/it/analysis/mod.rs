@@ -15,6 +15,7 @@ mod finding_context;
 mod finding_invariance;
 mod groups;
 mod host_names;
+mod hosts;
 mod incident_recordings;
 mod info;
 mod info_outcomes;

@@ -129,8 +129,8 @@ fn an_unknown_word_gets_the_names_that_contain_it() {
 #[ignore = "slow"]
 fn tables_fit_a_terminal_with_distinct_labels() {
     let is_row = |line: &str| line.trim_start().contains("  ");
-    for by in ["topic", "client", "group", "partition", "offsets", "topic-clients"] {
-        let piped = run("stats", &["--by", by]).stdout;
+    for by in ["topic", "client", "group", "partition", "offsets", "topic-clients --all"] {
+        let piped = run("stats", &[vec!["--by"], by.split(' ').collect()].concat()).stdout;
         assert!(!piped.replace("… and", "").contains('…'), "{piped}");
         let wide = on_terminal(&format!("stats {SAMPLE} --by {by} --wide"), 400);
         let n_rows = wide.lines().skip_while(|it| !is_row(it)).take_while(|it| is_row(it)).count();

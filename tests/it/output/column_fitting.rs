@@ -103,8 +103,7 @@ fn stats_hide_optional_columns_before_truncating_names() {
 fn the_cli_and_the_tui_show_the_same_statistics() {
     let mut tui = tui(CLUSTER, 200);
     tui.press("4");
-    let title = "request B";
-    for by in ["api", "client", "topic"] {
+    for (by, title) in [("api", "request B"), ("client", "request B"), ("topic", "record B")] {
         let printed = kafscope(&["stats", CLUSTER, "--by", by], "").stdout;
         let table = printed.split_once("\n\n").unwrap().1;
         // The TUI also names the clients of a topic.

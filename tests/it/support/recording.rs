@@ -4,6 +4,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
+    net::SocketAddr,
     ops::Range,
     sync::{LazyLock, OnceLock},
     time::Duration,
@@ -145,6 +146,28 @@ impl Recording {
                     [127, second @ 0, ..] => *second = 9,
                     [first @ 10, ..] => *first = 11,
                     address => panic!("unexpected address {address:?}"),
+                }
+            }
+        }
+        self
+    }
+
+    /// Moves the connections of the client `id` to the host at `address`.
+    pub(crate) fn with_client_at(mut self, id: &str, address: [u8; 4]) -> Recording {
+        let listed = lines(&kafscope(
+            &["list", "--json", "--columns", "client,client_id", "-"],
+            self.to_pcap(),
+        ));
+        let clients = listed.iter().filter(|exchange| exchange["client_id"] == id);
+        let clients = clients.map(|exchange| exchange["client"].as_str().unwrap().parse());
+        let ports =
+            BTreeSet::from_iter(clients.map(|it: Result<SocketAddr, _>| it.unwrap().port()));
+        for packet in &mut self.packets {
+            for (range, port_at) in ADDRESSES.into_iter().zip([34, 36]) {
+                if ports
+                    .contains(&u16::from_be_bytes(*packet.frame[port_at..].first_chunk().unwrap()))
+                {
+                    packet.frame[range].copy_from_slice(&address);
                 }
             }
         }

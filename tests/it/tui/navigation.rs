@@ -192,7 +192,7 @@ fn statistics_rows_apply_a_filter() {
     // Go back and pick another row of the same statistics.
     tui.press("<esc>");
     assert!(tui.shows("▌statistics of "));
-    tui.press("<tab> <tab> <tab> <tab>");
+    tui.press("<tab> <tab> <tab> <tab> <tab>");
     tui.enter("/", "MEMBER_ID_REQUIRED");
     tui.press("<enter>");
     let heading = tui.heading();

@@ -110,6 +110,7 @@ fn statistics_fit_errors_and_latencies_and_every_dimension_leads_to_exchanges() 
         ("client id", 118),
         ("topic", 217),
         ("server", 118),
+        ("host", 253),
         ("error", 5),
         ("time", 31),
     ] {
@@ -121,7 +122,7 @@ fn statistics_fit_errors_and_latencies_and_every_dimension_leads_to_exchanges() 
         assert_line(&tui, &["exchange ", &format!(" of {n_exchanges} ")]);
         tui.press(&format!("{}<tab>", "<esc> ".repeat(depth)));
     }
-    assert_line(&tui, &["Tab API client topic broker error time"]);
+    assert_line(&tui, &["Tab API client topic broker host error time"]);
     assert_line(&tui, &["API", "p50", "p99", "max", "errors"]);
 }
 

@@ -1,13 +1,14 @@
-//! Adds context to incidents: the preceding change in the cluster or group, the clusters that they
-//! concern, a relay's copies, and which topic names are inferred.
+//! Adds context to incidents: the preceding change in the cluster or group, the clients at fault,
+//! the clusters that they concern, a relay's copies, and which topic names are inferred.
 
 use foldhash::HashMap;
 
 use super::{
     incident::{Circumstance, Incident},
-    traffic::Traffic,
+    kind::IncidentKind,
+    traffic::{ClientKey, Traffic},
 };
-use crate::analysis::check::evidence::Evidence;
+use crate::analysis::check::{Who, evidence::Evidence};
 use crate::analysis::history::Subject;
 use crate::protocol::event::duration;
 
@@ -29,6 +30,48 @@ impl Incident {
         });
         self
     }
+}
+
+/// Blames the clients in the scope of each incident, those with the most evidence first, unless its
+/// detector has named others or the clients only suffer from it.
+pub(super) fn assign_who(incidents: &mut [Incident], traffic: &Traffic<'_>) {
+    use IncidentKind::*;
+    for incident in incidents {
+        let is_about_brokers = matches!(
+            incident.kind,
+            AdvertisedListener
+                | BrokerUnavailable
+                | NotForwarded
+                | SlowBroker
+                | SlowReplication
+                | NetworkStall
+                | OfflinePartition
+                | LostRecords
+                | BrokenGuarantee
+                | LongWait
+                | SkippedBroker
+        );
+        if !is_about_brokers && incident.who.is_none() {
+            incident.who = Some(clients_in_scope(incident, traffic));
+        }
+    }
+}
+
+/// A connection without exchanges has no client in the scope, but it has an address.
+pub(super) fn clients_in_scope(incident: &Incident, traffic: &Traffic<'_>) -> Who {
+    let scope = &incident.scope;
+    let cited = incident.evidence.iter().filter_map(|piece| {
+        let exchange = piece.n.and_then(|n| traffic.index.exchange(n as usize));
+        let of_connection = || Some(traffic.endings.connection(piece.connection?)?.client(traffic));
+        exchange.map(|exchange| traffic.client(&exchange)).or_else(of_connection)
+    });
+    let cited = cited.filter(|&client| scope.clients.is_empty() || scope.has_client(client));
+    let others = scope.clients.iter().map(|(id, address)| ClientKey { id, address: *address });
+    // Through a proxy, the host of a member is the proxy's, which the evidence does not have.
+    let is_proxied =
+        |piece: &Evidence| piece.connection.and_then(|n| traffic.index.proxied_client(n));
+    let has_proxy = incident.evidence.iter().any(|piece| is_proxied(piece).is_some());
+    Who::of(cited.chain(others.filter(|_| !has_proxy)))
 }
 
 /// Lets each incident also explain a relay's copies of its exchanges.

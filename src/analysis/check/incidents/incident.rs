@@ -4,7 +4,7 @@ use std::{collections::BTreeSet, fmt, net::IpAddr};
 
 use super::kind::{Impact, IncidentKind, Property};
 use crate::analysis::check::{
-    Severity,
+    Severity, Who,
     evidence::{Evidence, Renumbering},
     findings::Extent,
 };
@@ -26,6 +26,8 @@ pub(crate) struct Incident {
     /// The setting or action that usually fixes the incident, as an imperative clause.
     pub(crate) advice: String,
     pub(crate) scope: Scope,
+    /// The clients at fault. A detector sets it only if they are not those of `scope`.
+    pub(super) who: Option<Who>,
     /// The numbers of the clusters that the evidence comes from. The set is empty if the capture has
     /// only one cluster, or does not show to which cluster the incident's brokers belong.
     pub(super) clusters: BTreeSet<usize>,
@@ -104,6 +106,7 @@ impl Incident {
             summary: String::new(),
             advice: String::new(),
             scope: Scope::default(),
+            who: None,
             clusters: BTreeSet::new(),
             figures: Vec::new(),
             evidence,
@@ -217,6 +220,11 @@ impl Incident {
     pub(super) fn exchanges(&self) -> impl Iterator<Item = u32> {
         let cited = self.evidence.iter().filter_map(|piece| piece.n);
         cited.chain(self.explained_exchanges.iter().copied())
+    }
+
+    pub(crate) fn who(&self) -> &Who {
+        const NOBODY: &Who = &Who(Vec::new());
+        self.who.as_ref().unwrap_or(NOBODY)
     }
 
     pub(crate) fn evidence(&self) -> &[Evidence] {

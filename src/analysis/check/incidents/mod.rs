@@ -2,8 +2,8 @@
 //!
 //! A detector is a function from [`Traffic`] to incidents. Families of detectors are independent.
 //! Within a family, `slow_brokers`, `not_forwarded` and `hot_partition` also take the results of
-//! other detectors. Afterwards `causes` lists symptoms under their cause, and `ranking` orders the
-//! causes. Each threshold is a constant in its detector.
+//! other detectors. Afterwards `causes` lists symptoms under their cause, `namesakes` merges those
+//! of one client id, and `ranking` orders the causes. Each threshold is a constant in its detector.
 //!
 //! Invariant: a packet or message that is absent from the capture is never evidence.
 
@@ -17,6 +17,7 @@ mod incident;
 mod kind;
 mod libraries;
 mod mechanism;
+mod namesakes;
 mod nearby_errors;
 mod network;
 mod partitions;
@@ -46,7 +47,8 @@ use traffic::Traffic;
 type Detector = fn(&Traffic<'_>) -> Vec<Incident>;
 
 /// Runs all detectors, each family on its own thread. They see the whole capture, because a filter
-/// could hide the retry that succeeded. `beside` runs meanwhile.
+/// could hide the retry that succeeded. `beside` runs meanwhile. Returns the root causes, with their
+/// symptoms.
 pub(super) fn detect<'a>(
     session: &'a Session,
     index: &'a Index,
@@ -76,9 +78,12 @@ pub(super) fn detect<'a>(
     });
     incidents.retain(|incident| !rests_on_capture_gap(incident, &traffic));
     context::explain_copies(&mut incidents, &traffic);
+    context::assign_who(&mut incidents, &traffic);
     context::assign_clusters(&mut incidents, &traffic);
     context::mark_inferred_names(&mut incidents, &traffic);
-    (incidents, traffic.history)
+    incidents.iter_mut().for_each(Incident::sort_evidence);
+    let roots = namesakes::merge(causes::fold(incidents), &traffic);
+    (roots, traffic.history)
 }
 
 /// Whether the capture may have missed something that an incident assumes did not happen.
@@ -100,14 +105,12 @@ fn rests_on_capture_gap(incident: &Incident, traffic: &Traffic<'_>) -> bool {
 
 /// Returns the root causes that `keep` selects, with their symptoms, worst first.
 pub(super) fn rank(
-    mut incidents: Vec<Incident>,
+    mut roots: Vec<Incident>,
     session: &Session,
     index: &Index,
     keep: ExchangeFilter<'_>,
     window: Option<Period>,
 ) -> Vec<Incident> {
-    incidents.iter_mut().for_each(Incident::sort_evidence);
-    let mut roots = causes::fold(incidents);
     selection::retain(&mut roots, session, index, keep, window);
     ranking::sort(&mut roots, index);
     roots

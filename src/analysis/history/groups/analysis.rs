@@ -3,13 +3,17 @@
 use std::{cmp::Reverse, collections::HashMap, ops::Range};
 
 use super::{
-    Group, assignment_periods, loops,
+    Group, Member, assignment_periods, loops,
     poll_timeouts::{PollTimeout, poll_timeouts},
     rebalance::Rebalance,
     triggers,
     waits::{MemberWait, waits},
 };
-use crate::analysis::history::periods::{Period, Periods};
+use crate::analysis::history::{
+    SharedIds,
+    offsets::ClientKey,
+    periods::{Period, Periods},
+};
 use crate::protocol::event::Text;
 use crate::source::session::Index;
 
@@ -37,7 +41,7 @@ impl<'g> GroupAnalysis<'g> {
             loops: loops::find(group, &rebalances),
             rebalances,
             poll_timeouts,
-            member_names: member_names(group),
+            member_names: member_names(group, &SharedIds::new(group.members.iter().map(client))),
         }
     }
 
@@ -71,9 +75,15 @@ impl<'g> GroupAnalysis<'g> {
         self.loops.get(next).is_some_and(|range| range.contains(&epoch))
     }
 
-    /// A member's client id, followed by `#1`, `#2` and so on if several members share it.
+    /// A member's client id. If members share it, the end of the host follows, and then `#1`, `#2` and
+    /// so on if they share that too.
     pub(crate) fn member_name(&self, member: usize) -> Text {
         self.member_names.get(member).cloned().unwrap_or_default()
+    }
+
+    /// The name of each member in JSON, which has the host apart.
+    pub(crate) fn names_without_hosts(&self) -> Vec<Text> {
+        member_names(self.group, &SharedIds::default())
     }
 
     /// A one-line description of what triggered the rebalance.
@@ -110,20 +120,23 @@ impl<'g> GroupAnalysis<'g> {
     }
 }
 
-fn member_names(group: &Group) -> Vec<Text> {
-    // For each client id: how many members have that id, and how many of them are named so far.
-    let mut counts: HashMap<&str, (usize, usize)> = HashMap::new();
-    for member in &group.members {
-        counts.entry(member.client()).or_default().0 += 1;
+fn member_names(group: &Group, shared: &SharedIds) -> Vec<Text> {
+    let names = Vec::from_iter(group.members.iter().map(|member| shared.text(client(member))));
+    // For each name: how many members have it, and how many of them are numbered so far.
+    let mut counts: HashMap<&Text, (usize, usize)> = HashMap::new();
+    for name in &names {
+        counts.entry(name).or_default().0 += 1;
     }
-    let clients = group.members.iter().map(|member| member.client());
-    clients
-        .map(|client| match counts.get_mut(client) {
-            Some((2.., nth)) => {
-                *nth += 1;
-                Text::name(client) + format!("#{nth}")
-            }
-            _ => Text::name(client),
-        })
-        .collect()
+    let numbered = names.iter().map(|name| match counts.get_mut(name) {
+        Some((2.., nth)) => {
+            *nth += 1;
+            name.clone() + format!("#{nth}")
+        }
+        _ => name.clone(),
+    });
+    numbered.collect()
+}
+
+fn client(member: &Member) -> ClientKey<'_> {
+    ClientKey { id: member.client(), address: member.host }
 }

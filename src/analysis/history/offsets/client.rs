@@ -24,18 +24,12 @@ pub(crate) enum Consumer<'a> {
 impl<'a> ClientKey<'a> {
     /// The sender of the request.
     pub(crate) fn of(index: &'a Index, exchange: &Exchange) -> ClientKey<'a> {
-        let proxied = index.proxied_client(exchange.connection);
-        let direct = index.connection(exchange.connection);
         ClientKey {
             id: exchange.client_id.map_or("", |id| index.name(id)),
-            address: proxied
-                .map(|client| client.ip())
-                .or(direct.map(|connection| connection.client.addr)),
+            address: index.client_address(exchange.connection),
         }
     }
-}
 
-impl ClientKey<'_> {
     pub(crate) fn text(&self) -> Text {
         match (self.id, self.address) {
             ("", None) => "an unnamed client".into(),

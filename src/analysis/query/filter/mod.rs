@@ -75,6 +75,7 @@ pub struct Filter {
     /// Which of the variables `group` and `transactional_id` the filter uses.
     entities: Vec<Entity>,
     window: Window,
+    required_topics: Vec<String>,
     warnings: Vec<QueryError>,
     /// The exchanges that were rejected because of a [`Failure::Unusable`].
     undecided: Mutex<HashSet<u32>>,
@@ -105,6 +106,7 @@ impl Filter {
         let (dependencies, mut warnings) = check(text, &expr, program.source_info())?;
         warnings.extend(hex_warnings);
         let window = Window::of(&expr);
+        let required_topics = topic_names::required_topics(&expr);
         let reads = Reads::of(&mut expr);
         let env = Arc::new(env);
         let mut context = Context::with_env(Arc::clone(&env));
@@ -126,6 +128,7 @@ impl Filter {
             reads,
             entities,
             window,
+            required_topics,
             warnings,
             undecided: Mutex::default(),
         })
@@ -155,6 +158,13 @@ impl Filter {
     /// Whether the filter uses `topics` or `partitions`.
     pub(crate) fn uses_topics(&self) -> bool {
         self.dependencies.topics
+    }
+
+    /// Whether a table of topics has a row for `topic`. If the filter requires some, the others are
+    /// only in the same messages.
+    pub(crate) fn is_about_topic(&self, topic: &str, index: &Index) -> bool {
+        let is_named = |name: &String| name == topic || index.inferred_name(name) == Some(topic);
+        self.required_topics.is_empty() || self.required_topics.iter().any(is_named)
     }
 
     /// Whether the filter sees the names that are inferred for topic ids.

@@ -1,10 +1,10 @@
-//! Lets a filter select a topic by its inferred name as well as by its id.
+//! Finds the topics that a filter names, and lets it select one by its inferred name as well as by its id.
 
 use std::collections::BTreeSet;
 
 use cel::{
     IdedExpr,
-    common::ast::{Expr, LiteralValue},
+    common::ast::{Expr, LiteralValue, operators as op},
 };
 
 use super::constants::operands;
@@ -31,4 +31,24 @@ impl QuotedNames {
     pub(super) fn topic<'t>(&self, listed: &'t str, inferred: Option<&'t str>) -> &'t str {
         inferred.filter(|&name| self.0.contains(name) && !self.0.contains(listed)).unwrap_or(listed)
     }
+}
+
+/// The topics that an exchange must have for `expr` to be true, as with `"orders" in topics && …`.
+pub(super) fn required_topics(expr: &IdedExpr) -> Vec<String> {
+    let (mut topics, mut pending) = (Vec::new(), vec![expr]);
+    while let Some(expr) = pending.pop() {
+        let Expr::Call(call) = &expr.expr else {
+            continue;
+        };
+        match (call.func_name.as_str(), call.args.as_slice()) {
+            (op::LOGICAL_AND, operands) => pending.extend(operands),
+            (op::IN, [name, list]) if matches!(&list.expr, Expr::Ident(it) if it == "topics") => {
+                if let Expr::Literal(LiteralValue::String(name)) = &name.expr {
+                    topics.push(name.inner().to_owned());
+                }
+            }
+            _ => {}
+        }
+    }
+    topics
 }

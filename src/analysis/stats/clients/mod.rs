@@ -36,7 +36,7 @@ pub(crate) struct Clients<'a> {
 pub(crate) struct ClientAccount<'a> {
     pub(crate) client: ClientKey<'a>,
     pub(crate) activity: Activity,
-    /// The index of the first warning or error of `check` that is about this client.
+    /// Its rank among the clients that `check` blames, and then those that a warning affects.
     pub(crate) finding: Option<usize>,
 }
 

@@ -16,9 +16,10 @@ use super::{
     least_scale, waits,
 };
 use crate::analysis::history::{
-    Absence, Change, ChangeKind, ExchangeFilter, History, Subject,
+    Absence, Change, ChangeKind, ExchangeFilter, History, SharedIds, Subject,
     endings::{Outcome, TcpConnection},
     groups::Group,
+    offsets::ClientKey,
     periods::{Period, Periods},
 };
 use crate::analysis::stats::tally::failures;
@@ -44,7 +45,10 @@ impl Timeline {
         let period = period(history, &connections, keep)?;
         let n_brokers = connections.iter().map(|(id, _)| id).collect::<BTreeSet<_>>().len();
         let alarms = spans.iter().filter(|span| span.is_alarm());
-        let clients: HashSet<_> = alarms.flat_map(|span| span.clients.iter().cloned()).collect();
+        let has_clients = alarms.clone().any(|span| !span.clients.is_empty());
+        let shared = has_clients.then(|| SharedIds::of(history.session, history.index));
+        let shared = shared.unwrap_or_default();
+        let clients: HashSet<_> = alarms.flat_map(|span| client_lanes(span, &shared)).collect();
         let n_lanes = 1 + n_brokers + clients.len() + history.groups().len();
         let n_slots = (TOTAL_SLOTS / n_lanes).clamp(MIN_SLOTS, MAX_SLOTS);
         let slots = Axis::covering(period, n_slots);
@@ -57,8 +61,16 @@ impl Timeline {
                 is_adjacent
             });
         }
-        let mut builder =
-            Builder { history, keep, period, slots, spans, clients, drafts: BTreeMap::new() };
+        let mut builder = Builder {
+            history,
+            keep,
+            period,
+            slots,
+            spans,
+            shared,
+            clients,
+            drafts: BTreeMap::new(),
+        };
         for (id, connection) in connections {
             let client = connection.exchanges().find(|exchange| exchange.client_id.is_some());
             let client = client.and_then(|exchange| builder.client_lane(&exchange));
@@ -82,9 +94,20 @@ impl Lane {
     pub(crate) fn order(&self) -> impl Ord + use<> {
         let peak = self.peak.map_or(0, |peak| peak.height);
         let worst = self.spans.first().copied().unwrap_or(usize::MAX);
-        let is_client = matches!(self.id, LaneId::Client(_));
+        let is_client = matches!(self.id, LaneId::Client(..));
         (worst, is_client, Reverse(peak / least_scale(&self.id)), self.id.clone())
     }
+}
+
+/// One lane stands for a client id, unless several hosts have that id.
+fn client_lane(client: ClientKey<'_>, shared: &SharedIds) -> LaneId {
+    let host = client.address.filter(|_| shared.contains(client.id));
+    LaneId::Client(client.id.to_owned(), host, shared.text(client))
+}
+
+fn client_lanes(span: &Span, shared: &SharedIds) -> BTreeSet<LaneId> {
+    let clients = span.clients.iter().map(|(id, address)| ClientKey { id, address: *address });
+    clients.map(|client| client_lane(client, shared)).collect()
 }
 
 /// The connections to brokers, each with its lane.
@@ -146,8 +169,9 @@ struct Builder<'h, 'a> {
     period: Period,
     slots: Axis,
     spans: Vec<Span>,
-    /// The client ids that have a lane.
-    clients: HashSet<String>,
+    shared: SharedIds,
+    /// The lanes of clients.
+    clients: HashSet<LaneId>,
     drafts: BTreeMap<LaneId, Draft>,
 }
 
@@ -165,8 +189,8 @@ struct Draft {
 
 impl Builder<'_, '_> {
     fn client_lane(&self, exchange: &Exchange) -> Option<LaneId> {
-        let id = self.history.index.name(exchange.client_id?);
-        self.clients.get(id).cloned().map(LaneId::Client)
+        let client = ClientKey::of(self.history.index, exchange);
+        self.clients.get(&client_lane(client, &self.shared)).cloned()
     }
 
     fn add_errors(&mut self, id: &LaneId, connection: &TcpConnection<'_>) {
@@ -345,7 +369,7 @@ impl Builder<'_, '_> {
 
     fn finish(mut self) -> Timeline {
         let drafts = std::mem::take(&mut self.drafts).into_iter();
-        let alarms = Alarms::of(&self.spans);
+        let alarms = Alarms::of(&self.spans, &self.shared);
         let mut lanes: Vec<_> =
             drafts.filter_map(|(id, draft)| self.lane(id, draft, &alarms)).collect();
 
@@ -388,19 +412,19 @@ impl Builder<'_, '_> {
 #[derive(Default)]
 struct Alarms<'s> {
     by_group: HashMap<&'s str, Vec<usize>>,
-    by_client: HashMap<&'s str, Vec<usize>>,
+    by_client: HashMap<LaneId, Vec<usize>>,
     by_address: HashMap<&'s str, Vec<usize>>,
 }
 
 impl<'s> Alarms<'s> {
-    fn of(spans: &'s [Span]) -> Alarms<'s> {
+    fn of(spans: &'s [Span], shared: &SharedIds) -> Alarms<'s> {
         let mut alarms = Alarms::default();
         for (span_idx, span) in spans.iter().enumerate().filter(|(_, span)| span.is_alarm()) {
             for group in &span.groups {
                 alarms.by_group.entry(group.as_str()).or_default().push(span_idx);
             }
-            for client in &span.clients {
-                alarms.by_client.entry(client.as_str()).or_default().push(span_idx);
+            for client in client_lanes(span, shared) {
+                alarms.by_client.entry(client).or_default().push(span_idx);
             }
             for address in &span.brokers {
                 alarms.by_address.entry(address.as_str()).or_default().push(span_idx);
@@ -414,8 +438,8 @@ impl<'s> Alarms<'s> {
         if let LaneId::Group(id) = lane {
             return self.by_group.get(id.as_str()).cloned().unwrap_or_default();
         }
-        if let LaneId::Client(id) = lane {
-            return self.by_client.get(id.as_str()).cloned().unwrap_or_default();
+        if let LaneId::Client(..) = lane {
+            return self.by_client.get(lane).cloned().unwrap_or_default();
         }
         let indexes: BTreeSet<_> = servers
             .iter()

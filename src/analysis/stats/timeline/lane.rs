@@ -1,6 +1,6 @@
 //! One row of the timeline, and what it shows in each cell of an axis.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, net::IpAddr};
 
 use super::axis::Axis;
 use crate::analysis::history::{
@@ -12,14 +12,14 @@ use crate::protocol::schema::ApiKey;
 use crate::source::session::Endpoint;
 
 /// What a lane of the timeline describes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum LaneId {
     Broker(Node),
     /// A broker whose id the capture does not show.
     Server(Endpoint),
     Group(String),
-    /// A client id that a finding names.
-    Client(String),
+    /// A client that a finding names: its id, its host if others share the id, and its label.
+    Client(String, Option<IpAddr>, Text),
     /// The lane for changes to topics and partitions, which has marks but no bars.
     Topics,
     /// This many lanes that show nothing, folded into one.
@@ -164,7 +164,8 @@ impl LaneId {
             }
             LaneId::Server(address) => address.to_string().into(),
             LaneId::Group(id) => Text::named("group", id),
-            LaneId::Client(id) => Text::named("client", id),
+            LaneId::Client(id, None, _) => Text::named("client", id),
+            LaneId::Client(.., at_host) => at_host.clone(),
             LaneId::Flat(n_lanes) => format!("{n_lanes} more, quiet").into(),
             LaneId::Topics => "topics".into(),
         }

@@ -17,7 +17,7 @@ pub(crate) use axis::Axis;
 pub(crate) use lane::{Lane, LaneId, Mark, MarkKind, Reading, Sample};
 pub(crate) use selection::Selection;
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, net::IpAddr};
 
 use crate::analysis::history::periods::Period;
 use crate::protocol::event::{SECOND, Severity, Text};
@@ -58,8 +58,8 @@ pub(crate) struct Span {
     pub(crate) groups: BTreeSet<String>,
     /// The addresses of the brokers that the finding is about, as `host:port`.
     pub(crate) brokers: BTreeSet<String>,
-    /// The client ids that get a lane if the finding is a warning or an error.
-    pub(crate) clients: BTreeSet<String>,
+    /// The client ids and hosts that get a lane if the finding is a warning or an error.
+    pub(crate) clients: Vec<(String, Option<IpAddr>)>,
     /// The exchange number, time and description of each piece of evidence.
     pub(crate) evidence: Vec<(u32, i64, Text)>,
 }

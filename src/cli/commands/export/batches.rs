@@ -16,7 +16,7 @@ use crate::cli::{
 };
 use crate::message::redact::{Identification, RedactionReport, redact};
 use crate::message::tree::{Secrecy, Tree};
-use crate::output::render::{Fact, MessageSection, write_json};
+use crate::output::render::{Fact, MessageSection, html::Demand, write_json};
 use crate::protocol::event::counted;
 use crate::source::log_segment::{Logs, StoredBatch};
 
@@ -66,12 +66,17 @@ pub(super) fn run(
     let trees =
         trees.map(|(stored, previous)| (stored, open(args, &stored, previous, &mut report)));
     if let Some(mut document) = document {
+        let demands = selected().take(limit).map(|(stored, previous)| {
+            Demand::of(&open(args, &stored, previous, &mut RedactionReport::default()), false)
+        });
+        let budget = document.budget(args.truncation(), demands);
         output::stream(&mut target, |out| {
             let out = &mut written.wrap(out);
             let title = counted(n_selected, "batch");
             document.open(out, &title, &[Fact::new("From", &source)])?;
+            budget.note().iter().try_for_each(|note| document.paragraph(out, note))?;
             for (stored, tree) in trees {
-                document.message(out, &section(args, &stored, &tree), 2)?;
+                document.message(out, &section(args, &stored, &tree), 2, budget.limit(false))?;
             }
             if let Some(note) = &omitted {
                 document.paragraph(out, note)?;

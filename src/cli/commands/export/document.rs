@@ -2,10 +2,11 @@
 
 use std::fmt::{self, Write};
 
+use crate::analysis::model::Truncation;
 use crate::cli::args::ExportFormat;
 use crate::output::render::{
     Fact, MessageSection,
-    html::{self, Fold, ListRow, page},
+    html::{self, Budget, Demand, Fold, Limit, ListRow, page},
     markdown,
     svg::SvgImage,
 };
@@ -29,6 +30,16 @@ impl Document {
                 return None;
             }
         })
+    }
+
+    /// The budget for the messages with these `demands`. Only a page has one.
+    pub(super) fn budget(
+        &self,
+        truncation: Truncation,
+        demands: impl Iterator<Item = Demand>,
+    ) -> Budget {
+        let n_read = if matches!(self, Document::Html) { usize::MAX } else { 0 };
+        Budget::new(truncation, demands.take(n_read))
     }
 
     /// Starts the document with its title and summary.
@@ -95,9 +106,10 @@ impl Document {
         out: &mut dyn Write,
         sheet: &MessageSection<'_>,
         level: u8,
+        limit: Limit,
     ) -> fmt::Result {
         match self {
-            Document::Html => html::message(out, sheet, level),
+            Document::Html => html::limited_message(out, sheet, level, limit),
             Document::Markdown => markdown::message(out, sheet, level.into()),
             Document::Svg(svg) => {
                 svg.message(sheet);

@@ -17,7 +17,7 @@ use crate::cli::{
     },
 };
 use crate::message::redact::{Identification, RedactionReport, is_intact, redact, redact_header};
-use crate::output::render::{Fact, MessageSection, write_json};
+use crate::output::render::{Fact, MessageSection, html::Demand, write_json};
 use crate::text::paste::{ItemKind, PasteItem};
 
 pub(super) fn run(
@@ -174,6 +174,8 @@ fn write(
         return Ok(outcome);
     }
     let n_omitted = n_messages - messages.len();
+    let demands = messages.iter().map(|message| Demand::of(&message.item.tree, false));
+    let budget = document.budget(args.truncation(), demands);
     let mut written = CharCount::default();
     let mut target = args.target(output)?;
     output::stream(&mut target, |out| {
@@ -184,13 +186,15 @@ fn write(
             _ => format!("{n_messages} messages"),
         };
         document.open(out, &title, &[Fact::new("From", &name)])?;
+        budget.note().iter().try_for_each(|note| document.paragraph(out, note))?;
         for (number, message) in (1..).zip(&messages) {
             let (anchor, title) = if is_single {
                 (String::new(), String::new())
             } else {
                 (format!("m{number}"), message.title.clone())
             };
-            document.message(out, &message.sheet(anchor, title, args.truncation()), 2)?;
+            let sheet = message.sheet(anchor, title, args.truncation());
+            document.message(out, &sheet, 2, budget.limit(false))?;
         }
         if n_omitted > 0 {
             document.paragraph(out, &omitted_note(n_omitted))?;

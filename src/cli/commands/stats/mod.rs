@@ -1,13 +1,14 @@
 //! `stats`: prints tables and timelines that summarise a capture.
 
+mod tables;
+
 use anyhow::anyhow;
-use clap::ValueEnum;
 use serde_json::json;
 
 use super::segment;
 use crate::analysis::check::{Coverage, Extent, Options, check_with_history, timeline::spans};
 use crate::analysis::history::{
-    ExchangeFilter, History,
+    ExchangeFilter,
     endings::Endings,
     groups::{Group, groups},
     infer_topic_names,
@@ -16,13 +17,10 @@ use crate::analysis::history::{
 };
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{Filter, Matches};
-use crate::analysis::stats::{
-    By, Encrypted, InferredTopics, Sort, Table, clients::Clients, encrypted, entity_table, report,
-    timeline::Timeline,
-};
+use crate::analysis::stats::{encrypted, timeline::Timeline};
 use crate::cli::{
     Outcome,
-    args::{StatsArgs, StatsBy, StatsSort},
+    args::{StatsArgs, StatsBy},
     support::{
         capture_notes,
         entity_selection::EntitySelection,
@@ -34,16 +32,14 @@ use crate::cli::{
     },
 };
 use crate::output::render::{
-    AccountBuilder, AccountTable, Fit, LineWidth, Names, RowLimit, TimelineStyle, account_text,
-    changes_table,
-    clients::{Length, RowAccounts, clients_text},
-    encrypted_json, encrypted_text, endings_table, entity_table_json, entity_table_text,
-    group_json, groups_text, named_transactions_text, offsets_table, table_json, table_text,
+    AccountTable, Fit, LineWidth, Names, RowLimit, TimelineStyle, account_text, changes_table,
+    group_json, groups_text, named_transactions_text,
     timeline::{timeline_json, timeline_text},
-    topic_clients_table, total_json, total_text, transactions_json, waits_table,
+    transactions_json,
 };
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Entity, Exchange, Index, Session};
+use tables::{print_encrypted, print_tables, sections, sort};
 
 /// Keeps the default tables within a screen or two.
 const DEFAULT_ROWS: usize = 15;
@@ -51,15 +47,7 @@ const DEFAULT_ROWS: usize = 15;
 const DEFAULT_TABLES: [StatsBy; 5] =
     [StatsBy::Api, StatsBy::Client, StatsBy::Topic, StatsBy::Error, StatsBy::Time];
 
-const DEFAULT_BUCKETS: usize = 20;
 const DEFAULT_JSON_TIMELINE_BUCKETS: usize = 100;
-
-/// A table that `--by` selects.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Section {
-    By(By),
-    Entity(Entity),
-}
 
 /// The exchanges that the statistics cover.
 #[derive(Clone, Copy)]
@@ -72,6 +60,11 @@ struct Scope<'a> {
 }
 
 impl<'a> Scope<'a> {
+    /// Whether a text table has the rows of `topic`.
+    fn shows(self, topic: &str) -> bool {
+        self.filter.is_none_or(|filter| filter.is_about_topic(topic, self.index))
+    }
+
     fn selected(self, entity: Entity) -> EntitySelection<'a> {
         EntitySelection::new(self.session, self.index, self.filter, self.keep, entity)
     }
@@ -164,7 +157,10 @@ fn run_on_capture(
         print_tables(args, &by, scope, output)?;
     }
     for build in accounts {
-        let table = build(&session, &index, &keep);
+        let mut table = build(&session, &index, &keep);
+        if !args.json {
+            table = table.for_text(|topic| scope.shows(topic));
+        }
         has_output |= print_account(args, &table, fit, has_output, output)?;
     }
     Ok(outcome(has_output))
@@ -322,108 +318,6 @@ fn print_groups(
     Ok(Outcome::Success)
 }
 
-fn print_tables(
-    args: &StatsArgs,
-    sections: &[Section],
-    scope: Scope<'_>,
-    output: &mut Output,
-) -> anyhow::Result<()> {
-    let Scope { session, index, keep, fit, .. } = scope;
-    let sort = sort(args.sort.unwrap_or(StatsSort::Exchanges));
-    let buckets = args.buckets.unwrap_or(DEFAULT_BUCKETS);
-    let by = sections.iter().filter_map(|section| match section {
-        Section::By(by) => Some(*by),
-        Section::Entity(_) => None,
-    });
-    let inferred = if args.json { InferredTopics::ById } else { InferredTopics::ByName };
-    let report = report(session, index, keep, &by.collect::<Vec<By>>(), sort, buckets, inferred);
-    let (stats, attributions) = (&report.stats, &report.attributions);
-    let (palette, marks, rows) = (output.palette(), screen::marks(), extent(args));
-    if args.json {
-        output.json(&total_json(stats))?;
-    } else {
-        output.stream(|out| total_text(out, stats, fit.width))?;
-    }
-    for &section in sections {
-        match section {
-            Section::By(by) => {
-                let mut tables = stats.tables.iter();
-                let Some(table) = tables.find(|table| table.by == by && !table.rows.is_empty())
-                else {
-                    continue;
-                };
-                if !args.json {
-                    output.line("")?;
-                    output.stream(|out| {
-                        table_text(out, table, attributions, palette, marks, rows, fit)
-                    })?;
-                }
-                // The default tables need only the index, and stay fast without the history.
-                if by == By::Client && args.by.is_some() {
-                    print_clients(args, table, scope, output)?;
-                } else if args.json {
-                    table_json(table, attributions).try_for_each(|line| output.json(&line))?;
-                }
-            }
-            Section::Entity(entity) => {
-                let selected = scope.selected(entity);
-                let mut table = entity_table(session, index, keep, entity, sort);
-                table.rows.retain(|row| selected.contains(&row.id));
-                if table.rows.is_empty() {
-                    output.note(&format!("no exchanges have a {}", entity.name()));
-                } else if args.json {
-                    entity_table_json(&table).try_for_each(|line| output.json(&line))?;
-                } else {
-                    output.line("")?;
-                    output
-                        .stream(|out| entity_table_text(out, &table, palette, marks, rows, fit))?;
-                }
-            }
-        }
-    }
-    let encrypted = encrypted(index);
-    if !args.json && !encrypted.is_empty() {
-        output.line("")?;
-    }
-    print_encrypted(args, &encrypted, output)
-}
-
-/// Prints what each client did. In JSON, that is a member of each row of `table`.
-fn print_clients(
-    args: &StatsArgs,
-    table: &Table,
-    scope: Scope<'_>,
-    output: &mut Output,
-) -> anyhow::Result<()> {
-    let endings = Endings::of(scope.session, scope.index);
-    let clients = Clients::of(&History::new(scope.session, scope.index, &endings), scope.keep);
-    if args.json {
-        let mut accounts = RowAccounts::new(&clients);
-        table.rows.iter().try_for_each(|row| output.json(&accounts.row_json(table, row)))?;
-        return Ok(());
-    }
-    let palette = output.palette();
-    let cut = screen::truncation(args.wide);
-    output.line("")?;
-    output.stream(|out| clients_text(out, &clients, Length::Full, palette, extent(args), cut))
-}
-
-/// Prints the connections that could not be decrypted.
-fn print_encrypted(
-    args: &StatsArgs,
-    encrypted: &[Encrypted],
-    output: &mut Output,
-) -> anyhow::Result<()> {
-    if args.json {
-        for connection in encrypted {
-            output.json(&encrypted_json(connection))?;
-        }
-        return Ok(());
-    }
-    let (palette, marks) = (output.palette(), screen::marks());
-    output.stream(|out| encrypted_text(out, encrypted, palette, marks, extent(args)))
-}
-
 fn width(args: &StatsArgs) -> LineWidth {
     match (screen::line_width(), args.wide) {
         (LineWidth::Bound(columns), true) => LineWidth::Free(columns),
@@ -434,53 +328,4 @@ fn width(args: &StatsArgs) -> LineWidth {
 /// The number of rows to print per table.
 fn extent(args: &StatsArgs) -> RowLimit {
     if args.all { RowLimit::All } else { RowLimit::Top(args.top.unwrap_or(DEFAULT_ROWS)) }
-}
-
-/// The requested tables and accounts in order, without duplicates.
-///
-/// # Errors
-/// Fails on `codec`, which only log segments have.
-fn sections(tables: &[StatsBy]) -> anyhow::Result<(Vec<Section>, Vec<AccountBuilder>)> {
-    let (mut sections, mut accounts) = (Vec::new(), Vec::<AccountBuilder>::new());
-    for (nth, by) in tables.iter().enumerate() {
-        if tables.iter().take(nth).any(|earlier| earlier == by) {
-            continue;
-        }
-        match by {
-            StatsBy::Api => sections.push(Section::By(By::Api)),
-            StatsBy::Client => sections.push(Section::By(By::Client)),
-            StatsBy::Topic => sections.push(Section::By(By::Topic)),
-            StatsBy::Partition => sections.push(Section::By(By::Partition)),
-            StatsBy::Connection => sections.push(Section::By(By::Connection)),
-            StatsBy::Server => sections.push(Section::By(By::Server)),
-            StatsBy::Error => sections.push(Section::By(By::Error)),
-            StatsBy::Time => sections.push(Section::By(By::Time)),
-            StatsBy::Group => sections.push(Section::Entity(Entity::Group)),
-            StatsBy::TransactionalId => sections.push(Section::Entity(Entity::TransactionalId)),
-            StatsBy::Waits => accounts.push(waits_table),
-            StatsBy::Offsets => accounts.push(offsets_table),
-            StatsBy::TopicClients => accounts.push(topic_clients_table),
-            StatsBy::Endings => accounts.push(endings_table),
-            StatsBy::Codec => {
-                let names = StatsBy::value_variants().iter();
-                let names = names.filter(|by| **by != StatsBy::Codec);
-                let names = names.filter_map(StatsBy::to_possible_value);
-                let names: Vec<String> = names.map(|name| name.get_name().to_owned()).collect();
-                return Err(anyhow!(
-                    "--by codec requires a log segment; captures support {}",
-                    names.join(", ")
-                ));
-            }
-        }
-    }
-    Ok((sections, accounts))
-}
-
-fn sort(sort: StatsSort) -> Sort {
-    match sort {
-        StatsSort::Exchanges => Sort::Exchanges,
-        StatsSort::Bytes => Sort::Bytes,
-        StatsSort::Latency => Sort::Latency,
-        StatsSort::Errors => Sort::Errors,
-    }
 }

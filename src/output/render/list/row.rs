@@ -1,5 +1,7 @@
 //! The default cells of one exchange as owned strings, for the TUI and for titles.
 
+use std::net::IpAddr;
+
 use super::cells::{push_cell, topics_text};
 use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeField};
 use crate::analysis::stats::Stalls;
@@ -15,6 +17,8 @@ pub struct ExchangeRow {
     cells: [String; DEFAULT_COLUMNS.len()],
     /// The cell of the topics, which says what in it is a name.
     pub(crate) topics: Text,
+    /// The address of the client.
+    pub(crate) host: Option<IpAddr>,
     /// The cells of a row that stands for a stored batch instead.
     batch_cells: Vec<String>,
     /// The TLS version and cipher suite in parentheses, or empty for a plaintext connection.
@@ -78,6 +82,7 @@ impl ExchangeRow {
         self.has_request = exchange.request.is_some();
         self.has_response = exchange.response.is_some();
         self.topics = topics_text(index, exchange);
+        self.host = index.client_address(exchange.connection);
         self.time = Some(exchange.time());
         let mut stalls = Stalls::default();
         stalls.add(exchange);

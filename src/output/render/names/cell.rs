@@ -11,7 +11,7 @@ use unicode_width::UnicodeWidthStr;
 use uuid::fmt::Hyphenated;
 
 use super::{
-    Names, SHORT_INFERRED_MARK,
+    MIN_LABEL_WIDTH, Names, SHORT_INFERRED_MARK,
     room::{CellRoom, LEGIBLE_LABEL_WIDTH, Shape},
     shorten::ID_CHARS,
     words::uuid_at,
@@ -55,6 +55,8 @@ impl Names {
                 return self.labelled(&form, label_width);
             }
             if n_shorter == 0 {
+                // A cell that was not measured must not lose the mark or partition after its name.
+                let label_width = label_width.min(width - shape.beside_first().min(width / 3));
                 let cut = self.cut(&form, width, label_width);
                 return end_of_address(&form, width).filter(|_| cut == "…").unwrap_or(cut);
             }
@@ -88,6 +90,9 @@ impl Names {
     }
 
     fn shown(&self, (piece, text): (Piece, &str), label_width: usize) -> String {
+        // A host is absent if it would leave too little of its client id.
+        let beside =
+            |host: u8| label_width.checked_sub(host.into()).filter(|&it| it >= MIN_LABEL_WIDTH);
         match piece {
             Piece::Words | Piece::Value | Piece::Data => text.to_owned(),
             Piece::Name => self.label_of(text, label_width).into_owned(),
@@ -95,18 +100,26 @@ impl Names {
                 self.label_of(text, label_width).into_owned() + SHORT_INFERRED_MARK
             }
             Piece::InferredMark => String::new(),
+            Piece::SharedId(host) => {
+                self.label_of(text, beside(host).unwrap_or(label_width)).into_owned()
+            }
+            Piece::Host(host) => beside(host).map(|_| text.to_owned()).unwrap_or_default(),
         }
     }
 
     /// As many pieces as fit. A name at the start stays, however short it gets.
     fn cut(&self, text: &Text, width: usize, label_width: usize) -> String {
+        if Shape::of(text).width(label_width) <= width {
+            return self.labelled(text, label_width);
+        }
         let (mut cell, mut room) = (String::new(), width);
         for (piece, part) in text.pieces() {
             let reserved = match piece {
                 Piece::Words | Piece::Value | Piece::Data => part.width(),
                 Piece::Name => part.width().min(label_width),
                 Piece::InferredName => part.width().min(label_width) + SHORT_INFERRED_MARK.len(),
-                Piece::InferredMark => 0,
+                Piece::SharedId(host) => (part.width() + usize::from(host)).min(label_width),
+                Piece::InferredMark | Piece::Host(_) => 0,
             };
             match (room.checked_sub(reserved), piece) {
                 // One cell stays free for the ellipsis.

@@ -55,22 +55,24 @@ pub(crate) struct ColumnContent {
     pub(crate) widest: usize,
     /// Those of the cells that have names.
     shapes: BTreeSet<Shape>,
+    has_hosts: bool,
 }
 
 impl ColumnContent {
     /// A column that is at least `widest` cells wide, such as for its heading.
     pub(crate) fn of_width(widest: usize) -> ColumnContent {
-        ColumnContent { widest, shapes: BTreeSet::new() }
+        ColumnContent { widest, ..ColumnContent::default() }
     }
 
     pub(crate) fn add(&mut self, text: &Text) {
         self.widest = self.widest.max(text.width());
+        self.has_hosts |= text.pieces().any(|(piece, _)| matches!(piece, Piece::Host(_)));
         let shape = Shape::of(text);
         self.shapes.extend((!shape.names.is_empty()).then_some(shape));
     }
 
     pub(crate) fn has_long_names(&self) -> bool {
-        !self.shapes.is_empty() && self.widest > MAX_SHORT_NAME_WIDTH
+        self.has_hosts || !self.shapes.is_empty() && self.widest > MAX_SHORT_NAME_WIDTH
     }
 
     /// The cells of a line of `available` that long names get before other columns grow; 0 if the
@@ -87,8 +89,8 @@ impl ColumnContent {
     /// The room in a column of `width`. Its labels are as wide as its most crowded cell allows.
     pub(crate) fn room(&self, width: usize) -> CellRoom {
         let allowed = self.shapes.iter().filter_map(|shape| {
-            // A list of names loses its end, which leaves `,…`, rather than making each name shorter.
-            let beside_first = shape.before_second.max(if shape.names.len() > 1 { 2 } else { 0 });
+            // A list of names loses its end, rather than making each name shorter.
+            let beside_first = shape.beside_first();
             let label_width = if beside_first <= width / 3 {
                 width - beside_first
             } else {
@@ -119,6 +121,8 @@ impl Shape {
         for (piece, part) in text.pieces() {
             match piece {
                 Piece::Words | Piece::Data => shape.words += part.width(),
+                Piece::SharedId(host) => shape.names.push(part.width() + usize::from(host)),
+                Piece::Host(_) => {}
                 Piece::InferredMark => shape.words += SHORT_INFERRED_MARK.len(),
                 Piece::Name | Piece::InferredName | Piece::Value => shape.names.push(part.width()),
             }
@@ -130,6 +134,11 @@ impl Shape {
             }
         }
         shape
+    }
+
+    /// The words that stay with the first name. Those of a list are at least `,…`.
+    pub(super) fn beside_first(&self) -> usize {
+        self.before_second.max(if self.names.len() > 1 { 2 } else { 0 })
     }
 
     pub(super) fn width(&self, label_width: usize) -> usize {

@@ -364,3 +364,24 @@ fn a_label_has_the_words_that_a_person_chose() {
     assert!(label(clients[3]).contains("voucher") && !label(clients[3]).contains("hdz"));
     assert!(label(topics[0]).ends_with("dlq"), "{}", label(topics[0]));
 }
+
+#[test]
+fn a_client_id_gives_way_to_its_host() {
+    let id = "consumer-prod.payments.ledger-writer-1";
+    let names = Names::new([vec![id, "consumer-prod.payments.fraud-scoring-1"]]);
+    let fit = |host, width| names.fit(&Text::at_host(id, host, 9), width);
+    assert_eq!(
+        [fit("@…176.238", 19), fit("@…7525", 19)],
+        ["…ledger…1@…176.238", "…ledger…1@…7525"]
+    );
+    assert_eq!(fit("@…7525", 12), "…ledger…1");
+}
+
+#[test]
+fn a_cell_that_was_not_measured_keeps_its_mark() {
+    let mut content = ColumnContent::default();
+    content.add(&Text::name(TOPICS[2]));
+    let cell =
+        Names::new([TOPICS.into()]).cell(&[Text::topic(TOPICS[3], "", true)], content.room(20));
+    assert_eq!(cell, "…captures.v2?");
+}

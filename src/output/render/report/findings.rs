@@ -163,11 +163,13 @@ pub(super) fn cited_json<'e>(cited: &'e Cited, places: &Places<'e>, extent: Exte
         Extent::First(_) => cited.evidence.len().max(1),
         Extent::All => 1,
     };
+    let hosts = cited.who.hosts();
     let mut shares = cited.evidence.chunks(per_line);
     for members in lines.iter_mut().filter_map(Json::as_object_mut) {
         let own = shares.next().unwrap_or_default();
         members.insert("evidence".to_owned(), evidence_json(own, places));
         members.insert("most_telling".to_owned(), own.first().map(|_| 0).into());
+        members.extend((!hosts.is_empty()).then(|| ("hosts".to_owned(), json!(hosts))));
     }
     lines
 }

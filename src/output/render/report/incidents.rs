@@ -15,12 +15,15 @@ use crate::analysis::check::{
 use crate::analysis::history::periods::Period;
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted, timestamp};
 use crate::output::render::text::{Palette, time_of_day, wrap};
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
 
 /// The exchanges or connections that a line of text lists.
 const LISTED_EVIDENCE: usize = 5;
 
 const LISTED_PERIODS: usize = 3;
+
+/// The addresses that a line of text lists.
+pub(crate) const LISTED_HOSTS: usize = 3;
 
 /// Writes the entries. Incidents are wrapped to `width`, if there is one, and name the place of
 /// their primary evidence if `places` has it.
@@ -57,7 +60,8 @@ pub(crate) fn entries_text<'e>(
         let dim = palette.dim();
         let primary = entry.evidence().get(entry.primary_idx());
         let place = primary.and_then(|piece| Some(place_text(piece, places.of(piece)?)));
-        for (label, text) in entry_details(entry) {
+        let max_hosts = if extent == Extent::All { usize::MAX } else { LISTED_HOSTS };
+        for (label, text) in entry_details(entry, max_hosts) {
             let see = place.as_ref().filter(|_| label == DetailLabel::Evidence);
             for (name, text) in
                 [(label.name(), &text)].into_iter().chain(see.map(|place| ("see", place)))
@@ -125,7 +129,7 @@ fn paragraph(
 }
 
 /// The labelled, escaped lines under an entry's headline.
-pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
+pub(crate) fn entry_details(entry: &Entry, max_hosts: usize) -> Vec<(DetailLabel, String)> {
     let findings = entry.findings.iter().map(|finding| {
         let (kind, subject) = (finding.kind.name(), escape_str(&finding.subject));
         let all = finding.occurrences.as_slice();
@@ -139,9 +143,10 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
     });
     let context = |fact: &Circumstance| (DetailLabel::Context, escape_unquoted(&fact.to_string()));
     let errors = entry.nearby_errors.iter().map(context);
+    let who = who_text(entry, max_hosts).map(|text| (DetailLabel::Who, text));
     let Root::Incident(incident) = &entry.root else {
         let fix = entry.defect_advice().map(|advice| (DetailLabel::Fix, advice.to_owned()));
-        return errors.chain(findings).chain(fix).collect();
+        return who.into_iter().chain(errors).chain(findings).chain(fix).collect();
     };
     let mut details = Vec::new();
     if let Some(headline) = incident.headline() {
@@ -150,6 +155,7 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
             if is_subject_named { incident.summary.clone() } else { entry.description().into() };
         details.push((DetailLabel::What, escape_unquoted(&text)));
     }
+    details.extend(who);
     details.extend(errors);
     details.extend(incident.last_change.iter().map(context));
     details.extend(periods_text(&incident.periods()).map(|text| (DetailLabel::When, text)));
@@ -166,6 +172,26 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
     details.extend(findings);
     details.push((DetailLabel::Fix, escape_unquoted(&incident.advice).to_string()));
     details
+}
+
+/// E.g. `sarama at 10.0.0.7, 10.0.0.9 and 3 more`; `None` if that would say nothing new.
+fn who_text(entry: &Entry, max_hosts: usize) -> Option<String> {
+    let (who, subject) = (entry.who(), entry.subject());
+    let is_subject = who.clients().all(|it| it.id.is_empty() && *it.text() == *subject);
+    if is_subject || !entry.is_among_hosts {
+        return None;
+    }
+    let mut previous = Vec::new();
+    let named = who.by_host().into_iter().map(|(host, ids)| {
+        let text = match &ids[..] {
+            _ if ids == previous => host.to_string(),
+            [] => format!("the client at {host}"),
+            ids => format!("{} at {host}", Text::list(max_hosts, ids.iter().copied())),
+        };
+        previous = ids;
+        text
+    });
+    Some(escape_unquoted(&Text::list(max_hosts, named)))
 }
 
 /// Lists the first periods, e.g. `08:13:24.102 to 08:13:30.311, 08:13:41.007 to 08:13:47.120`.
@@ -269,6 +295,7 @@ fn incident_json<'e>(
         "end_time": incident.period().map(|Period { end, .. }| format!("{:.6}", timestamp(end))),
         "advice": incident.advice,
         "client_ids": incident.scope.client_ids(),
+        "hosts": incident.who().hosts(),
         "topics": topics,
         "groups": groups,
         "transactional_ids": transactional_ids,

@@ -13,7 +13,9 @@ pub use comparison::{
 pub(super) use comparison::{fitted_facts_text, fitted_side_by_side_text};
 pub(crate) use coverage::{coverage_json, coverage_lines};
 pub use findings::{finding_json, findings_summary, findings_text};
-pub(crate) use incidents::{entries_summary, entries_text, entry_details, entry_json};
+pub(crate) use incidents::{
+    LISTED_HOSTS, entries_summary, entries_text, entry_details, entry_json,
+};
 pub(crate) use stats::{
     AccountBuilder, account_text, changes_table, ending_cells, ending_text, endings_table,
     offsets_table, topic_clients_table, waits_table,

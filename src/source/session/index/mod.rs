@@ -239,6 +239,12 @@ impl Index {
         self.proxy_header(n)?.client
     }
 
+    /// The address of the client of connection `n`: that in its PROXY header, if it has one.
+    pub(crate) fn client_address(&self, n: u32) -> Option<IpAddr> {
+        let direct = || self.connection(n).map(|connection| connection.client.addr);
+        self.proxied_client(n).map(|client| client.ip()).or_else(direct)
+    }
+
     /// The PROXY protocol header of connection `n`.
     pub fn proxy_header(&self, n: u32) -> Option<ProxyHeader> {
         self.proxy_headers.get(&n).copied()

@@ -14,6 +14,11 @@ const GAP: usize = 2;
 /// The width beyond which a short client id grows only after `info` has its preferred width.
 const CLIENT_ID_BESIDE_INFO: usize = 14;
 
+/// A terminal of 120 columns has this many beside the scrollbar and the arrow. From there on, a shared
+/// client id has the end of its host, in at least the second width, as in `consumer-1@…176.238`.
+const MIN_WIDTH_FOR_HOSTS: usize = 117;
+const CLIENT_ID_WITH_HOST: usize = 19;
+
 /// The version is hidden just before the client id.
 const VERSION_PRIORITY_BESIDE_INFO: u8 = 4;
 
@@ -45,6 +50,8 @@ pub(crate) struct ColumnLayout {
     /// Whether columns are scrolled out on the left, after the pinned first one.
     pub has_more_left: bool,
     pub has_more_right: bool,
+    /// Whether a client id that hosts share has the end of its host.
+    pub shows_hosts: bool,
 }
 
 impl ColumnLayout {
@@ -54,12 +61,14 @@ impl ColumnLayout {
         scroll: Option<usize>,
         width: usize,
         sorted: &str,
+        widest_shared_id: usize,
     ) -> ColumnLayout {
+        let shared = if width > MIN_WIDTH_FOR_HOSTS { widest_shared_id } else { 0 };
         match scroll {
-            None => match fitted(all, width, sorted) {
+            None => match fitted(all, width, sorted, shared) {
                 // Keep the arrow from covering a header.
                 layout if layout.has_more_right => {
-                    fitted(all, width.saturating_sub(ARROW_WIDTH), sorted)
+                    fitted(all, width.saturating_sub(ARROW_WIDTH), sorted, shared)
                 }
                 layout => layout,
             },
@@ -107,7 +116,12 @@ fn assign_offsets(columns: impl Iterator<Item = (usize, usize)>, gap: usize) -> 
 }
 
 /// Fits the columns into `available` cells.
-fn fitted(all: &[ListColumn], available: usize, sorted: &str) -> ColumnLayout {
+fn fitted(
+    all: &[ListColumn],
+    available: usize,
+    sorted: &str,
+    widest_shared_id: usize,
+) -> ColumnLayout {
     let mut widths = Vec::from_iter(all.iter().map(ListColumn::widths));
     let has_info = all.iter().any(|column| column.name == INFO);
     let wanted = all.iter().zip(&widths).map(|(it, width)| {
@@ -129,6 +143,11 @@ fn fitted(all: &[ListColumn], available: usize, sorted: &str) -> ColumnLayout {
             let limit = column.content.name_width(available, 0).max(CLIENT_ID_BESIDE_INFO);
             width.preferred = width.preferred.min(limit);
         }
+        if column.is(ExchangeField::ClientId) && column.width.is_none() {
+            width.min = width.min.max(widest_shared_id.min(CLIENT_ID_WITH_HOST));
+            width.preferred = width.preferred.max(width.min);
+            width.full = width.full.max(widest_shared_id);
+        }
         if column.is_named(sorted) {
             width.hide_rank = 0;
         }
@@ -142,6 +161,7 @@ fn fitted(all: &[ListColumn], available: usize, sorted: &str) -> ColumnLayout {
     let end = columns.last().map_or(0, |last| last.x + last.width);
     ColumnLayout {
         gap,
+        shows_hosts: widest_shared_id > 0,
         has_more_left: false,
         has_more_right: columns.len() < all.len() || end > available,
         columns,
@@ -197,7 +217,13 @@ fn scrolled(all: &[ListColumn], skipped: usize, available: usize) -> ColumnLayou
         last.width = available - last.x;
         is_clipped = true;
     }
-    ColumnLayout { columns, gap: GAP, has_more_left: true, has_more_right: is_clipped }
+    ColumnLayout {
+        columns,
+        gap: GAP,
+        shows_hosts: false,
+        has_more_left: true,
+        has_more_right: is_clipped,
+    }
 }
 
 #[cfg(test)]
@@ -218,10 +244,10 @@ mod tests {
     #[test]
     fn hidden_columns_are_reachable_by_scrolling() {
         let columns = columns("n:5,client:20,api:18,v:2,error:14");
-        let layout = fitted(columns.all(), 80, "");
+        let layout = fitted(columns.all(), 80, "", 0);
         assert_eq!(shown(&layout), [(0, 5), (1, 20), (2, 18), (3, 2), (4, 14)]);
         assert!(!layout.has_more_right);
-        let layout = fitted(columns.all(), 50, "");
+        let layout = fitted(columns.all(), 50, "", 0);
         assert_eq!(shown(&layout), [(0, 5), (2, 18), (3, 2), (4, 14)]);
         assert!(layout.has_more_right);
         let layout = scrolled(columns.all(), 0, 49);
@@ -244,7 +270,7 @@ mod tests {
             .with(ExchangeField::N, "1")
             .with(ExchangeField::Api, "Fetch")
             .with(ExchangeField::Errors, "CORRUPT_MESSAGE")]);
-        let topics = |available| shown(&fitted(columns.all(), available, ""))[2].1;
+        let topics = |available| shown(&fitted(columns.all(), available, "", 0))[2].1;
         // The three fixed-width columns and three gaps.
         let others = 5 + 18 + 14 + 3 * GAP;
         assert_eq!(topics(others + 20), 20);
@@ -254,7 +280,7 @@ mod tests {
 
     #[test]
     fn gap_after_a_column_is_its_drag_handle() {
-        let layout = fitted(columns("n:5,api:10").all(), 80, "");
+        let layout = fitted(columns("n:5,api:10").all(), 80, "", 0);
         assert_eq!(layout.at(4).map(|visible| visible.idx), Some(0));
         assert_eq!(layout.at(5), None);
         assert_eq!(layout.boundary_at(5).map(|visible| visible.idx), Some(0));

@@ -41,6 +41,8 @@ pub(crate) struct Columns {
     /// The most recently requested exchanges, with their message sizes.
     requested: Vec<(usize, String)>,
     pub info: InfoCache,
+    /// The widest client id with the end of its host; 0 if no id is shared.
+    pub widest_shared_id: usize,
 }
 
 impl Default for Columns {
@@ -58,6 +60,7 @@ impl Columns {
             computed: HashMap::new(),
             requested: Vec::new(),
             info: InfoCache::default(),
+            widest_shared_id: 0,
         }
     }
 
@@ -113,7 +116,7 @@ impl Columns {
 
     /// Lays the columns out in `width` cells. The one named `sorted` is not hidden.
     pub(crate) fn layout(&self, width: usize, sorted: &str) -> ColumnLayout {
-        ColumnLayout::new(&self.all, self.scroll, width, sorted)
+        ColumnLayout::new(&self.all, self.scroll, width, sorted, self.widest_shared_id)
     }
 
     /// The name of the column under the cursor.

@@ -45,7 +45,9 @@ impl Overview {
         };
         self.constant.retain(|column| match column {
             RecordColumn::Direction => first.direction == other.direction,
-            RecordColumn::Client => first.client_id == other.client_id,
+            RecordColumn::Client => {
+                (&first.client_id, first.host) == (&other.client_id, other.host)
+            }
             RecordColumn::Topic => first.topic == other.topic,
             _ => first.partition == other.partition,
         });

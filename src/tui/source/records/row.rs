@@ -1,5 +1,7 @@
 //! A record as escaped text, short enough to keep for every row around the screen.
 
+use std::net::IpAddr;
+
 use unicode_width::UnicodeWidthStr;
 
 use super::{
@@ -40,6 +42,7 @@ pub(crate) struct RecordRow {
     pub time: Option<i64>,
     pub direction: &'static str,
     pub client_id: Option<String>,
+    pub host: Option<IpAddr>,
     pub topic: Option<Text>,
     pub partition: Option<i32>,
     pub offset: Option<i64>,
@@ -81,6 +84,7 @@ impl RecordRow {
             time: shown_time(record),
             direction: provenance.direction.name(),
             client_id: provenance.client_id.as_deref().map(escape_unquoted),
+            host: provenance.host,
             topic: fields.topic_text().map(|topic| topic.escaped(escape_unquoted)),
             partition: provenance.partition,
             offset: record.offset,

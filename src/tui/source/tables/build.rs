@@ -121,7 +121,7 @@ pub(crate) fn of_capture(
             return packets::segments(session, input.index, *scope, stop).into();
         }
         if *id != TableId::Findings {
-            return capture_table(input, id).into();
+            return capture_table(TableInput { filter, ..input }, id).into();
         }
         let options = Options { extent: Extent::All, slow: None };
         let endings = Endings::of(session, input.index);
@@ -182,7 +182,7 @@ pub(crate) fn with_input<T>(
         let flags = is_member.as_ref();
         flags.is_none_or(|flags| flags.get(n.wrapping_sub(1)) == Some(&true))
     };
-    build(TableInput { session, index, keep: &keep })
+    build(TableInput { session, index, keep: &keep, filter: None })
 }
 
 /// Builds a table of log segments.
@@ -201,7 +201,7 @@ pub(crate) fn of_logs(
             let entries: Vec<Entry> = found.into_iter().map(Entry::from).collect();
             of_entries(&entries, None)
         }
-        TableId::Stats(_) => segment_statistics(batches, stop).into(),
+        TableId::Stats(_) | TableId::Hosts => segment_statistics(batches, stop).into(),
         _ => placeholder("this view applies only to captures"),
     }
 }

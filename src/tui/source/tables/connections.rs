@@ -7,7 +7,11 @@ use super::{
     cells::{self, address_column, count, details, list, number, number_column, text, text_column},
     model::{RowTarget, SegmentScope, TableCell, TableData, TableId, TableRow, Tone},
 };
-use crate::analysis::history::endings::{Endings, TcpConnection};
+use crate::analysis::history::{
+    SharedIds,
+    endings::{Endings, TcpConnection},
+    offsets::ClientKey,
+};
 use crate::analysis::model::escape_str;
 use crate::analysis::stats::is_unanswered;
 use crate::output::render::{ending_cells, ending_text, wording};
@@ -42,7 +46,8 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
     let shown = all.filter(|(connection, traffic)| {
         connection.info.n_exchanges == 0 || traffic.n_exchanges > 0
     });
-    let rows = Vec::from_iter(shown.map(|(connection, traffic)| row(connection, traffic)));
+    let shared = SharedIds::of(input.session, index);
+    let rows = Vec::from_iter(shown.map(|(connection, traffic)| row(connection, traffic, &shared)));
     let is_lossy = |row: &TableRow| {
         let connection = row.connection.and_then(|n| index.connection(n));
         let mut counts = connection.iter().flat_map(|it| [it.counts.a, it.counts.b]);
@@ -77,15 +82,17 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
     }
 }
 
-fn row(connection: &TcpConnection<'_>, traffic: &Traffic) -> TableRow {
+fn row(connection: &TcpConnection<'_>, traffic: &Traffic, shared: &SharedIds) -> TableRow {
     let (index, n, info) = (connection.index, connection.n, connection.info);
     let timeline = connection.is_finished().then_some(connection.tcp);
     let (sent, received) = (info.counts.a, info.counts.b);
     let size = |n| timeline.map_or_else(TableCell::missing, |_| cells::bytes(n));
-    let client_ids = traffic.client_ids.iter().map(|&id| Text::name(index.name(id)));
-    let client_ids = list(BTreeSet::from_iter(client_ids));
+    let ids = BTreeSet::from_iter(traffic.client_ids.iter().map(|&id| index.name(id)));
+    let address = index.client_address(n);
+    let clients = list(ids.iter().map(|id| shared.text(ClientKey { id, address })));
+    let client_ids = list(ids.into_iter().map(Text::name));
     let client = match (&info.protocol, info.tls) {
-        _ if info.n_exchanges > 0 => text(&client_ids),
+        _ if info.n_exchanges > 0 => text(clients),
         (Some(protocol), _) => text(format!("({protocol})")).toned(Tone::Dim),
         (None, Some(_)) => text("(TLS)").toned(Tone::Dim),
         (None, None) => TableCell::missing(),

@@ -21,6 +21,9 @@ pub(crate) const ROUTINE: &str = "routine";
 /// Maximum number of occurrences whose own description is shown.
 const MAX_DESCRIBED: usize = 5;
 
+/// Maximum number of addresses that are listed. No other line of this tab has them.
+const MAX_HOSTS: usize = 6;
+
 const COLUMNS: [TableColumn; 5] = [
     column("severity", "level", Sizing::Text { min: 7 }, 2),
     column("count", "count", Sizing::Number, 1),
@@ -156,7 +159,7 @@ fn period(entry: &Entry) -> Option<(i64, i64)> {
 /// What happened and how to fix it, followed by the supporting facts.
 fn details(entry: &Entry, headline: Detail) -> Vec<Detail> {
     let summary = entry.summary();
-    let mut lines = entry_details(entry);
+    let mut lines = entry_details(entry, MAX_HOSTS);
     if let Root::Finding(finding) = &entry.root {
         let code = entry.about.error_code;
         lines.extend(code.and_then(ErrorCode::advice).map(|it| (DetailLabel::Fix, it.into())));

@@ -22,6 +22,7 @@ mod topics;
 mod transactions;
 
 use crate::analysis::history::ExchangeFilter;
+use crate::analysis::query::Filter;
 use crate::analysis::stats::By;
 use crate::source::session::{Index, Session};
 use model::{Detail, Sizing, TableColumn, TableData, TableId, TableRow};
@@ -33,6 +34,8 @@ pub(crate) struct TableInput<'a> {
     pub index: &'a Index,
     /// Selects the exchanges to count. It rejects all of them once the build is cancelled.
     pub keep: ExchangeFilter<'a>,
+    /// What `keep` stands for, if that is known.
+    pub filter: Option<&'a Filter>,
 }
 
 /// Builds a table that needs no capture; `None` for any other.
@@ -52,6 +55,7 @@ pub(crate) fn capture_table(input: TableInput<'_>, id: &TableId) -> TableData {
         }
         TableId::Stats(By::Topic) => topics::topics(input),
         TableId::Stats(By::Server) => brokers::brokers(input),
+        TableId::Hosts => statistics::hosts(input),
         TableId::Stats(by) => statistics::by_dimension(input, *by),
         TableId::Topic(name, table) => topics::of_topic(input, name, *table),
         TableId::Groups => groups::groups(input),

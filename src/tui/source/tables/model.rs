@@ -19,6 +19,8 @@ pub(crate) use crate::output::render::wording::cells::{
 pub(crate) enum TableId {
     Findings,
     Stats(By),
+    /// The statistics of client hosts, for which the released [`By`] has no variant.
+    Hosts,
     /// A table about the topic with this name.
     Topic(String, TopicTable),
     Groups,
@@ -82,7 +84,7 @@ impl TableId {
     }
 
     pub(crate) fn is_statistics(&self) -> bool {
-        matches!(self, TableId::Stats(_))
+        matches!(self, TableId::Stats(_) | TableId::Hosts)
     }
 
     /// Whether the table is shown above the tree and the grid, which follow its selection.
@@ -104,6 +106,7 @@ impl TableId {
                 ("client", TableId::Stats(By::Client)),
                 ("topic", TableId::Stats(By::Topic)),
                 ("broker", TableId::Stats(By::Server)),
+                ("host", TableId::Hosts),
                 ("error", TableId::Stats(By::Error)),
                 ("time", TableId::Stats(By::Time)),
             ],

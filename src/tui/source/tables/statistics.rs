@@ -8,10 +8,10 @@ use super::{
     model::{Detail, RowTarget, SortOrder, TableCell, TableColumn, TableData, TableRow, Tone},
 };
 use crate::analysis::history::{History, endings::Endings};
-use crate::analysis::query::text_literal;
+use crate::analysis::query::{shorthand::client_condition, text_literal};
 use crate::analysis::stats::{
     Attribution, By, InferredTopics, Key, Row, Sort, Stats, clients::Clients, encrypted,
-    entity_table, report,
+    entity_table, host_rows, report,
 };
 use crate::output::render::{
     clients::RowAccounts,
@@ -56,6 +56,23 @@ fn clients(input: TableInput<'_>) -> TableData {
         }
         true
     })
+}
+
+/// The table by client host.
+pub(super) fn hosts(input: TableInput<'_>) -> TableData {
+    let (session, index, keep) = (input.session, input.index, input.keep);
+    let rows = host_rows(session, index, keep, Sort::Exchanges).into_iter().map(|row| TableRow {
+        id: row.host.to_string(),
+        cells: wording::host_cells(&row),
+        details: cells::details([
+            ("client ids", cells::list(row.client_ids.iter().map(|id| Text::name(id))).into()),
+            ("traffic", traffic(Figures::of_entity(&row.tally, 0))),
+        ]),
+        target: Some(RowTarget::Filter(client_condition(row.host, row.is_proxied))),
+        ..TableRow::default()
+    });
+    let totals = report(session, index, keep, &[], Sort::Exchanges, 0, InferredTopics::ById).stats;
+    finish(input, &totals, "host", wording::HOST_COLUMNS.into(), rows.collect())
 }
 
 /// The rows of the dimensions `by`, with `columns` before their figures. `extend` completes a row
@@ -221,11 +238,14 @@ fn subject_details(row: &Row) -> Vec<Detail> {
 /// The figures whose columns a narrow screen hides.
 fn traffic(figures: Figures<'_>) -> String {
     let (tally, n_rejected) = (figures.tally, figures.attribution.map_or(0, |of| of.failed));
-    let mut parts = vec![format!(
-        "{} of requests, {} of responses",
-        wording::with_unit(tally.request_bytes),
-        wording::with_unit(tally.response_bytes)
-    )];
+    let mut parts = vec![match figures.record_bytes {
+        Some(n) => format!("{} of records", wording::with_unit(n)),
+        None => format!(
+            "{} of requests, {} of responses",
+            wording::with_unit(tally.request_bytes),
+            wording::with_unit(tally.response_bytes)
+        ),
+    }];
     let counts = [
         (tally.produced, "record", "produced"),
         (n_rejected, "record", "rejected"),

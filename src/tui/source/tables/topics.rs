@@ -1,6 +1,9 @@
 //! The statistics table of topics, and the tables of one topic's partitions, offsets and clients.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
 
 use super::{
     TableInput,
@@ -11,6 +14,7 @@ use super::{
 use crate::analysis::model::escape_str;
 use crate::analysis::query::text_literal;
 use crate::analysis::stats::{By, ClientRole, Key, partition_exchanges, topic_clients};
+use crate::analysis::{check, history::host_of};
 use crate::output::render::wording::{self, AccountTable};
 use crate::protocol::event::{Text, counted};
 use crate::source::session::Exchange;
@@ -19,16 +23,21 @@ use crate::source::session::Exchange;
 /// towards thousands of partitions.
 const MAX_PARTITION_EXCHANGES: u64 = 4_000_000;
 
+/// The groups and client ids that use a topic in one way, with their addresses.
+type Users = BTreeMap<Text, BTreeSet<IpAddr>>;
+
 /// All topics, with who writes and reads them.
 pub(super) fn topics(input: TableInput<'_>) -> TableData {
-    let mut names: BTreeMap<(String, ClientRole), BTreeSet<Text>> = BTreeMap::new();
+    let mut users: BTreeMap<(String, ClientRole), Users> = BTreeMap::new();
     let clients = topic_clients(input.session, input.index, input.keep);
     for (topic, role, client, group) in clients.into_keys() {
-        let host = || client.address.map(|host| host.to_string().into());
-        let id = Some(client.id).filter(|id| !id.is_empty());
-        let name = group.as_deref().or(id).map(Text::name).or_else(host).unwrap_or_default();
-        names.entry((topic, role)).or_default().insert(name);
+        let name = group.as_deref().or(Some(client.id).filter(|id| !id.is_empty()));
+        let name = name.map(Text::name).or_else(|| Some(client.address?.to_string().into()));
+        let hosts = users.entry((topic, role)).or_default().entry(name.unwrap_or_default());
+        hosts.or_default().extend(client.address.filter(|_| !client.id.is_empty()));
     }
+    let hosts = users.values().flat_map(Users::values).flatten();
+    let has_hosts = BTreeSet::from_iter(hosts.copied().map(host_of)).len() > 1;
     let columns = vec![
         text_column("topic", 20, 0),
         text_column("producers", 14, 1),
@@ -38,18 +47,23 @@ pub(super) fn topics(input: TableInput<'_>) -> TableData {
         let Key::Topic(topic) = &row.key else {
             return false;
         };
-        let mut of = |role| list(names.remove(&(topic.to_string(), role)).unwrap_or_default());
-        let (producers, consumers) = (of(ClientRole::Producer), of(ClientRole::Consumer));
-        shown.cells.extend([text(&producers), text(&consumers)]);
-        shown.details = details([
-            ("producers", producers),
-            ("consumers", consumers),
-            ("followers", of(ClientRole::Follower)),
-        ]);
+        if input.filter.is_some_and(|filter| !filter.is_about_topic(topic, input.index)) {
+            return false;
+        }
+        let roles = [ClientRole::Producer, ClientRole::Consumer, ClientRole::Follower];
+        let all = roles.map(|role| users.remove(&(topic.to_string(), role)).unwrap_or_default());
+        shown.cells.extend(all.iter().take(2).map(|users| text(list(users.keys().cloned()))));
+        let described = all.map(|users| list(users.into_iter().map(|it| user(it, has_hosts))));
+        shown.details = details(["producers", "consumers", "followers"].into_iter().zip(described));
         let table = TableId::Topic(topic.to_string(), TopicTable::Partitions);
         shown.target = Some(RowTarget::Table(table));
         true
     })
+}
+
+/// A group or client id, with its addresses if the capture `has_hosts` to tell apart.
+fn user((name, hosts): (Text, BTreeSet<IpAddr>), has_hosts: bool) -> Text {
+    if has_hosts && !hosts.is_empty() { name + " at " + check::list(hosts) } else { name }
 }
 
 pub(super) fn of_topic(input: TableInput<'_>, name: &str, table: TopicTable) -> TableData {
@@ -112,6 +126,7 @@ fn partitions(input: TableInput<'_>, name: &str) -> TableData {
 }
 
 fn account(table: AccountTable) -> TableData {
+    let table = table.for_text(|_| true);
     let title = counted(table.rows.len(), table.noun).into();
     let rows = table.rows.into_iter().map(|row| {
         let first = row.cells.first().map_or("", |cell| &cell.text);

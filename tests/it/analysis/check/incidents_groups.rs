@@ -259,7 +259,7 @@ fn the_text_starts_with_a_table_and_folds_loops() {
     for part in [
         "9 rebalances folded",
         "5  app joined again",
-        "cause: app#2 left",
+        "cause: app@…0.2 left",
         "no member owns orders 4-5",
     ] {
         assert!(text.contains(part), "{part}\n{text}");

@@ -2,7 +2,12 @@
 
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
-    incidents::{incident::Scope, libraries::Library, settings::Setting, traffic::Traffic},
+    incidents::{
+        incident::Scope,
+        libraries::Library,
+        settings::Setting,
+        traffic::{ClientKey, Traffic},
+    },
 };
 use crate::analysis::history::{
     Absence,
@@ -67,6 +72,16 @@ pub(super) fn scope<'m>(group: &Group, members: impl IntoIterator<Item = &'m Mem
         scope.topics.extend(member.topics.iter().map(ToString::to_string));
     }
     scope
+}
+
+/// A member as the sender of its requests, which through a proxy is not at the member's `host`.
+pub(super) fn sender<'m>(traffic: &Traffic<'_>, member: &'m Member) -> ClientKey<'m> {
+    let address =
+        member.last_request.and_then(|(connection, _)| traffic.index.client_address(connection));
+    ClientKey {
+        id: member.client_id.as_deref().unwrap_or_default(),
+        address: address.or(member.host),
+    }
 }
 
 /// A member's client id and host.

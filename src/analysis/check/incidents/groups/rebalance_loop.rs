@@ -1,14 +1,21 @@
 //! `rebalance-loop`: a group keeps rebalancing without becoming stable.
 
+use std::collections::BTreeMap;
+
 use super::evidence::{
-    REBALANCE_NOTICE, consequences, departure, leave, library, scope, session_timeout_setting,
-    static_membership,
+    REBALANCE_NOTICE, consequences, departure, leave, library, scope, sender,
+    session_timeout_setting, static_membership,
 };
 use crate::analysis::check::{
+    Who,
     evidence::{Evidence, FieldRef},
     incidents::{
-        incident::Incident, kind::IncidentKind, libraries::Library, phrases::alternatives,
-        settings::Setting, traffic::Traffic,
+        incident::Incident,
+        kind::IncidentKind,
+        libraries::Library,
+        phrases::alternatives,
+        settings::Setting,
+        traffic::{ClientKey, Traffic},
     },
 };
 use crate::analysis::history::{
@@ -48,11 +55,14 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         let cause = analysis.count_causes(std::slice::from_ref(rebalance));
         cause.first().zip(causes.first()).is_some_and(|((cause, _), (main, _))| cause == main)
     };
+    let main = rebalances.iter().filter(|rebalance| has_main_cause(rebalance));
+    let triggers = main.filter_map(|rebalance| group.members.get(rebalance.member?));
     let subject = Text::named("group", &group.id);
     Some(Incident {
         summary,
         advice: advice(&rebalances, group.kind, library(traffic, &group.members)),
         scope: scope(group, &group.members),
+        who: Some(most_frequent(triggers.map(|member| sender(traffic, member)))),
         primary: rebalances.iter().position(has_main_cause),
         figures: vec![
             ("rebalances", rebalances.len() as i64),
@@ -66,6 +76,15 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         ),
         ..Incident::new(IncidentKind::RebalanceLoop, subject, evidence.collect())
     })
+}
+
+/// The clients that occur more than half as often as the most frequent. A healthy pod may also have
+/// been restarted once during the loop.
+fn most_frequent<'c>(clients: impl Iterator<Item = ClientKey<'c>>) -> Who {
+    let mut counts: BTreeMap<ClientKey<'_>, u64> = BTreeMap::new();
+    clients.for_each(|client| *counts.entry(client).or_default() += 1);
+    let most = counts.values().copied().max().unwrap_or(0);
+    Who::ranked(counts.into_iter().filter(|&(_, n)| 2 * n > most))
 }
 
 /// The field that shows the trigger of a rebalance.
@@ -97,7 +116,7 @@ fn cite(traffic: &Traffic<'_>, rebalance: &Rebalance, detail: impl Into<Text>) -
 /// The advice for the most frequent trigger of the rebalances. Joins do not count, because a member
 /// rejoins after every fault.
 fn advice(rebalances: &[Rebalance], kind: Option<GroupKind>, library: Library) -> String {
-    let mut counts = std::collections::BTreeMap::new();
+    let mut counts = BTreeMap::new();
     for remedy in
         rebalances.iter().filter_map(|rebalance| remedy(&rebalance.trigger, kind, library))
     {

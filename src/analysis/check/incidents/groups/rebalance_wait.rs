@@ -3,10 +3,11 @@
 use std::collections::HashSet;
 
 use super::evidence::{
-    REBALANCE_NOTICE, consequences, departure, library, scope, session_timeout_setting, silence,
-    static_membership,
+    REBALANCE_NOTICE, consequences, departure, library, scope, sender, session_timeout_setting,
+    silence, static_membership,
 };
 use crate::analysis::check::{
+    Who,
     evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident, kind::IncidentKind, libraries::Library, phrases::alternatives,
@@ -61,10 +62,12 @@ pub(super) fn incident(
         ("longest_ms", Some(longest.duration() / MILLISECOND)),
         ("session_timeout_ms", member.and_then(|member| member.session_timeout_ms)),
     ];
+    let awaited = waits.iter().filter_map(|wait| group.members.get(wait.member?));
     let incident = Incident {
         summary: summary.into(),
         advice: advice(&longest.holdup, group.kind, library),
         scope: scope(group, &group.members),
+        who: Some(Who::of(awaited.map(|member| sender(traffic, member)))),
         figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
         periods: waits.iter().map(|wait| wait.period).collect(),
         absences: absence(traffic, longest, member).into_iter().collect(),

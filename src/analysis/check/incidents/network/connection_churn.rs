@@ -13,6 +13,7 @@ use crate::analysis::check::{
     },
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
+use crate::protocol::schema::ApiKey;
 
 /// A connection is short-lived if its client closes it within this time. Clients keep even an
 /// unused connection for 9 minutes (`connections.max.idle.ms`), and give up on a request only after
@@ -25,6 +26,11 @@ const MIN_RECONNECTS: usize = 15;
 
 /// The time within which [`MIN_RECONNECTS`] connections must be opened to count as churn.
 const WINDOW: i64 = 60 * SECOND;
+
+/// The cost of metadata is worth a mention from this total, and from this mean for a connection.
+/// Metadata for a few topics has under a kilobyte.
+const MIN_METADATA_BYTES: u64 = 1_000_000;
+const LARGE_METADATA_BYTES: u64 = 10_000;
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
     // Each client's short-lived connections, and the number of its exchanges on any connection.
@@ -89,13 +95,6 @@ fn incident(
     connections: &[&TcpConnection<'_>],
     n_exchanges: usize,
 ) -> Incident {
-    let mut lifetimes: Vec<i64> =
-        connections.iter().filter_map(|connection| lifetime(connection)).collect();
-    lifetimes.sort_unstable();
-    let median = lifetimes.get(lifetimes.len() / 2).copied().unwrap_or_default();
-    let start = connections.iter().map(|connection| connection.tcp.start).min();
-    let end = connections.iter().filter_map(|connection| connection.client_close()).max();
-    let elapsed = end.zip(start).map_or(0, |(end, start)| end - start);
     let n_requests: usize =
         connections.iter().map(|connection| connection.exchange_numbers.len()).sum();
     let evidence = connections.iter().map(|connection| {
@@ -111,14 +110,7 @@ fn incident(
             ..Evidence::segment(SegmentRef::close(connection.n), Some(connection.tcp.start), detail)
         }
     });
-    Incident {
-        summary: format!(
-            "opened and closed {} in {} for {}; the median connection lasted {}",
-            counted(connections.len(), "connection"),
-            duration(elapsed),
-            counted(n_requests, "request"),
-            duration(median),
-        ),
+    let mut incident = Incident {
         advice: format!(
             "create one producer, consumer or admin client and reuse it{}",
             traffic
@@ -126,13 +118,56 @@ fn incident(
                 .mention("; if it is already reused, raise ", Setting::IdleTimeout),
         ),
         scope: scope_of(traffic, connections),
-        figures: vec![
-            ("connections", connections.len() as i64),
-            ("requests", n_requests as i64),
-            ("duration_ms", elapsed / MILLISECOND),
-            ("median_lifetime_ms", median / MILLISECOND),
-        ],
         share: n_requests as f64 / n_exchanges.max(1) as f64,
         ..Incident::new(IncidentKind::ConnectionChurn, client.text(), evidence.collect())
+    };
+    describe(&mut incident, traffic);
+    incident
+}
+
+/// Sets the summary and figures from the connections in the evidence, which may be of several hosts.
+pub(in crate::analysis::check::incidents) fn describe(
+    incident: &mut Incident,
+    traffic: &Traffic<'_>,
+) {
+    let cited = incident.evidence.iter().filter_map(|piece| piece.connection);
+    let connections = Vec::from_iter(cited.filter_map(|n| traffic.endings.connection(n)));
+    let mut lifetimes = Vec::from_iter(connections.iter().copied().filter_map(lifetime));
+    lifetimes.sort_unstable();
+    let median = lifetimes.get(lifetimes.len() / 2).copied().unwrap_or_default();
+    let start = connections.iter().map(|connection| connection.tcp.start).min();
+    let end = connections.iter().filter_map(|connection| connection.client_close()).max();
+    let elapsed = end.zip(start).map_or(0, |(end, start)| end - start);
+    let exchanges = || connections.iter().flat_map(|connection| connection.exchanges());
+    let n_requests = exchanges().count();
+    let hosts = match incident.who().hosts().len() {
+        n @ 2.. => format!("{n} hosts "),
+        _ => String::new(),
+    };
+    incident.summary = format!(
+        "{hosts}opened and closed {} in {} for {}; the median connection lasted {}",
+        counted(connections.len(), "connection"),
+        duration(elapsed),
+        counted(n_requests, "request"),
+        duration(median),
+    );
+    incident.figures = vec![
+        ("connections", connections.len() as i64),
+        ("requests", n_requests as i64),
+        ("duration_ms", elapsed / MILLISECOND),
+        ("median_lifetime_ms", median / MILLISECOND),
+    ];
+    let lookups = exchanges().filter(|exchange| exchange.api_key() == ApiKey::METADATA);
+    let bytes: u64 = lookups.filter_map(|it| it.response).map(|it| u64::from(it.size)).sum();
+    if bytes >= MIN_METADATA_BYTES.max(connections.len() as u64 * LARGE_METADATA_BYTES) {
+        let all =
+            traffic.index.connections().iter().map(|it| it.counts.a.bytes + it.counts.b.bytes);
+        let percent = (100 * bytes / all.sum::<u64>().max(bytes)).to_string();
+        incident.summary += &format!(
+            "; their Metadata responses have {:.1} MB, {}% of the capture's traffic",
+            bytes as f64 / 1e6,
+            if percent == "0" { "under 1" } else { &percent },
+        );
+        incident.figures.push(("metadata_bytes", bytes as i64));
     }
 }

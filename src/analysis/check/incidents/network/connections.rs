@@ -95,11 +95,15 @@ pub(super) fn broker_names(
     time: i64,
 ) -> String {
     let topology = &traffic.history.topology;
-    list(
-        servers
-            .iter()
-            .map(|&server| broker_name(topology.broker_at(server, time), &server.to_string())),
-    )
+    let mut brokers: Vec<(Option<Node>, Vec<Endpoint>)> = Vec::new();
+    for &server in servers {
+        let node = topology.broker_at(server, time);
+        match brokers.iter_mut().find(|(other, _)| node.is_some() && *other == node) {
+            Some((_, addresses)) => addresses.push(server),
+            None => brokers.push((node, vec![server])),
+        }
+    }
+    list(brokers.into_iter().map(|(node, addresses)| broker_name(node, &list(addresses))))
 }
 
 /// The network between some client hosts and brokers, as the subject of a finding.

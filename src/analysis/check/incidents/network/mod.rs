@@ -4,7 +4,7 @@ mod advertised_listener;
 mod black_hole;
 mod blocked_paths;
 mod broker_unavailable;
-mod connection_churn;
+pub(super) mod connection_churn;
 mod connections;
 mod delay_causes;
 mod delays;

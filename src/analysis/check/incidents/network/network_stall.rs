@@ -16,6 +16,7 @@ use super::{
     },
 };
 use crate::analysis::check::{
+    Who,
     evidence::{Evidence, SegmentRef, Sign},
     incidents::{
         incident::Incident,
@@ -311,6 +312,7 @@ fn incident(
         ),
         advice,
         scope,
+        who: is_client_at_fault.then(|| Who::of(connections.iter().map(|it| it.client(traffic)))),
         figures: vec![
             ("stalls", n as i64),
             ("connections", connections.len() as i64),

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::analysis::check::{
+    Who,
     evidence::{Evidence, FieldRef},
     incidents::{
         incident::{Incident, RecordHarm},
@@ -117,9 +118,12 @@ impl Citations {
         let mut exchanges = Vec::new();
         let mut evidence = Vec::new();
         let mut topics = Vec::new();
+        let mut senders = Vec::new();
         for (n, (partition, shown, detail)) in self.by_exchange {
             if let Some(exchange) = traffic.index.exchange(n as usize) {
                 let topic = offsets.reader.topic(partition);
+                // The end of a log may be shown by any other client.
+                senders.extend((!matches!(shown, Shown::LogEnd(_))).then_some(exchange));
                 let field = shown.field(exchange.api_key(), topic, partition.index, group);
                 let detail = offsets.label(partition) + ": " + detail;
                 evidence.push(Evidence::field(&exchange, field, detail));
@@ -130,8 +134,15 @@ impl Citations {
         let mut scope = traffic.scope_without_topics(&exchanges);
         scope.topics.extend(topics);
         scope.groups.extend(group.map(str::to_owned));
+        // So may a partition's state, by an API other than that of the fault.
+        let primary = senders.iter().find(|it| Some(it.n) == self.primary_exchange);
+        let api = primary.or(senders.first()).map(|exchange| exchange.api_key());
+        senders.retain(|exchange| Some(exchange.api_key()) == api);
+        let is_log_damaged =
+            [IncidentKind::LostRecords, IncidentKind::BrokenGuarantee].contains(&kind);
         Incident {
             scope,
+            who: (!is_log_damaged).then(|| Who::of(senders.iter().map(|it| traffic.client(it)))),
             primary: evidence.iter().position(|piece| piece.n == self.primary_exchange),
             ..Incident::new(kind, subject, evidence)
         }

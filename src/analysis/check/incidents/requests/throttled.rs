@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::wording::api_name;
 use crate::analysis::check::{
+    Who,
     evidence::{Evidence, FieldRef},
     incidents::{
         incident::Incident,
@@ -116,6 +117,10 @@ fn report(
         advice: advice.to_owned(),
         primary: throttles.iter().position(|throttle| throttle.period.length() == longest),
         scope: traffic.scope(throttles.iter().map(|throttle| &throttle.exchange)),
+        who: Some(Who::ranked(throttles.iter().map(|Throttle { exchange, .. }| {
+            let messages = exchange.request.iter().chain(&exchange.response);
+            (traffic.client(exchange), messages.map(|message| u64::from(message.size)).sum())
+        }))),
         figures: vec![
             ("throttled_responses", throttles.len() as i64),
             ("throttled_ms", delay / MILLISECOND),

@@ -13,6 +13,7 @@ use std::{
 use foldhash::HashMap;
 
 use crate::analysis::check::{
+    Who,
     evidence::{Evidence, FieldRef},
     incidents::{
         incident::{Incident, retain_worst},
@@ -393,7 +394,9 @@ fn incident(
     scope.brokers = brokers.map(|at| std::net::SocketAddr::from(at).to_string()).collect();
     scope.groups = groups.into_iter().map(str::to_owned).collect();
     scope.transactional_ids.extend(producer.transactional_id.clone());
+    let writes = stalls.iter().filter_map(|stall| stall.producer.produce);
     Some(Incident {
+        who: Some(Who::of(writes.map(|produce| traffic.client(&produce)))),
         summary,
         advice,
         scope,

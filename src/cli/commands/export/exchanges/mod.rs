@@ -1,20 +1,19 @@
 //! Exports the exchanges of a capture as a document, JSON lines or a table.
 
-use std::{
-    cell::LazyCell, collections::BTreeSet, io::Write, ops::RangeInclusive, path::PathBuf, slice,
-};
+mod page;
+
+use std::{cell::LazyCell, collections::BTreeSet, io::Write, ops::RangeInclusive, path::PathBuf};
 
 use anyhow::Context;
 
 use super::{
-    char_count::CharCount,
-    contents::{self, Contents},
+    contents::{self},
     document::Document,
     finding::SelectedFinding,
-    omitted_note, parquet, pcap, print_redaction, source_name,
+    parquet, pcap, print_redaction, source_name,
     target::Target,
 };
-use crate::analysis::check::{Differences, Entry, check_redacted, kinds};
+use crate::analysis::check::{Differences, Entry, check_redacted};
 use crate::analysis::history::infer_topic_names;
 use crate::analysis::model::{DecodedAs, JsonLine};
 use crate::analysis::query::{Column, INFO, columns};
@@ -25,26 +24,18 @@ use crate::cli::{
         capture_notes,
         filter::{note_no_match, resolve_names, selection, warn_undecided, warn_unresolved},
         indexing,
-        output::{self, Output},
+        output::Output,
     },
 };
 use crate::files;
 use crate::message::redact::RedactionReport;
 use crate::message::tree::Secrecy;
 use crate::output::render::{
-    ColumnCells, ColumnCsv, ColumnLine, ExchangeJson, Fact, MessageSection, ParquetColumns,
-    exchange_facts, exchange_title,
-    html::{EvidenceLinks, Fold, ListRow, Overview, message_anchor},
-    message_facts, provenance, write_json,
+    ColumnCsv, ColumnLine, ExchangeJson, ParquetColumns, provenance, write_json,
 };
 use crate::parallel::write_in_order;
-use crate::protocol::event::counted;
-use crate::protocol::schema::{Catalogue, Direction, error_codes::is_protocol_step};
-use crate::source::session::{DecodedMessage, Exchange, Index, Session, unconfirmed_exchanges};
-
-/// Maximum number of rows in a document's exchange list without `--wide`. Web browsers are slow to
-/// load more.
-const MAX_LISTED_ROWS: usize = 5_000;
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::source::session::{DecodedMessage, Exchange, Session, unconfirmed_exchanges};
 
 /// CSV rows formatted per parallel job.
 const CSV_CHUNK_ROWS: usize = 2_000;
@@ -271,186 +262,6 @@ impl SelectedExchanges<'_> {
         Ok(())
     }
 
-    fn document(
-        mut self,
-        mut document: Document,
-        format: ExportFormat,
-        name: &str,
-        output: &mut Output,
-    ) -> anyhow::Result<()> {
-        let index = self.session.index();
-        let n_written = self.args.message_limit(format).min(self.numbers.len());
-        let (entries, differences) = self.redacted_findings.take().unzip();
-        let mut written = CharCount::default();
-        let mut target = self.args.target(output)?;
-        output::stream(&mut target, |out| {
-            let out = &mut written.wrap(out);
-            match self.numbers.as_slice() {
-                &[n] if is_single_page(self.args, format, &self.numbers) => {
-                    let Some(exchange) = index.exchange(n) else {
-                        return Ok(());
-                    };
-                    let mut facts = vec![
-                        Fact::new("From", name),
-                        Fact::new("Exchange", format!("{n} of {}", index.len())),
-                    ];
-                    facts.extend(exchange_facts(&index, &exchange));
-                    document.open(out, &exchange_title(&index, &exchange), &facts)?;
-                    self.messages(&mut document, out, &exchange, 2)?;
-                }
-                numbers => {
-                    let title = counted(numbers.len(), "exchange");
-                    document.open(out, &title, &self.facts(name, &index))?;
-                    let overview = (format == ExportFormat::Html)
-                        .then(|| contents::overview(self.session, &index, numbers, entries));
-                    let max_rows = if self.args.wide { usize::MAX } else { MAX_LISTED_ROWS };
-                    let preferred = match (&self.finding, &overview, self.args.messages) {
-                        (Some(finding), ..) => slice::from_ref(&finding.entry),
-                        (None, Some(overview), None) => &overview.entries,
-                        // `--messages N` asks for the first N.
-                        _ => &[],
-                    };
-                    let contents =
-                        Contents::new(numbers, overview.as_ref(), max_rows, n_written, preferred);
-                    if let Some(overview) = &overview {
-                        self.overview(out, &index, overview, &contents)?;
-                    }
-                    for note in differences.into_iter().flat_map(difference_notes) {
-                        document.paragraph(out, &note)?;
-                    }
-                    self.list(&mut document, out, &index, &contents)?;
-                    let fold = Fold::for_exchanges(contents.included.len());
-                    for exchange in contents.included.iter().filter_map(|&n| index.exchange(n)) {
-                        let title = exchange_title(&index, &exchange);
-                        let facts = exchange_facts(&index, &exchange);
-                        document.exchange_start(out, exchange.n as usize, &title, &facts, fold)?;
-                        self.messages(&mut document, out, &exchange, 3)?;
-                        document.exchange_end(out, fold)?;
-                    }
-                    let n_omitted = numbers.len() - n_written;
-                    if n_omitted > 0 {
-                        document.paragraph(out, &omitted_note(n_omitted))?;
-                    }
-                }
-            }
-            document.close(out)
-        })?;
-        target.finish()?;
-        let n_omitted = self.numbers.len() - n_written;
-        if n_omitted > 0 {
-            output.note(&omitted_note(n_omitted));
-        }
-        if format == ExportFormat::Markdown {
-            written.warn_if_too_long(output);
-        }
-        Ok(())
-    }
-
-    fn facts(&self, name: &str, index: &Index) -> Vec<Fact> {
-        let mut facts = vec![
-            Fact::new("From", name),
-            Fact::new("Exchanges", format!("{} of {}", self.numbers.len(), index.len())),
-        ];
-        let exchanges = self.numbers.iter().filter_map(|&n| index.exchange(n));
-        let n_failed = exchanges.filter(|it| !index.errors(it).is_empty()).count();
-        facts.extend((n_failed > 0).then(|| Fact::new("With errors", n_failed)));
-        facts.extend(self.finding.iter().map(|it| it.fact(self.args)));
-        // A filter may quote a record key or value.
-        let filter = self.args.filter.filter.as_ref().filter(|_| !self.args.redact);
-        facts.extend(filter.map(|filter| Fact::new("Filter", filter)));
-        facts.extend(self.args.rows.sort.as_ref().map(|sort| Fact::new("Order", sort)));
-        facts
-    }
-
-    /// Adds the findings and the charts.
-    fn overview(
-        &self,
-        out: &mut dyn std::fmt::Write,
-        index: &Index,
-        overview: &Overview,
-        contents: &Contents,
-    ) -> std::fmt::Result {
-        let links = EvidenceLinks {
-            anchor: &|n| contents.anchor(n as usize),
-            tree: &|n, side| {
-                let n = n as usize;
-                let is_shown = contents.includes(n) && self.args.directions().contains(&side);
-                let exchange = index.exchange(n).filter(|_| is_shown)?;
-                Some(self.open(&exchange, side)?.tree)
-            },
-            truncation: self.args.truncation(),
-            segments: if self.args.redact {
-                // The findings are those of a copy, whose packets have other numbers.
-                Vec::new()
-            } else {
-                contents::segments(self.session, index, &overview.entries)
-            },
-        };
-        overview.write(out, &links)
-    }
-
-    /// Adds the exchange list.
-    fn list(
-        &self,
-        document: &mut Document,
-        out: &mut dyn std::fmt::Write,
-        index: &Index,
-        contents: &Contents,
-    ) -> std::fmt::Result {
-        // Only a page has the width for one more column.
-        let with_info = || columns("+info").ok().filter(|_| matches!(document, Document::Html));
-        let cells = ColumnCells::new(self.columns.clone().or_else(with_info));
-        let heads = cells.headings();
-        let mut rows = contents.listed.iter().filter_map(|&n| {
-            let exchange = index.exchange(n)?;
-            Some(ListRow {
-                n,
-                has_messages: contents.includes(n),
-                has_error: index
-                    .errors(&exchange)
-                    .iter()
-                    .any(|&code| !is_protocol_step(exchange.api_key(), code)),
-                cells: cells.cells(self.session, index, &exchange),
-            })
-        });
-        document.list(out, &heads, &mut rows)?;
-        match self.numbers.len() - contents.listed.len() {
-            0 => Ok(()),
-            more => document.paragraph(
-                out,
-                &format!("{more} more exchanges are not listed; use --wide to list all of them."),
-            ),
-        }
-    }
-
-    fn messages(
-        &self,
-        document: &mut Document,
-        out: &mut dyn std::fmt::Write,
-        exchange: &Exchange,
-        level: u8,
-    ) -> std::fmt::Result {
-        for &direction in self.args.directions() {
-            let opened = self.open(exchange, direction);
-            let (Some(opened), Some(message)) = (opened, exchange.message(direction)) else {
-                let none = format!("The capture contains no {}.", direction.name());
-                document.paragraph(out, &none)?;
-                continue;
-            };
-            let mut sheet =
-                MessageSection::new(&opened.tree, &head(&opened), self.args.truncation());
-            let title = match direction {
-                Direction::Request => "Request",
-                Direction::Response => "Response",
-            };
-            sheet.title = title.to_owned();
-            sheet.anchor = message_anchor(exchange.n, direction);
-            sheet.facts.extend(message_facts(message));
-            document.message(out, &sheet, level)?;
-        }
-        Ok(())
-    }
-
     fn open(&self, exchange: &Exchange, direction: Direction) -> Option<DecodedMessage> {
         let catalogue = Catalogue::current();
         let mut opened = self.session.open_message(catalogue, exchange, direction)?;
@@ -460,17 +271,6 @@ impl SelectedExchanges<'_> {
         }
         Some(opened)
     }
-}
-
-/// Names only kinds, because the subject of an original finding is not redacted.
-fn difference_notes(differences: &Differences) -> impl Iterator<Item = String> {
-    [
-        (&differences.lost, "Findings lost to redaction"),
-        (&differences.added, "Findings caused by redaction"),
-    ]
-    .into_iter()
-    .filter(|(headlines, _)| !headlines.is_empty())
-    .map(|(headlines, what)| format!("{what}: {}.", kinds(headlines)))
 }
 
 fn head(opened: &DecodedMessage) -> DecodedAs<'_> {

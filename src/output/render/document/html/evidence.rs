@@ -8,9 +8,9 @@ use std::{
 
 use foldhash::HashMap;
 
-use super::{node_anchor, tree::n_rows};
+use super::{Limit, node_anchor};
 use crate::analysis::check::{Entry, Evidence, Place, Pointer};
-use crate::analysis::model::{Truncation, escape_unquoted};
+use crate::analysis::model::escape_unquoted;
 use crate::message::tree::Tree;
 use crate::output::render::text::{Markup, time_of_day};
 use crate::protocol::schema::Direction;
@@ -24,7 +24,7 @@ pub(crate) struct EvidenceLinks<'a> {
     pub(crate) anchor: &'a dyn Fn(u32) -> Option<String>,
     /// The tree of a message, if the page shows it.
     pub(crate) tree: &'a dyn Fn(u32, Direction) -> Option<Tree>,
-    pub(crate) truncation: Truncation,
+    pub(crate) limit: Limit,
     /// The packet numbers of the evidence that cites TCP segments, if they are known.
     pub(crate) segments: Vec<(&'a Evidence, Place)>,
 }
@@ -88,7 +88,7 @@ impl EvidenceLinks<'_> {
                     continue;
                 };
                 let message = message_anchor(n, side);
-                let has_row = node.idx() < n_rows(&tree, self.truncation);
+                let has_row = node.idx() < self.limit.rows;
                 let fragment = if has_row { node_anchor(&message, node) } else { message };
                 fields.insert(piece, FieldLink { path: tree.path(node), fragment });
             }

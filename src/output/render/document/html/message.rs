@@ -2,21 +2,10 @@
 
 use std::fmt;
 
-use super::{
-    Ids, facts,
-    grid::grid,
-    problems::problems,
-    tree::{n_rows, tree},
-};
-use crate::analysis::model::{Truncation, range};
+use super::{Ids, Limit, facts, grid::grid, problems::problems, tree::tree};
+use crate::analysis::model::range;
 use crate::output::render::{document::section::MessageSection, text::Markup};
 use crate::protocol::wire::BufferId;
-
-/// Bytes shown per buffer without `--wide`. A row of HTML is ten times the size of its bytes.
-const MAX_GRID_BYTES: usize = 64 << 10;
-
-/// Buffers shown without `--wide`. A message can hold thousands of compressed batches.
-const MAX_BUFFERS: usize = 64;
 
 /// Writes a message with a heading of the given `level` (1 to 6).
 pub fn message(
@@ -24,13 +13,18 @@ pub fn message(
     message_section: &MessageSection<'_>,
     level: u8,
 ) -> fmt::Result {
+    limited_message(out, message_section, level, Limit::of(message_section.cut))
+}
+
+/// Like [`message`], for one that shares the budget of its page.
+pub(crate) fn limited_message(
+    out: &mut dyn fmt::Write,
+    message_section: &MessageSection<'_>,
+    level: u8,
+    limit: Limit,
+) -> fmt::Result {
     let ids = Ids { prefix: &message_section.anchor };
-    let (rows, max_bytes, buffers) = match message_section.cut {
-        Truncation::Short | Truncation::Fit(_) => {
-            (n_rows(message_section.tree, message_section.cut), MAX_GRID_BYTES, MAX_BUFFERS)
-        }
-        Truncation::Wide => (message_section.tree.len(), usize::MAX, usize::MAX),
-    };
+    let Limit { rows, bytes: max_bytes, buffers } = limit;
     // A lone message has no title of its own; the page title names it.
     let tag = if message_section.title.is_empty() { "div" } else { "article" };
     write!(out, "<{tag} class=\"message\"")?;
@@ -65,7 +59,7 @@ pub fn message(
         omitted(out, more, "buffers")?;
     }
     writeln!(out, "</div><div class=\"fields\">")?;
-    tree(out, message_section.tree, message_section.wording, message_section.cut, max_bytes, &ids)?;
+    tree(out, message_section.tree, message_section.wording, message_section.cut, limit, &ids)?;
     writeln!(out, "</div></div></{tag}>")
 }
 

@@ -7,6 +7,7 @@
 //! Invariant: all text is escaped by [`Markup`](crate::output::render::Markup); ids and classes consist
 //! only of constants and numbers.
 
+mod budget;
 mod code;
 mod compat;
 mod evidence;
@@ -21,6 +22,7 @@ mod timeline;
 mod tree;
 mod wire;
 
+pub(crate) use budget::{Budget, Demand, Limit};
 pub use code::code;
 pub use compat::*;
 pub(crate) use evidence::{
@@ -29,6 +31,7 @@ pub(crate) use evidence::{
 pub(crate) use exchanges::{Fold, ListRow, exchange_table, row_anchor};
 pub use exchanges::{exchange_list, exchange_open};
 pub use facts::{facts, note};
+pub(crate) use message::limited_message;
 pub use message::message;
 pub(crate) use overview::Overview;
 pub use wire::wire;

@@ -18,7 +18,7 @@ use crate::analysis::stats::{
     timeline::{Axis, Timeline},
 };
 use crate::output::render::{
-    report::{entries_summary, entry_details},
+    report::{LISTED_HOSTS, entries_summary, entry_details},
     text::{Markup, latency_text},
 };
 use crate::source::session::{Exchange, Index, Session};
@@ -119,7 +119,7 @@ fn finding_list(out: &mut dyn Write, entries: &[&Entry], links: &ResolvedLinks<'
             Markup(&rest),
             entry.number_suffix(),
         )?;
-        for (label, text) in entry_details(entry) {
+        for (label, text) in entry_details(entry, LISTED_HOSTS) {
             if label != DetailLabel::Evidence || entry.evidence().is_empty() {
                 let name = label.name();
                 write!(out, "<dt>{name}</dt><dd>{}</dd>", Markup(&text))?;

@@ -5,33 +5,22 @@
 
 use std::{collections::HashMap, fmt};
 
-use super::{Ids, grid::first_run, section_class, severity_class};
+use super::{Ids, Limit, grid::first_run, section_class, severity_class};
 use crate::analysis::model::{NodeText, Truncation, Wording, full_meaning, node_text};
 use crate::message::tree::{NodeId, NodeProblem, Tree};
 use crate::output::render::text::Markup;
 use crate::protocol::event::{FieldRef, Severity};
 
-/// Rows shown without `--wide`; browsers are slow to lay out more.
-const MAX_ROWS: usize = 10_000;
-
 /// Deeper nodes are not indented further.
 const MAX_INDENT_DEPTH: usize = 24;
 
-/// The number of nodes that have a row.
-pub(super) fn n_rows(tree: &Tree, truncation: Truncation) -> usize {
-    match truncation {
-        Truncation::Short | Truncation::Fit(_) => tree.len().min(MAX_ROWS),
-        Truncation::Wide => tree.len(),
-    }
-}
-
-/// Writes the table. Only the first `n_bytes` of each buffer are in a grid and can be linked to.
+/// Writes the table. Only the bytes within the `limit` are in a grid and can be linked to.
 pub(super) fn tree(
     out: &mut dyn fmt::Write,
     tree: &Tree,
     wording: Wording,
     truncation: Truncation,
-    n_bytes: usize,
+    limit: Limit,
     ids: &Ids<'_>,
 ) -> fmt::Result {
     if tree.is_empty() {
@@ -44,7 +33,7 @@ pub(super) fn tree(
          <th scope=\"col\">Value</th><th scope=\"col\">Bytes</th><th scope=\"col\">Meaning</th>\
          </tr></thead><tbody>"
     )?;
-    let shown = n_rows(tree, truncation);
+    let shown = tree.len().min(limit.rows);
     let mut open: Vec<usize> = Vec::new();
     for id in tree.nodes().take(shown) {
         let Some(columns) = node_text(tree, id, wording, truncation) else {
@@ -63,7 +52,7 @@ pub(super) fn tree(
         row.start(out, ids)?;
         row.name(out)?;
         row.value(out)?;
-        row.range(out, n_bytes, ids)?;
+        row.range(out, limit.bytes, ids)?;
         // HTML wraps long lines, so the meaning is not truncated.
         let meaning = full_meaning(tree, id, wording).unwrap_or_default();
         writeln!(out, "<td class=\"about\">{}</td></tr>", Markup(&meaning))?;

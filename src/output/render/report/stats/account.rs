@@ -42,6 +42,18 @@ pub(crate) struct AccountRow {
     pub exchanges: Vec<u32>,
     /// An object that starts with `type`.
     pub json: Json,
+    pub topic: Option<String>,
+    /// In text, the rows with the greatest come first.
+    pub weight: (bool, i64),
+}
+
+impl AccountTable {
+    /// The table as text shows it: in its own order, and without topics that are not `is_wanted`.
+    pub(crate) fn for_text(mut self, is_wanted: impl Fn(&str) -> bool) -> AccountTable {
+        self.rows.retain(|row| row.topic.as_deref().is_none_or(&is_wanted));
+        self.rows.sort_by_key(|row| std::cmp::Reverse(row.weight));
+        self
+    }
 }
 
 pub(crate) fn account_text(

@@ -33,7 +33,6 @@ fn row(change: &Change) -> AccountRow {
     AccountRow {
         id: format!("{} {description}", change.n),
         cells: vec![text(time_of_day(change.time)), number(change.n), text(description)],
-        details: Vec::new(),
         exchanges: vec![change.n],
         json: json!({
             "type": "change",
@@ -44,5 +43,6 @@ fn row(change: &Change) -> AccountRow {
             "subject": change.subject.text().as_str(),
             "message": change.kind.text().as_str(),
         }),
+        ..AccountRow::default()
     }
 }

@@ -8,7 +8,9 @@ use super::{
     date_time, latency,
 };
 use crate::analysis::model::escape_str;
-use crate::analysis::stats::{Attribution, By, Key, Quantiles, Row, Software, Sort, Tally};
+use crate::analysis::stats::{
+    Attribution, By, HostRow, Key, Quantiles, Row, Software, Sort, Tally,
+};
 use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
@@ -42,6 +44,17 @@ pub(crate) fn entity_column(entity: Entity) -> TableColumn {
         Entity::Group => text_column("group", 24, 0),
         Entity::TransactionalId => text_column("transactional id", 24, 0),
     }
+}
+
+/// The columns that identify a client host, in the order of [`host_cells`].
+pub(crate) const HOST_COLUMNS: [TableColumn; 2] =
+    [address_column("host", 0), text_column("client ids", 14, 2)];
+
+pub(crate) fn host_cells(row: &HostRow<'_>) -> Vec<TableCell> {
+    const MAX_LISTED_IDS: usize = 3;
+    let ids = Text::list(MAX_LISTED_IDS, row.client_ids.iter().map(|id| Text::name(id)));
+    let key = vec![text(row.host.to_string()), text(ids.escaped(escape_str))];
+    Figures::of_entity(&row.tally, 0).cells_after(key)
 }
 
 /// The escaped cells that identify a row.
@@ -97,7 +110,8 @@ pub(crate) struct Figures<'a> {
     pub n_shared: u64,
     latency: Option<Quantiles>,
     latency_without_waits: Option<Quantiles>,
-    record_bytes: u64,
+    /// For a topic or partition. Its messages also have the data of others, or only list it.
+    pub record_bytes: Option<u64>,
     is_of_error: bool,
 }
 
@@ -109,18 +123,15 @@ type Figure = fn(&Figures<'_>) -> TableCell;
 const FIGURES: [(TableColumn, Figure); 16] = [
     (number_column("exchanges", "count", 1), |it| number(it.tally.exchanges)),
     (number_column("shared", "shared", 8), |it| count(it.n_shared)),
-    (number_column("request B", "req B", 11), |it| bytes(it.tally.request_bytes)),
-    (number_column("response B", "resp B", 12), |it| bytes(it.tally.response_bytes)),
+    (number_column("request B", "req B", 11), |it| it.message_bytes(it.tally.request_bytes)),
+    (number_column("response B", "resp B", 12), |it| it.message_bytes(it.tally.response_bytes)),
+    (number_column("record B", "rec B", 11), |it| it.record_bytes.map_or_else(TableCell::missing, bytes)),
     (number_column("produced", "produced", 13), |it| count(it.tally.produced)),
     (number_column("accepted", "accepted", 17), |it| {
         let attribution = it.attribution.filter(|_| it.tally.produced > 0);
         attribution.map_or_else(TableCell::missing, |of| number(of.accepted))
     }),
     (number_column("fetched", "fetched", 14), |it| count(it.tally.fetched)),
-    (number_column("record B", "rec B", 18), |it| match it.record_bytes {
-        0 => count(0),
-        n => bytes(n),
-    }),
     (number_column("p50", "p50", 9), |it| it.quantile(|of| (of.p50, of.exact))),
     (number_column("p90", "p90", 16), |it| it.quantile(|of| (of.p90, of.exact))),
     (number_column("p99", "p99", 3), |it| it.quantile(|of| (of.p99, of.exact))),
@@ -140,7 +151,7 @@ impl<'a> Figures<'a> {
             n_shared: attribution.map_or(0, |of| of.shared_exchanges),
             latency: by.latency(&row.tally),
             latency_without_waits: row.tally.latency.without_waits(),
-            record_bytes: row.record_bytes,
+            record_bytes: by.has_own_bytes().then_some(row.record_bytes),
             is_of_error: by == By::Error,
         }
     }
@@ -153,7 +164,7 @@ impl<'a> Figures<'a> {
             n_shared,
             latency,
             latency_without_waits: latency,
-            record_bytes: 0,
+            record_bytes: None,
             is_of_error: false,
         }
     }
@@ -164,7 +175,7 @@ impl<'a> Figures<'a> {
         let sorted: &[&str] = match sort {
             None => &[],
             Some(Sort::Exchanges) => &["exchanges"],
-            Some(Sort::Bytes) => &["request B", "response B"],
+            Some(Sort::Bytes) => &["request B", "response B", "record B"],
             Some(Sort::Latency) => &["p99"],
             Some(Sort::Errors) => &["errors"],
         };
@@ -179,6 +190,10 @@ impl<'a> Figures<'a> {
     pub(crate) fn cells_after(&self, mut key: Vec<TableCell>) -> Vec<TableCell> {
         key.extend(FIGURES.map(|(_, cell)| cell(self)));
         key
+    }
+
+    fn message_bytes(&self, n: u64) -> TableCell {
+        if self.record_bytes.is_some() { TableCell::missing() } else { bytes(n) }
     }
 
     /// A latency, which is emphasised if it is also slow without the intended waits.

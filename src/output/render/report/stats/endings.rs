@@ -121,5 +121,6 @@ fn row(connection: &TcpConnection<'_>) -> AccountRow {
         ],
         details: vec![("ended", ending_text(connection))],
         exchanges: connection.exchange_numbers.clone(),
+        ..AccountRow::default()
     }
 }

@@ -17,9 +17,8 @@ pub fn group_json(group: &Group) -> Vec<Json> {
         .map(|found| json!({"address": found.endpoint.to_string(), "node": found.node}))
         .collect();
     let analysis = GroupAnalysis::of(group);
-    let members = group.members.iter().enumerate();
-    let members: Vec<Json> =
-        members.map(|(at, member)| member_json(member, &analysis.member_name(at))).collect();
+    let members = group.members.iter().zip(analysis.names_without_hosts());
+    let members: Vec<Json> = members.map(|(member, name)| member_json(member, &name)).collect();
     let epochs = group.epochs.iter().zip(&analysis.rebalances);
     let epochs: Vec<Json> =
         epochs.map(|(epoch, rebalance)| epoch_json(&analysis, epoch, rebalance)).collect();

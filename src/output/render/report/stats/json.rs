@@ -4,7 +4,7 @@ use serde_json::{Map, Value as Json, json};
 
 use super::{ms, rfc3339};
 use crate::analysis::stats::{
-    Attributions, EntityTable, Key, Quantiles, Row, Software, Stats, Table, Tally,
+    Attributions, EntityTable, HostRow, Key, Quantiles, Row, Software, Stats, Table, Tally,
 };
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
@@ -36,6 +36,15 @@ pub(crate) fn entity_table_json(table: &EntityTable) -> impl Iterator<Item = Jso
         line.insert("shared_exchanges".into(), row.shared_exchanges.into());
         Json::Object(line)
     })
+}
+
+/// The JSON line of a client host.
+pub(crate) fn host_json(row: &HostRow<'_>) -> Json {
+    let mut line = start("host");
+    line.insert("host".into(), row.host.to_string().into());
+    line.insert("client_ids".into(), json!(row.client_ids));
+    totals(&mut line, &row.tally);
+    Json::Object(line)
 }
 
 /// The JSON line with the totals over all exchanges.
@@ -78,6 +87,7 @@ pub fn row_json(table: &Table, row: &Row) -> Json {
         }
         Key::Topic(topic) => {
             put("topic", topic.as_ref().into());
+            put("record_bytes", row.record_bytes.into());
         }
         Key::Partition(topic, partition) => {
             put("topic", topic.as_ref().into());

@@ -83,10 +83,16 @@ pub(crate) fn topic_offsets_table(
         });
         is_selected.then_some(row)
     });
+    let mut rows = Vec::from_iter(rows);
+    // The largest lag leads. Then come the rows with a fault, which many small lags must not displace.
+    if let Some(row) = rows.iter_mut().filter(|row| row.weight.1 > 0).max_by_key(|row| row.weight.1)
+    {
+        row.weight.0 = true;
+    }
     AccountTable {
         noun: "partition",
         columns: COLUMNS.to_vec(),
-        rows: rows.collect(),
+        rows,
         note: Some(
             "A range is the first position in the capture and the last. Produced, acked, appended \
              and duplicated belong to the partition, and repeat for each of its consumers. Lag \
@@ -191,6 +197,11 @@ fn row(
             optional(stuck).toned(Tone::Warning),
         ],
         details: jumps.chain(repeats).collect(),
+        topic: Some(offsets.reader.topic(partition).to_owned()),
+        weight: (
+            positions.skipped() != 0 || stuck.is_some() || !duplicates.is_empty(),
+            lag.unwrap_or(0),
+        ),
         exchanges: stated.map(|at| at.n).chain(duplicates.iter().map(|it| it.first.n)).collect(),
         json: json!({
             "type": "offsets",

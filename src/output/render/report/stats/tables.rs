@@ -5,10 +5,10 @@ use std::fmt::{self, Write};
 use super::{
     cells::name,
     chart::{self, Glyphs, chart},
-    columns::{Figures, entity_column, key_cells, key_columns},
+    columns::{Figures, HOST_COLUMNS, entity_column, host_cells, key_cells, key_columns},
     text_table::{Fit, LineWidth, write_table},
 };
-use crate::analysis::stats::{Attributions, By, EntityTable, Table};
+use crate::analysis::stats::{Attributions, By, EntityTable, HostRow, Table};
 use crate::output::render::text::{Palette, wrap};
 
 /// How many rows of a table are shown.
@@ -97,6 +97,25 @@ pub(crate) fn entity_table_text(
     } else {
         Ok(())
     }
+}
+
+/// Writes the table of client hosts.
+pub(crate) fn host_table_text(
+    out: &mut impl Write,
+    rows: &[HostRow<'_>],
+    palette: Palette,
+    glyphs: Glyphs,
+    row_limit: RowLimit,
+    fit: Fit<'_>,
+) -> fmt::Result {
+    let (bold, shown) = (palette.title(), row_limit.of(rows.len()));
+    writeln!(out, "{bold}hosts{bold:#}")?;
+    let columns = Figures::columns_after(HOST_COLUMNS.into(), fit.sort);
+    write_table(out, &columns, rows.iter().take(shown).map(host_cells), fit, palette)?;
+    if shown < rows.len() {
+        writeln!(out, "  {}", glyphs.and_more(rows.len() - shown))?;
+    }
+    Ok(())
 }
 
 /// Explains the `shared` column of the table of `subjects`.

@@ -92,6 +92,8 @@ pub(crate) fn clients_table(
             id: format!("{topic:?} {role} {client:?} {group:?}"),
             cells: names.into_iter().chain(figures).collect(),
             details: Vec::new(),
+            topic: Some(topic.clone()),
+            weight: (false, usage.bytes as i64),
             json: json!({
                 "type": "topic-client",
                 "topic": topic,

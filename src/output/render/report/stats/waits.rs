@@ -139,5 +139,11 @@ fn row(((server, is_write), totals): ((Endpoint, bool), Totals)) -> AccountRow {
     let picked = broker.quantiles().map_or([None; 3], |it| [it.p50, it.p99, it.max].map(Some));
     let cell = |nanos| TableCell::number(latency(nanos), nanos);
     cells.extend(picked.map(|nanos| nanos.map_or_else(TableCell::missing, cell)));
-    AccountRow { id: format!("{server} {requests}"), cells, details: Vec::new(), exchanges, json }
+    AccountRow {
+        id: format!("{server} {requests}"),
+        cells,
+        exchanges,
+        json,
+        ..AccountRow::default()
+    }
 }

@@ -3,7 +3,7 @@
 pub(crate) use super::{
     account::AccountTable,
     cells,
-    columns::{Figures, key_cells, key_columns, quantile},
+    columns::{Figures, HOST_COLUMNS, host_cells, key_cells, key_columns, quantile},
     duration,
     group_table::{GROUP_COLUMNS, Trouble, by_trouble},
     groups::{

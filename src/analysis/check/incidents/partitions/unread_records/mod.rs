@@ -106,6 +106,7 @@ fn incident(
     let members: BTreeSet<_> = waits.iter().map(|wait| wait.ownership.member).collect();
     let members: Vec<_> = members.iter().filter_map(|&idx| group.members.get(idx)).collect();
     incident.scope.clients = members.iter().filter_map(|it| groups::evidence::client(it)).collect();
+    incident.who = None;
     let requests = members.iter().filter_map(|member| member.last_request);
     let library = traffic.library(requests.map(|(connection, _)| connection));
 

@@ -19,7 +19,7 @@ pub(crate) fn timeline_json(timeline: &Timeline, n_cells: usize) -> impl Iterato
     let mut lanes: Vec<&Lane> = timeline.lanes.iter().collect();
     lanes.sort_by_cached_key(|lane| lane.order());
     let client_lanes: Vec<_> = lanes
-        .extract_if(.., |lane| matches!(lane.id, LaneId::Client(_)))
+        .extract_if(.., |lane| matches!(lane.id, LaneId::Client(..)))
         .map(|lane| lane_json(lane, &axis, timeline.period))
         .collect();
     let head = json!({
@@ -52,7 +52,7 @@ fn lane_json(lane: &Lane, axis: &Axis, period: Period) -> Json {
         LaneId::Broker(node) => ("broker", json!(node.id), Some("wait_ms")),
         LaneId::Server(address) => ("server", json!(address.to_string()), Some("wait_ms")),
         LaneId::Group(id) => ("group", json!(id), Some("lag")),
-        LaneId::Client(id) => ("client", json!(id), Some("wait_ms")),
+        LaneId::Client(id, ..) => ("client", json!(id), Some("wait_ms")),
         LaneId::Flat(_) => ("flat", Json::Null, None),
         LaneId::Topics => ("topics", Json::Null, None),
     };
@@ -78,10 +78,12 @@ fn lane_json(lane: &Lane, axis: &Axis, period: Period) -> Json {
         .capture_gaps
         .within(period)
         .map(|gap| json!({"start": rfc3339(gap.start), "end": rfc3339(gap.end)}));
+    let host = if let LaneId::Client(_, host, _) = lane.id { host } else { None };
     json!({
         "type": "lane",
         "kind": kind,
         "id": id,
+        "host": host,
         "subject": lane.id.text().as_str(),
         "findings": lane.spans.iter().map(|span_idx| span_idx + 1).collect::<Vec<_>>(),
         "measure": measure,

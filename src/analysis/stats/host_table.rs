@@ -1,0 +1,54 @@
+//! Aggregates exchanges by the address of their client.
+
+use std::{
+    cmp::Reverse,
+    collections::{BTreeSet, HashMap},
+    net::IpAddr,
+};
+
+use super::{
+    Sort, Tally,
+    tally::{Records, has_error},
+};
+use crate::analysis::history::{ExchangeFilter, offsets::ClientKey, waits::is_intended_wait};
+use crate::source::session::{Index, Session};
+
+/// The exchanges of one client address. That of a PROXY header counts in place of the proxy's.
+#[derive(Clone, Debug)]
+pub(crate) struct HostRow<'a> {
+    pub(crate) host: IpAddr,
+    pub(crate) client_ids: BTreeSet<&'a str>,
+    pub(crate) is_proxied: bool,
+    pub(crate) tally: Tally,
+}
+
+/// The sorted rows for the exchanges that `keep` selects.
+pub(crate) fn host_rows<'a>(
+    session: &Session,
+    index: &'a Index,
+    keep: ExchangeFilter<'_>,
+    sort: Sort,
+) -> Vec<HostRow<'a>> {
+    let mut by_host: HashMap<IpAddr, HostRow<'_>> = HashMap::new();
+    for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
+        let ClientKey { id, address: Some(host) } = ClientKey::of(index, &exchange) else {
+            continue;
+        };
+        let row = by_host.entry(host).or_insert_with(|| HostRow {
+            host,
+            client_ids: BTreeSet::new(),
+            is_proxied: false,
+            tally: Tally::default(),
+        });
+        row.client_ids.extend(exchange.client_id.map(|_| id));
+        row.is_proxied |= index.proxied_client(exchange.connection).is_some();
+        let (has_error, is_wait) =
+            (has_error(index, &exchange), is_intended_wait(session, &exchange));
+        row.tally.add_part(&exchange, Records::of(&exchange), has_error, is_wait);
+    }
+    let mut rows = Vec::from_iter(by_host.into_values());
+    rows.sort_by_cached_key(|row| {
+        (Reverse(sort.rank(&row.tally, row.tally.latency.without_waits())), row.host)
+    });
+    rows
+}
