@@ -14,7 +14,6 @@ use std::{
 };
 
 use super::source::{DecodedMessage, Exchanges, SegmentSource, SessionSource};
-use crate::analysis::history::{infer_broker, infer_topic_names};
 use crate::analysis::query::shorthand::Shorthand;
 use crate::platform;
 use crate::protocol::schema::Catalogue;
@@ -130,14 +129,6 @@ fn index_capture<T>(
             let index = || {
                 session.run(&mut digest);
                 drop(sender);
-                // A user who quits must not wait for this.
-                if !session.was_stopped() {
-                    infer_topic_names(session);
-                    let index = session.index();
-                    if let Some(connection) = index.connections().first() {
-                        infer_broker(session, &index, connection.server);
-                    }
-                }
             };
             if panic::catch_unwind(AssertUnwindSafe(index)).is_err() {
                 source.fail();

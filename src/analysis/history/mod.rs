@@ -24,7 +24,7 @@ pub(crate) mod transactions;
 pub(crate) mod usable;
 pub(crate) mod waits;
 
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 pub(crate) use capture_gaps::*;
 pub(crate) use changes::{Change, ChangeKind, Changes, Subject};
@@ -53,7 +53,7 @@ pub(crate) struct History<'a> {
     pub(crate) session: &'a Session,
     pub(crate) index: &'a Index,
     pub(crate) endings: &'a Endings<'a>,
-    pub(crate) topology: Topology,
+    pub(crate) topology: Arc<Topology>,
     offsets: OnceLock<Offsets<'a>>,
     groups: OnceLock<Vec<Group>>,
     transactions: OnceLock<Transactions>,

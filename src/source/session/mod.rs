@@ -14,6 +14,7 @@
 mod brokers;
 mod compat;
 mod connection;
+mod derived;
 mod empty_capture;
 mod excerpt;
 mod index;
@@ -130,7 +131,7 @@ pub struct Session {
     reader_gate: RwLock<()>,
     decrypted: DecryptedRecords,
     nat_aliases: NatAliases,
-    relays: relays::RelayCache,
+    derived: derived::Derived,
     /// Locked separately and only briefly, because messages are decoded with the index locked.
     cluster: Mutex<Arc<Cluster>>,
     search_budget: Arc<SearchBudget>,
@@ -169,7 +170,7 @@ impl Session {
             reader_gate: RwLock::default(),
             decrypted: DecryptedRecords::default(),
             nat_aliases: NatAliases::default(),
-            relays: Mutex::default(),
+            derived: derived::Derived::default(),
             cluster: Mutex::default(),
             bytes_read: AtomicU64::new(0),
             finished: AtomicBool::new(false),

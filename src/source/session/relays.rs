@@ -5,7 +5,7 @@
 //! retry does not: it follows the response, or the first attempt has none.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
@@ -33,16 +33,10 @@ pub(crate) struct Relays {
     downstream: BTreeMap<u32, u32>,
 }
 
-/// The relays at one revision of the index.
-pub(super) type RelayCache = Mutex<Option<(u64, Arc<Relays>)>>;
-
 impl Session {
     /// The relayed connections in `index`, which must be this session's.
     pub(crate) fn relays(&self, index: &Index) -> Arc<Relays> {
-        let mut cache = self.relays.lock().unwrap_or_else(PoisonError::into_inner);
-        cache.take_if(|(revision, _)| *revision != index.revision());
-        let find = || (index.revision(), Arc::new(Relays::find(self, index)));
-        Arc::clone(&cache.get_or_insert_with(find).1)
+        self.derive(index, || Relays::find(self, index))
     }
 
     /// The client and server of each connection that ends at a sidecar instead of that server.

@@ -30,10 +30,11 @@ struct Build {
 }
 
 impl Refresh {
-    /// Whether to start a build. The final version of the input never waits.
+    /// Whether to start a build. The end of the input never waits. Names that are inferred after
+    /// that do not cancel a build, which may be what infers them.
     pub(super) fn is_due(&self, version: InputVersion, now: Instant) -> bool {
         match (&self.running, self.built) {
-            (Some(running), _) => !version.is_growing && running.version != version,
+            (Some(running), _) => !version.is_growing && running.version.is_growing,
             (None, Some((built, resume))) => {
                 built != version && (!version.is_growing || now >= resume)
             }
@@ -86,5 +87,9 @@ mod tests {
         assert!(refresh.is_due(version(2, true), at(10)));
         assert!(!refresh.is_due(version(1, true), at(10)));
         assert!(refresh.is_due(version(2, false), at(3)));
+        refresh.start(2, version(2, false), at(3));
+        assert!(!refresh.is_due(version(3, false), at(4)));
+        refresh.finish(at(5));
+        assert!(refresh.is_due(version(3, false), at(5)));
     }
 }

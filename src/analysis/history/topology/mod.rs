@@ -45,7 +45,11 @@ pub(crate) struct Topology {
 }
 
 impl Topology {
-    pub(crate) fn of(session: &Session, index: &Index) -> Topology {
+    pub(crate) fn of(session: &Session, index: &Index) -> Arc<Topology> {
+        session.derive(index, || Topology::read(session, index))
+    }
+
+    fn read(session: &Session, index: &Index) -> Topology {
         let mut instances = TopicInstances::default();
         let (cluster_ids, snapshots) = metadata::snapshots(session, index, &mut instances);
         let actions = admin::actions(session, index, &instances);

@@ -259,6 +259,7 @@ impl Index {
     pub(super) fn mask_names(&mut self, is_private: impl Fn(&str) -> bool) {
         let private = self.names.iter_mut().filter(|name| is_private(name));
         private.for_each(|name| *name = HIDDEN.into());
+        self.revision += 1;
         if let Some(inferred) = self.inferred_names.get_mut() {
             inferred.retain(|_, name| !is_private(name));
         }
@@ -345,6 +346,11 @@ impl Index {
     pub fn revision(&self) -> u64 {
         let n_inferred_brokers = self.inferred_brokers.get().map_or(0, HashMap::len);
         self.revision + (self.n_inferred_names() + n_inferred_brokers) as u64
+    }
+
+    /// Like [`Self::revision`], but unchanged by what is inferred from the index.
+    pub(super) fn content_revision(&self) -> u64 {
+        self.revision
     }
 
     /// Empties the index. Exchange and connection numbers will be reused.

@@ -3,20 +3,18 @@
 use std::{cell::RefCell, sync::Arc};
 
 use super::{
-    TableInput, capture_table,
+    TableInput,
+    analysis::{Analysis, Findings},
+    capture_table,
     findings::{self, FindingsSummary},
     model::{Detail, TableData, TableId, Tone},
     packets, reference_table,
     segment_statistics::segment_statistics,
     text,
 };
-use crate::analysis::check::{
-    Coverage, Entry, Extent, Options, check_logs, check_with_history, timeline::spans,
-};
-use crate::analysis::history::endings::Endings;
+use crate::analysis::check::{Entry, Extent, check_logs};
 use crate::analysis::query::Filter;
 use crate::analysis::stats::timeline::{Selection, Timeline};
-use crate::output::render::coverage_lines;
 use crate::source::log_segment::BatchIndex;
 use crate::source::session::{Exchange, Index, Session};
 use crate::tui::source::{
@@ -120,29 +118,25 @@ pub(crate) fn of_capture(
         if let TableId::Segments(scope) = id {
             return packets::segments(session, input.index, *scope, stop).into();
         }
-        if *id != TableId::Findings {
-            return capture_table(TableInput { filter, ..input }, id).into();
+        let input = TableInput { filter, ..input };
+        match id {
+            TableId::Findings if input.is_filtered => {
+                of_findings(&Findings::of(input), input.index)
+            }
+            TableId::Findings => of_findings(&Analysis::of(input).findings, input.index),
+            _ => capture_table(input, id).into(),
         }
-        let options = Options { extent: Extent::All, slow: None };
-        let endings = Endings::of(session, input.index);
-        let window = filter.and_then(|filter| filter.window(input.index));
-        let (entries, history) =
-            check_with_history(session, input.index, &endings, input.keep, window, options);
-        let timeline = Timeline::of(&history, input.keep, spans(&entries));
-        let mut built = of_entries(&entries, Some(input.index));
-        built.timeline = timeline.map(|mut timeline| {
-            // Each span must have the index of its row, and routine notes share the last row.
-            let mut entries = entries.iter();
-            timeline.spans.retain(|_| entries.next().is_some_and(|entry| !entry.is_routine()));
-            timeline
-        });
-        let coverage = coverage_lines(&Coverage::of(&history)).join("; ");
-        built.data.placeholder += &format!("; {coverage}");
-        for row in &mut built.data.rows {
-            row.details.push(Detail::new("", &coverage).toned(Tone::Dim));
-        }
-        built
     })
+}
+
+fn of_findings(findings: &Findings, index: &Index) -> BuiltTable {
+    let mut built = of_entries(&findings.entries, Some(index));
+    built.timeline.clone_from(&findings.timeline);
+    built.data.placeholder += &format!("; {}", findings.coverage);
+    for row in &mut built.data.rows {
+        row.details.push(Detail::new("", &findings.coverage).toned(Tone::Dim));
+    }
+    built
 }
 
 /// Calls `build` with an index that it may keep for as long as it needs.
@@ -182,7 +176,9 @@ pub(crate) fn with_input<T>(
         let flags = is_member.as_ref();
         flags.is_none_or(|flags| flags.get(n.wrapping_sub(1)) == Some(&true))
     };
-    build(TableInput { session, index, keep: &keep, filter: None })
+    let is_filtered =
+        members.is_some_and(|members| members.len() < index.len() - index.n_discarded());
+    build(TableInput { session, index, keep: &keep, filter: None, is_filtered, stop })
 }
 
 /// Builds a table of log segments.

@@ -1,9 +1,10 @@
 //! The table of groups, and the tables of one group's rebalances and events.
 
-use std::collections::HashMap;
+use std::{borrow::Cow, collections::HashMap};
 
 use super::{
     TableInput,
+    analysis::Analysis,
     cells::{self, count, details, error_details, list, number, number_column, text, text_column},
     group_offsets::{lag_cell, partition_lines},
     model::{
@@ -11,10 +12,9 @@ use super::{
     },
     statistics::{by_entity, mentioned_row},
 };
-use crate::analysis::check::{Extent, Incident, Options, Root, Severity, check_with_history};
+use crate::analysis::check::{Incident, Root, Severity};
 use crate::analysis::history::{
-    endings::Endings,
-    groups::{Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, Rebalance, Trigger},
+    groups::{Epoch, Event, Group, GroupAnalysis, GroupEventKind, GroupKind, Rebalance, Trigger},
     usable::timeline_caveat,
 };
 use crate::analysis::model::{escape_str, escape_unquoted};
@@ -32,26 +32,15 @@ const STATE_COLUMNS: [TableColumn; 3] =
 /// The table of all groups. Groups with findings come first, in the order of `check`. The rest are
 /// ordered by their problems, such as expired members and errors.
 pub(super) fn groups(input: TableInput<'_>) -> TableData {
-    let session = input.session;
-    let index = input.index;
-    let groups = stats::groups(session, index, input.keep);
-    let mut offsets = Vec::new();
-    let mut entries = Vec::new();
-    if !groups.is_empty() {
-        let options = Options { extent: Extent::First(1), slow: None };
-        let endings = Endings::of(session, index);
-        let (found, history) =
-            check_with_history(session, index, &endings, input.keep, None, options);
-        offsets = stats::group_offsets(&history);
-        entries = found;
-    }
+    let (index, analysis) = (input.index, Analysis::of(input));
+    let groups = selected_groups(input, &analysis);
     let mut traffic = by_entity(input, Entity::Group);
     let mut offsets_by_id: HashMap<&str, Vec<&GroupOffsets>> = HashMap::new();
-    for offsets in &offsets {
+    for offsets in &analysis.group_offsets {
         offsets_by_id.entry(&offsets.id).or_default().push(offsets);
     }
     let mut worst_by_id = HashMap::new();
-    for (rank, entry) in entries.iter().enumerate() {
+    for (rank, entry) in analysis.findings.entries.iter().enumerate() {
         if let Root::Incident(incident) = &entry.root {
             index_by_group(incident, rank, &mut worst_by_id);
         }
@@ -74,7 +63,7 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
     let mut columns = wording::GROUP_COLUMNS.to_vec();
     columns.splice(1..1, STATE_COLUMNS);
     columns.push(text_column("main cause", 24, 11));
-    for group in &groups {
+    for group in groups.iter() {
         traffic.remove(&*group.id);
     }
     let mentioned = traffic.into_iter();
@@ -91,6 +80,15 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
         note: timeline_caveat(index, input.keep),
         placeholder: "no group membership or offset requests in these exchanges".to_owned(),
         ..TableData::default()
+    }
+}
+
+/// The timelines of the groups, as far as the selected exchanges show them.
+fn selected_groups<'a>(input: TableInput<'_>, analysis: &'a Analysis) -> Cow<'a, [Group]> {
+    if input.is_filtered {
+        stats::groups(input.session, input.index, input.keep).into()
+    } else {
+        (&analysis.groups).into()
     }
 }
 
@@ -220,7 +218,8 @@ fn of_group(
     id: &str,
     build: impl FnOnce(&GroupAnalysis<'_>, &[(i64, u32)]) -> TableData,
 ) -> TableData {
-    let groups = stats::groups(input.session, input.index, input.keep);
+    let analysis = Analysis::of(input);
+    let groups = selected_groups(input, &analysis);
     let name = Text::named("group", &escape_str(id));
     let Some(group) = groups.iter().find(|group| *group.id == *id) else {
         return TableData {

@@ -3,6 +3,7 @@
 //! While the index grows, builders work on a copy of it, because a reader blocks the indexer and
 //! the indexer blocks the screen.
 
+mod analysis;
 mod brokers;
 pub(crate) mod build;
 mod cells;
@@ -36,6 +37,10 @@ pub(crate) struct TableInput<'a> {
     pub keep: ExchangeFilter<'a>,
     /// What `keep` stands for, if that is known.
     pub filter: Option<&'a Filter>,
+    /// Whether `keep` rejects any exchange.
+    pub is_filtered: bool,
+    /// Whether the build has been cancelled.
+    pub stop: &'a dyn Fn() -> bool,
 }
 
 /// Builds a table that needs no capture; `None` for any other.

@@ -4,17 +4,17 @@ use std::collections::BTreeMap;
 
 use super::{
     TableInput,
+    analysis::Analysis,
     cells::{self, error_details, name, text_column},
     model::{Detail, RowTarget, SortOrder, TableCell, TableColumn, TableData, TableRow, Tone},
 };
-use crate::analysis::history::{History, endings::Endings};
 use crate::analysis::query::{shorthand::client_condition, text_literal};
 use crate::analysis::stats::{
-    Attribution, By, InferredTopics, Key, Row, Sort, Stats, clients::Clients, encrypted,
-    entity_table, host_rows, report,
+    Attribution, By, InferredTopics, Key, Row, Sort, Stats, encrypted, entity_table, host_rows,
+    report,
 };
 use crate::output::render::{
-    clients::RowAccounts,
+    clients::client_id,
     wording::{self, Figures},
 };
 use crate::protocol::event::{Text, counted};
@@ -43,15 +43,14 @@ pub(super) fn by_dimension(input: TableInput<'_>, by: By) -> TableData {
 
 /// The table by client, whose details say what the client did from each host.
 fn clients(input: TableInput<'_>) -> TableData {
-    let endings = Endings::of(input.session, input.index);
-    let clients = Clients::of(&History::new(input.session, input.index, &endings), input.keep);
-    let accounts = RowAccounts::new(&clients);
-    let label = if clients.is_filtered { "unfiltered" } else { "activity" };
+    let analysis = Analysis::of(input);
+    let label = if input.is_filtered { "unfiltered" } else { "activity" };
     extended(input, &[By::Client], wording::key_columns(By::Client), |row, shown| {
-        let summaries = accounts.summaries(&row.key);
+        let summaries = client_id(&row.key).and_then(|id| analysis.clients.get(id));
+        let summaries = summaries.map_or(&[][..], Vec::as_slice);
         let has_several = summaries.len() > 1;
         for (host, text) in summaries {
-            let text = if has_several { format!("at {host}: {text}") } else { text };
+            let text = if has_several { format!("at {host}: {text}") } else { text.clone() };
             shown.details.push(Detail::new(label, text));
         }
         true

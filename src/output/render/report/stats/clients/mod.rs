@@ -153,22 +153,21 @@ impl<'c> RowAccounts<'c> {
         line
     }
 
-    /// Each host with its escaped summary, the unusual first.
-    pub(crate) fn summaries(&self, key: &Key) -> Vec<(String, String)> {
-        let mut all: Vec<_> = self
-            .of(key)
-            .map(|account| (host(account), Summary::of(&account.activity, Length::Full)))
-            .collect();
-        all.sort_by_key(|(_, summary)| Reverse(summary.rank));
-        all.into_iter().map(|(host, summary)| (host, summary.text)).collect()
-    }
-
-    fn of(&self, key: &Key) -> impl Iterator<Item = &'c ClientAccount<'c>> {
-        client_id(key).and_then(|id| self.0.get(id)).into_iter().flatten().copied()
+    /// By client id, each host with its escaped summary, the unusual first.
+    pub(crate) fn summaries(&self) -> BTreeMap<String, Vec<(String, String)>> {
+        let of_id = |accounts: &[&ClientAccount<'_>]| {
+            let summary =
+                |it: &&ClientAccount<'_>| (host(it), Summary::of(&it.activity, Length::Full));
+            let mut all = Vec::from_iter(accounts.iter().map(summary));
+            all.sort_by_key(|(_, summary)| Reverse(summary.rank));
+            all.into_iter().map(|(host, summary)| (host, summary.text)).collect()
+        };
+        self.0.iter().map(|(&id, accounts)| (id.to_owned(), of_id(accounts))).collect()
     }
 }
 
-fn client_id(key: &Key) -> Option<&str> {
+/// The id in the key of a row of clients; empty if the client has none.
+pub(crate) fn client_id(key: &Key) -> Option<&str> {
     match key {
         Key::Client { client_id, .. } => Some(client_id.as_deref().unwrap_or_default()),
         _ => None,

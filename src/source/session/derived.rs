@@ -1,0 +1,65 @@
+//! Keeps values that are derived from the whole index, so that each is built once per revision.
+
+use std::{
+    any::{Any, TypeId},
+    collections::HashMap,
+    ptr,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
+
+use super::{Index, Session};
+
+/// One slot for each type of value.
+#[derive(Debug, Default)]
+pub(super) struct Derived(Mutex<HashMap<TypeId, Arc<Slot>>>);
+
+#[derive(Debug, Default)]
+struct Slot {
+    /// Held during a build, so that other threads wait for its result.
+    building: Mutex<()>,
+    latest: Mutex<Option<(Version, Arc<dyn Any + Send + Sync>)>>,
+}
+
+/// The revision of the index, and whether it is the finished one rather than a copy.
+type Version = (u64, bool);
+
+impl Session {
+    /// The `T` of `index`, which must be this session's or a copy of it. Calls `build` unless there is
+    /// one already.
+    pub(crate) fn derive<T: Any + Send + Sync>(
+        &self,
+        index: &Index,
+        build: impl FnOnce() -> T,
+    ) -> Arc<T> {
+        self.derive_unless(index, &|| false, build)
+    }
+
+    /// Like [`Self::derive`], but keeps no value whose build `was_cancelled`.
+    pub(crate) fn derive_unless<T: Any + Send + Sync>(
+        &self,
+        index: &Index,
+        was_cancelled: &dyn Fn() -> bool,
+        build: impl FnOnce() -> T,
+    ) -> Arc<T> {
+        let is_final = self.progress().finished && ptr::eq(index, &*self.index());
+        let (slot, version) = (self.slot::<T>(), (index.content_revision(), is_final));
+        let _building = lock(&slot.building);
+        let kept = lock(&slot.latest).clone().filter(|(built, _)| *built == version);
+        if let Some(value) = kept.and_then(|(_, value)| value.downcast().ok()) {
+            return value;
+        }
+        let value = Arc::new(build());
+        if !was_cancelled() {
+            *lock(&slot.latest) = Some((version, Arc::<T>::clone(&value)));
+        }
+        value
+    }
+
+    fn slot<T: Any>(&self) -> Arc<Slot> {
+        Arc::clone(lock(&self.derived.0).entry(TypeId::of::<T>()).or_default())
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,72 @@
+//! The one analysis of a whole capture that all tables share. A filter selects from its results.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use super::TableInput;
+use crate::analysis::check::{Coverage, Entry, Extent, Options, check_beside, timeline::spans};
+use crate::analysis::history::{History, endings::Endings, groups::Group};
+use crate::analysis::stats::{GroupOffsets, clients::Clients, group_offsets, timeline::Timeline};
+use crate::output::render::{clients::RowAccounts, coverage_lines};
+use crate::source::session::Exchange;
+
+/// What the tables need of the history, which cannot be kept because it borrows the index.
+pub(super) struct Analysis {
+    pub findings: Findings,
+    pub groups: Vec<Group>,
+    pub group_offsets: Vec<GroupOffsets>,
+    /// By client id, each host with a summary of what the client did there.
+    pub clients: BTreeMap<String, Vec<(String, String)>>,
+}
+
+/// The result of `check` for some exchanges.
+pub(super) struct Findings {
+    pub entries: Vec<Entry>,
+    pub timeline: Option<Timeline>,
+    /// Says what was examined.
+    pub coverage: String,
+}
+
+impl Analysis {
+    /// Analyses all exchanges of `input`, or waits for the thread that is doing so.
+    pub(super) fn of(input: TableInput<'_>) -> Arc<Analysis> {
+        let TableInput { session, index, stop, .. } = input;
+        // Asking the filter reports the progress.
+        let all = |exchange: &Exchange| (input.keep)(exchange) || !stop();
+        session.derive_unless(index, stop, || {
+            let mut parts = Default::default();
+            let whole = TableInput { keep: &all, filter: None, ..input };
+            let findings = Findings::beside(whole, |history| {
+                history.store_inferences();
+                let clients = RowAccounts::new(&Clients::of(history, &|_| true)).summaries();
+                parts = (history.groups().to_vec(), group_offsets(history), clients);
+            });
+            let (groups, group_offsets, clients) = parts;
+            Analysis { findings, groups, group_offsets, clients }
+        })
+    }
+}
+
+impl Findings {
+    /// Checks the exchanges that `input` selects.
+    pub(super) fn of(input: TableInput<'_>) -> Findings {
+        Findings::beside(input, |_| {})
+    }
+
+    /// Also calls `beside` while the detectors run.
+    fn beside(input: TableInput<'_>, beside: impl FnOnce(&History<'_>) + Send) -> Findings {
+        let TableInput { session, index, keep, .. } = input;
+        let options = Options { extent: Extent::All, slow: None };
+        let endings = Endings::of(session, index);
+        let window = input.filter.and_then(|filter| filter.window(index));
+        let (entries, history) =
+            check_beside(session, index, &endings, keep, window, options, |it| beside(it));
+        let timeline = Timeline::of(&history, keep, spans(&entries)).map(|mut timeline| {
+            // Each span must have the index of its row, and routine notes share the last row.
+            let mut entries = entries.iter();
+            timeline.spans.retain(|_| entries.next().is_some_and(|entry| !entry.is_routine()));
+            timeline
+        });
+        let coverage = coverage_lines(&Coverage::of(&history)).join("; ");
+        Findings { entries, timeline, coverage }
+    }
+}
