@@ -6,3 +6,4 @@ pub(crate) mod history;
 pub(crate) mod model;
 pub mod query;
 pub mod stats;
+pub(crate) mod trouble;

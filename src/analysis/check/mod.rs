@@ -32,6 +32,7 @@ mod segment;
 mod senders;
 pub(crate) mod timeline;
 mod tolerated;
+mod verdicts;
 mod who;
 
 pub use client::{Client, ClientUsage, RemovedVersions};
@@ -47,6 +48,7 @@ pub(crate) use redacted::{Differences, check_redacted, kinds, redact_capture};
 pub(crate) use report::{Entry, QUIET, Root, routine_summary};
 
 pub(crate) use segment::check_logs;
+pub(crate) use verdicts::{cited, verdicts};
 pub(crate) use who::Who;
 
 pub use crate::protocol::event::Severity;

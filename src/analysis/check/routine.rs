@@ -3,6 +3,7 @@
 use foldhash::HashMap;
 
 use crate::analysis::history::{ErrorFate, History};
+use crate::analysis::trouble::is_at_edge;
 use crate::protocol::schema::error_codes::is_start_up;
 use crate::source::session::{Exchange, Message};
 
@@ -31,20 +32,13 @@ pub(super) fn by_exchange(history: &History<'_>) -> HashMap<u32, Routine> {
         let connection = index.connection(exchange.connection)?;
         let from_client = connection.counts.a;
         let from_server = connection.counts.b;
-        let is_edge = match (exchange.request, exchange.response) {
-            (None, _) => !connection.from_start && from_client.lost == 0,
-            (_, None) => from_server.close.or(from_client.close).is_none() && from_server.lost == 0,
-            _ => false,
-        };
         let is_brief_start = |&code: &i16| {
             is_start_up(exchange.api_key(), code)
                 && history.error_fates().get(exchange.n, code) != ErrorFate::Lasting
         };
         match codes {
             _ if endings.is_restart(exchange) => Some(Routine::Restart),
-            [] if is_edge && from_client.packets > 0 && from_server.packets > 0 => {
-                Some(Routine::CaptureEdge)
-            }
+            [] if is_at_edge(exchange, connection) => Some(Routine::CaptureEdge),
             [] if from_client.lost + from_server.lost > 0 => Some(Routine::CaptureLoss),
             [_, ..] if codes.iter().all(is_brief_start) => Some(Routine::StartUp),
             _ => None,

@@ -101,6 +101,19 @@ impl ErrorFates {
         self.0.get(&(n, code)).copied().unwrap_or(ErrorFate::Undecided)
     }
 
+    /// Whether the error is a step of the protocol that did not last. On a commit,
+    /// COORDINATOR_NOT_AVAILABLE also stands for a failed write, so its retry must succeed.
+    pub(crate) fn is_harmless(&self, exchange: &Exchange, code: i16) -> bool {
+        let api = exchange.api_key();
+        let is_commit = matches!(api, ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT);
+        is_protocol_step(api, code)
+            && match self.get(exchange.n, code) {
+                ErrorFate::Healed => true,
+                ErrorFate::Undecided => !(is_commit && code == COORDINATOR_NOT_AVAILABLE),
+                ErrorFate::Lasting => false,
+            }
+    }
+
     /// Gives the errors of a finished run their fate, which is `if_brief` unless the run lasted. An
     /// error that hit several partitions has the worst of their fates.
     fn settle(&mut self, run: &Run, if_brief: ErrorFate) {

@@ -36,5 +36,6 @@ pub(crate) use selection::Matches;
 pub use selection::Selection;
 pub(crate) use sort::{Key as SortKey, RecordSort};
 pub use sort::{Sort, SortKeys};
+pub(crate) use types::INTEREST;
 pub(crate) use types::Ty;
 pub use types::filter_names;

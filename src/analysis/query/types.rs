@@ -93,6 +93,12 @@ pub(super) fn variables() -> Vec<(&'static str, Ty)> {
         .collect()
 }
 
+/// The undocumented variable by which the TUI hides exchanges: their [`Interest`] as a number,
+/// corrected by the findings as soon as those are known.
+///
+/// [`Interest`]: crate::analysis::trouble::Interest
+pub(crate) const INTEREST: &str = "_interest";
+
 /// The variable that maps a record's header keys to their values.
 pub(super) const HEADER_MAP: &str = "header";
 

@@ -55,6 +55,11 @@ impl Session {
         value
     }
 
+    /// The `T` that was built last, perhaps for an earlier revision. This never waits for a build.
+    pub(crate) fn last_derived<T: Any + Send + Sync>(&self) -> Option<Arc<T>> {
+        lock(&self.slot::<T>().latest).clone()?.1.downcast().ok()
+    }
+
     fn slot<T: Any>(&self) -> Arc<Slot> {
         Arc::clone(lock(&self.derived.0).entry(TypeId::of::<T>()).or_default())
     }

@@ -313,11 +313,6 @@ impl Session {
         self.stopped.store(true, Ordering::Relaxed);
     }
 
-    /// Whether [`Session::stop`] has been called.
-    pub(crate) fn was_stopped(&self) -> bool {
-        self.stopped.load(Ordering::Relaxed)
-    }
-
     /// Makes [`Session::run`] return early because the rest is not needed. Unlike with
     /// [`Session::stop`], the current position is not treated as the end of the capture.
     pub fn abandon(&self) {

@@ -16,7 +16,7 @@ use crate::tui::{
     header::{Summary, SummaryClick, TabBar},
     keys::Action,
     list::Hidden,
-    source::traffic::Traffic,
+    source::traffic::{Counts, Traffic},
     tab::Tab,
 };
 
@@ -107,6 +107,12 @@ impl App {
         self.layout.header().rows().nth(1)
     }
 
+    /// What the exchanges are, with the findings as far as they are known.
+    pub(super) fn counts(&self) -> Counts {
+        let own = self.traffic.traffic().map(|traffic| traffic.counts).unwrap_or_default();
+        self.findings_summary().map_or(own, |findings| own.corrected(findings.promoted))
+    }
+
     fn summary(&self) -> Summary<'_> {
         let is_pasted = self.pastes.is_shown() && self.current_tab() == Tab::Exchanges;
         let is_in_list =
@@ -123,12 +129,11 @@ impl App {
             traffic,
             time_range: self.list.time_range(),
             selected: self.list.selected_row().and_then(|row| row.time),
-            next_error: match is_in_list {
-                true => Action::NextProblem,
-                false if traffic.is_some_and(|it| it.n_malformed > 0) => {
-                    Action::Next(Target::Problem)
-                }
-                false => Action::Next(Target::Error),
+            counts: self.counts(),
+            next_error: if is_in_list {
+                Action::NextProblem
+            } else {
+                Action::Next(Target::Trouble)
             },
             has_findings_tab: description.is_none() && self.has_tab(Tab::Findings),
             findings: self.findings_summary(),

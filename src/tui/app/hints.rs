@@ -45,6 +45,12 @@ const EDIT_MODE: [Hint; 6] = [
     (&[Action::EndEditing], "end"),
 ];
 
+const LIST_LEGEND: [(&str, &str); 3] = [
+    ("!", "before a number: evidence of a warning or error"),
+    ("~", "before a number: a retransmission or other TCP trouble"),
+    ("flagged", "evidence, or a fault that healthy traffic does not have"),
+];
+
 const OVERLAY: [Hint; 2] = [(&[Action::Quit], "back"), (&[Action::Exit], "quit")];
 
 impl App {
@@ -70,6 +76,10 @@ impl App {
         let mut hints = current_hints(self);
         hints.retain(|&hint| hint != HELP);
         let mut help = Help::new(&place, self.bound_pane(), hints);
+        if self.screen() == Screen::Exchanges && self.layout.focus == Pane::Exchanges {
+            help.legend =
+                Vec::from(LIST_LEGEND.map(|(symbol, meaning)| (symbol, meaning.to_owned())));
+        }
         if let Some(is_focused) = is_timeline_focused {
             help.legend = timeline::help::legend();
             if is_focused {
@@ -345,7 +355,7 @@ fn in_list(app: &App) -> Vec<Hint> {
     hints.extend((!is_small).then_some(zoom));
     hints.extend::<[Hint; 3]>([
         (&[Action::Search], "find"),
-        (&[Action::NextProblem], "next error"),
+        (&[Action::NextProblem], "next flagged"),
         (&[Action::NextPane], "pane"),
     ]);
     hints.extend(ROW_KEYS.into_iter().take(2));

@@ -7,7 +7,7 @@ use crate::analysis::model::ExchangeField;
 use crate::analysis::query::{conjunction, text_literal};
 use crate::protocol::schema::ApiKey;
 use crate::tui::{
-    Effect, Pane, Step, Target, View,
+    Effect, Pane, Step, View,
     keys::Action,
     layout::MIN_PAIR_WIDTH,
     list::Hidden,
@@ -166,7 +166,7 @@ impl App {
 
     /// Handles the actions of the screen on top. Each handler returns `None` for all others.
     fn perform_in_screen(&mut self, action: Action) -> Option<Effect> {
-        if matches!(action, Action::Next(Target::Error | Target::Problem))
+        if matches!(action, Action::Next(target) if target.is_problem())
             && self.current_tab() != Tab::Exchanges
             && self.has_capture()
         {
@@ -413,7 +413,9 @@ impl App {
             Hidden::Routine => {
                 "hiding heartbeats, empty fetches, replication and controller traffic"
             }
-            Hidden::Uneventful => "also hiding successful writes, fetches, commits and lookups",
+            Hidden::Uneventful => {
+                "also hiding successful writes, fetches, commits and lookups, and dim faults"
+            }
         });
         effect
     }

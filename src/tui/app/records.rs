@@ -53,8 +53,20 @@ impl App {
             return self.finish_update(Effect::None);
         }
         if let TaskReply::Table(reply) = output.reply {
+            let promoted =
+                |app: &App| app.findings_summary().map(|it| it.promoted).unwrap_or_default();
+            let before = promoted(self);
             self.tables.apply(output.ticket, reply);
-            let effect = if self.tables.is_open_deferred { self.open_row() } else { Effect::None };
+            let relisting =
+                (promoted(self) != before).then(|| self.list.apply_findings()).flatten();
+            let effect =
+                match if self.tables.is_open_deferred { self.open_row() } else { Effect::None } {
+                    // A search that is running resumes the query when it ends.
+                    Effect::None => relisting
+                        .filter(|_| self.search.progress().is_none())
+                        .unwrap_or(Effect::None),
+                    effect => effect,
+                };
             return self.finish_update(effect);
         }
         if let Some(notice) = self.records.apply(output) {

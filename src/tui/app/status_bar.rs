@@ -194,10 +194,10 @@ fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
         state.push_str(&text);
     };
     app.discard_notice().into_iter().for_each(&mut append);
-    let traffic = app.traffic.traffic().filter(|_| app.summary_area().is_none());
-    match traffic.map_or(0, |traffic| traffic.n_errors) {
-        0 => {}
-        n => append(counted(n, "error")),
+    if let n @ 1.. = app.counts().n_flagged
+        && app.summary_area().is_none()
+    {
+        append(format!("{n} flagged"));
     }
     match status.n_notes {
         0 => {}

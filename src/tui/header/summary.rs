@@ -18,7 +18,10 @@ use crate::tui::{
     Theme,
     keys::{Action, Key},
     list::Hidden,
-    source::{tables::findings::FindingsSummary, traffic::Traffic},
+    source::{
+        tables::findings::FindingsSummary,
+        traffic::{Counts, Traffic},
+    },
     tab::Tab,
     widgets::{DrawContext, text_at},
 };
@@ -53,7 +56,8 @@ pub(crate) struct Summary<'a> {
     pub selected: Option<i64>,
     /// The times that the list is restricted to.
     pub time_range: Option<RangeInclusive<i64>>,
-    /// The action that leads to the next error from the current screen.
+    pub counts: Counts,
+    /// The action that leads to the next flagged exchange from the current screen.
     pub next_error: Action,
     pub has_findings_tab: bool,
     /// `None` while the findings are being computed.
@@ -199,22 +203,21 @@ impl Summary<'_> {
 
     fn errors(&self, ui: DrawContext<'_>) -> Option<Item> {
         let traffic = self.traffic?;
-        let errors = counted(traffic.n_errors, "error code");
-        let text = match (traffic.n_malformed, traffic.n_errors) {
-            (0, 0) => return Some(Item::text("no error codes".to_owned(), ui.theme.dim())),
-            (0, _) => errors,
-            (n, 0) => format!("{n} malformed"),
-            (n, _) => format!("{n} malformed, {errors}"),
+        let text = match (self.counts.n_flagged, traffic.n_malformed) {
+            (0, _) => return Some(Item::text("0 flagged".to_owned(), ui.theme.dim())),
+            (n, 0) => format!("{n} flagged"),
+            (n, n_malformed) => format!("{n} flagged, {n_malformed} malformed"),
         };
-        let style = if traffic.has_trouble { self.error_style(ui.theme) } else { ui.theme.dim() };
+        let style = self.error_style(ui.theme);
         Some(Item::text(text, style).with_key(ui, self.next_error))
     }
 
     fn hidden(&self, ui: DrawContext<'_>) -> Option<Item> {
+        self.traffic?;
         let text = match self.hidden {
             Hidden::Nothing => return None,
-            Hidden::Routine => format!("{} routine hidden", self.traffic?.n_routine),
-            Hidden::Uneventful => format!("{} hidden", self.traffic?.n_uneventful),
+            Hidden::Routine => format!("{} routine hidden", self.counts.n_routine),
+            Hidden::Uneventful => format!("{} hidden", self.counts.n_uneventful),
         };
         let item = Item::text(text, ui.theme.notice());
         Some(item.with_key(ui, Action::HideRoutine))

@@ -16,18 +16,8 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
     section(
         "exchange list",
         &[
-            bind(
-                &[Char('e')],
-                Only(Pane::Exchanges),
-                NextProblem,
-                "next exchange with an error or problem",
-            ),
-            bind(
-                &[Char('E')],
-                Only(Pane::Exchanges),
-                PreviousProblem,
-                "previous exchange with an error or problem",
-            ),
+            bind(&[Char('e')], Only(Pane::Exchanges), NextProblem, "next flagged exchange"),
+            bind(&[Char('E')], Only(Pane::Exchanges), PreviousProblem, "previous flagged exchange"),
             bind(
                 &[Char('h'), Code(KeyCode::Left), Shift(KeyCode::Left)],
                 Only(Pane::Exchanges),

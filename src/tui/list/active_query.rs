@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::analysis::query::conjunction;
+use crate::analysis::query::{INTEREST, conjunction};
+use crate::analysis::trouble::Interest;
 use crate::tui::{Query, QueryResult};
 
 /// The exchanges that the list leaves out, whatever its filter.
@@ -11,7 +12,7 @@ pub(crate) enum Hidden {
     #[default]
     Nothing,
     Routine,
-    /// Also successful writes, fetches, commits and lookups.
+    /// Also successful writes, fetches, commits and lookups, and harmless faults.
     Uneventful,
 }
 
@@ -28,6 +29,8 @@ pub(crate) struct ActiveQuery {
     subset: Option<(String, Arc<Vec<u32>>)>,
     /// Number of exchanges that have left the window.
     n_discarded: usize,
+    /// Whether the result hides what the findings have since flagged. It stays until the next is done.
+    is_stale: bool,
 }
 
 impl ActiveQuery {
@@ -54,10 +57,20 @@ impl ActiveQuery {
 
     /// Replaces the query and discards the previous result.
     pub(crate) fn start(&mut self, query: Query) {
-        self.query = query;
+        (self.query, self.is_stale) = (query, false);
         if self.subset.is_none() {
             self.result = (!self.effective().is_all()).then(QueryResult::default);
         }
+    }
+
+    /// Records that the findings have changed. Returns whether the query must run again.
+    pub(crate) fn invalidate(&mut self) -> bool {
+        self.is_stale = self.hidden() != Hidden::Nothing && self.result.is_some();
+        self.is_stale
+    }
+
+    pub(crate) fn is_stale(&self) -> bool {
+        self.is_stale
     }
 
     /// What is being hidden. A subset is always listed whole.
@@ -68,10 +81,12 @@ impl ActiveQuery {
     /// The query that a worker thread runs.
     pub(crate) fn effective(&self) -> Query {
         let Query { filter, sort } = self.query.clone();
+        let above =
+            |least: Interest| conjunction(&filter, &format!("{INTEREST} > {}", least as u8));
         let filter = match self.hidden() {
             Hidden::Nothing => filter,
-            Hidden::Routine => conjunction(&filter, "!routine"),
-            Hidden::Uneventful => conjunction(&filter, "!uneventful"),
+            Hidden::Routine => above(Interest::Routine),
+            Hidden::Uneventful => above(Interest::Uneventful),
         };
         Query { filter, sort }
     }
@@ -104,8 +119,8 @@ impl ActiveQuery {
             let members = members.filter(|idx| subset.binary_search(idx).is_ok());
             (result.members, result.examined) = (Arc::new(members.collect()), usize::MAX);
         }
-        if self.result.is_some() {
-            self.result = Some(result);
+        if self.result.is_some() && (result.done || !self.is_stale) {
+            (self.result, self.is_stale) = (Some(result), false);
             self.discard(self.n_discarded);
         }
     }
@@ -152,7 +167,7 @@ impl ActiveQuery {
     /// The result to resume from after the index has changed, once the query has finished. A sorted
     /// query starts again from the beginning, and so only if there are new exchanges.
     pub(crate) fn resume_point(&self, total: usize) -> Option<QueryResult> {
-        let result = self.result.as_ref().filter(|_| self.subset.is_none())?;
+        let result = self.result.as_ref().filter(|_| self.subset.is_none() && !self.is_stale)?;
         if !result.done || (result.examined >= total && !self.query.sort.is_empty()) {
             return None;
         }
@@ -162,6 +177,9 @@ impl ActiveQuery {
     /// The result to resume from if some of the `total` exchanges have not been examined.
     pub(crate) fn unfinished(&self, total: usize) -> Option<QueryResult> {
         let result = self.result.as_ref()?;
+        if self.is_stale {
+            return Some(QueryResult::default());
+        }
         (!result.done || result.examined < total).then(|| self.restart_from(result))
     }
 

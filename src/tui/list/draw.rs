@@ -13,6 +13,7 @@ use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
 use crate::analysis::history::offsets::ClientKey;
 use crate::analysis::model::{ExchangeField, escape_unquoted};
 use crate::analysis::query::INFO;
+use crate::analysis::trouble::Standing;
 use crate::output::render::{CellRoom, cut_to_width, latency_text, time_of_day};
 use crate::protocol::event::Text;
 use crate::tui::{
@@ -57,8 +58,8 @@ impl ListWidget<'_> {
             return;
         }
         let height = usize::from(area.height).saturating_sub(1);
-        let area = self.draw_scrollbar(ui, area, buffer);
         draw_header(ui, list, &layout, area, buffer);
+        let area = self.draw_scrollbar(ui, area, buffer);
         for (position, row) in (list.first_row..).zip(&list.rows) {
             if !(list.scroll..list.scroll + height).contains(&position) {
                 continue;
@@ -87,6 +88,7 @@ impl ListWidget<'_> {
         if idx.is_some_and(|idx| self.matching_exchanges.binary_search(&idx).is_ok()) {
             buffer.set_style(line, ui.theme.matching_row());
         }
+        text_at(buffer, line, 0, 0, state_mark(row), ui.theme.warning());
         let mut shown = layout.columns.iter().filter_map(|it| self.list.columns.all().get(it.idx));
         let shows_errors = shown.any(|column| column.is(ExchangeField::Errors));
         for visible in &layout.columns {
@@ -202,13 +204,19 @@ fn pending_info(row: &Row) -> Text {
 
 fn trouble_style(ui: DrawContext<'_>, row: &Row) -> Style {
     match row.text(ExchangeField::Errors) {
-        "" if row.tcp_analysis.is_empty() => Style::new(),
-        "" => ui.theme.warning(),
-        _ if row.is_harmless => ui.theme.dim(),
-        // The capture began after the request was sent.
-        _ if row.lacks_message && !row.has_request => ui.theme.dim(),
+        "" => Style::new(),
+        _ if row.standing == Standing::Harmless => ui.theme.dim(),
         _ if row.lacks_message => ui.theme.warning(),
         _ => ui.theme.error(),
+    }
+}
+
+/// The mark before a row's number, which needs no colour.
+fn state_mark(row: &Row) -> &'static str {
+    match row.standing {
+        Standing::Evidence => "!",
+        _ if row.tcp_analysis.is_empty() => "",
+        _ => "~",
     }
 }
 
@@ -284,9 +292,9 @@ fn draw_header(
         let end = to_u16(visible.x + visible.width);
         text_at(buffer, area, end, 0, "│", ui.theme.faint());
     }
-    let first_width = layout.columns.first().map_or(0, |first| first.width);
+    let first_end = layout.columns.first().map_or(0, |first| first.x + first.width);
     if layout.has_more_left {
-        text_at(buffer, area, to_u16(first_width), 0, "◂", ui.theme.dim());
+        text_at(buffer, area, to_u16(first_end), 0, "◂", ui.theme.dim());
     }
     if layout.has_more_right {
         let edge = area.width.saturating_sub(1);

@@ -56,7 +56,7 @@ pub(super) struct ExchangeList {
     /// The widest cells of the whole capture. Until they are known, the loaded rows are measured.
     widest: Option<Row>,
     pub shared_ids: Arc<SharedIds>,
-    /// The exchange to keep selected while a query delivers partial results.
+    /// The exchange to keep selected while a query delivers partial results, or has none.
     anchor: Option<usize>,
     /// The selected exchange and its row, if it has left the window. Its message stays open.
     discarded: Option<(usize, Option<Row>)>,
@@ -135,6 +135,7 @@ impl ExchangeList {
         if is_hidden {
             self.query.clear();
         }
+        self.anchor = None;
         (self.selected, self.discarded, self.has_jumped) = (self.position_of(idx), None, true);
         is_hidden
     }
@@ -238,10 +239,15 @@ impl ExchangeList {
         })
     }
 
+    /// Hides exchanges anew, because the findings have changed.
+    pub(super) fn apply_findings(&mut self) -> Option<Effect> {
+        self.query.invalidate().then(|| self.resume_query())?
+    }
+
     /// Replaces the query. A new filter keeps the selection; a new sort order starts at the top.
     pub(super) fn set_query(&mut self, query: Query) -> Effect {
         self.discarded = None;
-        let selected = self.selected_exchange();
+        let selected = self.anchor.take().or(self.selected_exchange());
         // Only a change of the sort order keeps a subset.
         if let Some((label, members)) = self.query.take_subset()
             && query.filter.is_empty()
@@ -255,7 +261,8 @@ impl ExchangeList {
         }
         if query.is_all() && !self.hides_routine() {
             self.query.clear();
-            self.selected = selected.map_or(0, |idx| self.position_of(idx));
+            (self.selected, self.has_jumped) =
+                (selected.map_or(0, |idx| self.position_of(idx)), true);
             return Effect::Stop(Work::Looking);
         }
         let is_resorted = query.sort != self.query().sort && !query.sort.is_empty();
@@ -299,15 +306,19 @@ impl ExchangeList {
         }
         let done = result.done;
         // A resumed query may add or remove rows above the selection.
-        let is_unsorted = self.query().sort.is_empty();
-        let kept = self.selected_exchange().filter(|_| is_unsorted);
+        let kept = self
+            .selected_exchange()
+            .filter(|_| self.query().sort.is_empty() || self.query.is_stale());
+        let line = self.selected.saturating_sub(self.scroll);
         self.query.set_result(result);
         if self.follows {
             self.select(usize::MAX);
         } else if let Some(idx) = self.anchor.or(kept) {
             self.select(self.position_of(idx));
+            self.scroll = self.selected.saturating_sub(line);
         }
-        if done {
+        // The next filter starts from the place that an empty list has lost.
+        if done && self.len() > 0 {
             self.anchor = None;
         }
         done && self.len() == 0

@@ -119,7 +119,7 @@ impl SeekOrigin {
         around
     }
 
-    fn all(&self, len: usize) -> Vec<usize> {
+    pub(super) fn all(&self, len: usize) -> Vec<usize> {
         match &self.members {
             Some(members) => members.iter().map(|&idx| idx as usize).collect(),
             None => (0..len).collect(),
@@ -142,7 +142,8 @@ impl SeekOrigin {
 /// The kind of exchange that a seek looks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Target {
-    /// Has an error code or a decoding problem, or is missing one of its messages.
+    /// Failed, is malformed or incomplete, or is evidence of a warning. Faults that healthy traffic has
+    /// too do not count.
     Trouble,
     /// Has a non-zero error code.
     Error,
@@ -169,7 +170,7 @@ impl Target {
     /// A phrase that completes "no further exchange …".
     pub fn name(self) -> &'static str {
         match self {
-            Target::Trouble => "with an error or problem",
+            Target::Trouble => "that is flagged",
             Target::Error => "with an error",
             Target::Problem => "with a problem",
             Target::Api => "with this API",

@@ -16,10 +16,11 @@ use super::{
     view::{View, ViewText},
 };
 use crate::analysis::history::waits::is_intended_wait;
-use crate::analysis::model::{ExchangeFields, escape_user_input, has_only_harmless_faults};
+use crate::analysis::model::{ExchangeFields, escape_user_input};
 use crate::analysis::query::{
     Column, Filter, Info, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
 };
+use crate::analysis::trouble::Verdicts;
 use crate::message::annotate::Interpretation;
 use crate::output::render::{ColumnCells, ExchangeRow, cut_to_width};
 use crate::protocol::event::DAY;
@@ -87,7 +88,7 @@ pub(super) fn list_row(session: &Session, index: &Index, exchange: &Exchange) ->
     row.broker.extend(broker.map(|node| node.to_string()));
     let troubles = index.tcp_troubles(exchange).into_iter();
     row.tcp_analysis = Vec::from_iter(troubles.map(TcpTrouble::name)).join(",");
-    row.is_harmless = has_only_harmless_faults(ExchangeFields { session, index, exchange });
+    row.standing = Verdicts::of(session).standing(ExchangeFields { session, index, exchange });
     row.slow_latency = exchange.latency().filter(|&nanos| {
         Tone::of_latency(nanos) != Tone::Normal && !is_intended_wait(session, exchange)
     });
@@ -116,7 +117,10 @@ impl<'s> SessionSource<'s> {
     ) -> Option<Side> {
         let has_error = !index.errors(exchange).is_empty();
         let same = match target {
-            Target::Trouble => return self.problem_side(index, exchange),
+            Target::Trouble => {
+                let shown = || self.problem_side(index, exchange).unwrap_or(Side::Request);
+                return self.is_flagged(index, exchange).then(shown);
+            }
             Target::Error => return has_error.then_some(Side::Response),
             Target::Problem => {
                 return (exchange.problems > 0)
@@ -139,6 +143,11 @@ impl<'s> SessionSource<'s> {
             Target::Packet(_) => return None,
         };
         same.then_some(side)
+    }
+
+    fn is_flagged(&self, index: &Index, exchange: &Exchange) -> bool {
+        let row = ExchangeFields { session: self.session, index, exchange };
+        Verdicts::of(self.session).standing(row).is_flagged()
     }
 
     fn problem_side(&self, index: &Index, exchange: &Exchange) -> Option<Side> {
@@ -269,15 +278,19 @@ impl Exchanges for SessionSource<'_> {
             .exchange(from.idx + 1)
             .or_else(|| index.exchange(index.n_discarded() + 1).filter(|_| target.is_problem()))?;
         let last = step.last_side();
-        if target == Target::Trouble && from.side != last {
+        if target == Target::Trouble && from.side != last && self.is_flagged(&index, &origin) {
             let has_error = last == Side::Response && !index.errors(&origin).is_empty();
             if has_error || self.has_problems(&origin, last) {
                 return Some((origin.n as usize - 1, last));
             }
         }
         let others = match target {
-            // A jump to a time always starts from the first exchange.
-            Target::TimeOfDay(_) => (index.n_discarded()..index.len()).collect(),
+            // A jump to a time always starts from the first listed exchange.
+            Target::TimeOfDay(_) => {
+                let mut all = from.all(index.len());
+                all.sort_unstable();
+                all
+            }
             _ => from.others(index.len(), step),
         };
         others.into_iter().take_while(|_| !stop()).find_map(|idx| {

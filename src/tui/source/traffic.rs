@@ -16,10 +16,8 @@ use super::{
     session::list_row,
 };
 use crate::analysis::history::SharedIds;
-use crate::analysis::model::{
-    DEFAULT_COLUMNS, ExchangeFields, has_only_harmless_faults, is_follower_fetch, is_routine,
-    is_steady,
-};
+use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeFields};
+use crate::analysis::trouble::{Interest, Standing, is_follower_fetch};
 use crate::output::render::{NameScan, NameSets};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index, NameId, Session};
@@ -36,14 +34,10 @@ const MAX_INTERVALS: i64 = 1 << 12;
 /// The totals of a capture and their distribution over time.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Traffic {
-    /// Number of exchanges with an error code.
-    pub n_errors: usize,
-    /// Number of exchanges with a malformed message.
+    /// Number of flagged exchanges with a malformed message.
     pub n_malformed: usize,
-    /// Whether any of them is not harmless.
-    pub has_trouble: bool,
-    pub n_routine: usize,
-    pub n_uneventful: usize,
+    /// What the exchanges are without the findings.
+    pub counts: Counts,
     /// The widest cell of each column of the list.
     pub widest: Row,
     /// The times of the earliest and the latest exchange.
@@ -52,6 +46,32 @@ pub(crate) struct Traffic {
     shift: u32,
     /// The non-empty intervals, by `time >> shift`.
     intervals: BTreeMap<i64, Interval>,
+}
+
+/// How many exchanges are flagged, and how many each step of `H` hides.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Counts {
+    pub n_flagged: usize,
+    pub n_routine: usize,
+    pub n_uneventful: usize,
+}
+
+impl Counts {
+    pub(super) fn add(&mut self, standing: Standing, own: impl FnOnce() -> Interest) {
+        let interest = standing.interest(own);
+        self.n_flagged += usize::from(standing.is_flagged());
+        self.n_routine += usize::from(interest == Interest::Routine);
+        self.n_uneventful += usize::from(interest < Interest::Eventful);
+    }
+
+    /// The counts once `n_promoted` exchanges are all flagged, which by themselves count as `own`.
+    pub(crate) fn corrected(self, (n_promoted, own): (usize, Counts)) -> Counts {
+        Counts {
+            n_flagged: (self.n_flagged + n_promoted).saturating_sub(own.n_flagged),
+            n_routine: self.n_routine.saturating_sub(own.n_routine),
+            n_uneventful: self.n_uneventful.saturating_sub(own.n_uneventful),
+        }
+    }
 }
 
 /// The exchanges that started in one period.
@@ -200,8 +220,8 @@ impl TrafficScan {
         let has_error = exchange.is_complete() && !index.errors(exchange).is_empty();
         let fields = ExchangeFields { session, index, exchange };
         let is_malformed = exchange.is_complete() && fields.is_malformed();
-        let is_trouble = (has_error || is_malformed) && !has_only_harmless_faults(fields);
-        self.traffic.has_trouble |= is_trouble;
+        let standing = Standing::of(fields);
+        let is_trouble = (has_error || is_malformed) && standing.is_flagged();
         let interval = Interval {
             n_exchanges: u64::from(n > self.examined),
             first: Some(exchange.n),
@@ -220,11 +240,8 @@ impl TrafficScan {
             let cached = self.followers.entry(exchange.connection);
             *cached.or_insert_with(|| is_follower_fetch(session, exchange))
         };
-        let is_routine = is_routine(session, index, exchange, is_follower);
-        self.traffic.n_routine += usize::from(is_routine);
-        self.traffic.n_uneventful += usize::from(is_routine || is_steady(fields));
-        self.traffic.n_errors += usize::from(has_error);
-        self.traffic.n_malformed += usize::from(is_malformed);
+        self.traffic.counts.add(standing, || Interest::of(fields, is_follower));
+        self.traffic.n_malformed += usize::from(is_malformed && is_trouble);
     }
 
     fn measure(&mut self, session: &Session, index: &Index, exchange: &Exchange, is_failed: bool) {

@@ -3,7 +3,6 @@
 mod errors;
 mod fields;
 mod problems;
-mod routine;
 
 pub use errors::{ERROR_WORDS, error_text};
 pub(crate) use errors::{has_only_error_codes, push_error, trouble_words};
@@ -12,6 +11,3 @@ pub use fields::{
     PROBLEM_MEMBERS, Presence,
 };
 pub use problems::exchange_problems;
-pub(crate) use routine::{
-    has_only_harmless_faults, ignored_trailing_bytes, is_follower_fetch, is_routine, is_steady,
-};

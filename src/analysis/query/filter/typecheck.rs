@@ -25,7 +25,7 @@ use crate::analysis::query::{
     INFO,
     computed::ComputedField,
     error::{EXPECTED_NAME, QueryError, operator, suggestion},
-    types::{Ty, variables},
+    types::{INTEREST, Ty, variables},
 };
 use crate::protocol::schema::ApiKey;
 
@@ -135,6 +135,9 @@ impl Checker<'_> {
     fn variable(&mut self, expr: &IdedExpr, name: &str) -> Result<Ty, QueryError> {
         if let Some(scope) = self.scope(name) {
             return Ok(scope.ty.clone());
+        }
+        if name == INTEREST {
+            return Ok(Ty::Int);
         }
         if let Some((_, ty)) = self.variables.iter().find(|(known, _)| *known == name) {
             self.dependencies.decoded |= matches!(name, "body" | "embedded" | "problems");

@@ -18,10 +18,11 @@ use super::{
 };
 use crate::analysis::model::{
     ExchangeField, ExchangeFields, FieldType, FieldValue, error_text, exchange_problems,
-    is_follower_fetch, is_routine, is_steady,
 };
 use crate::analysis::query::computed::ComputedField;
+use crate::analysis::query::types::INTEREST;
 use crate::analysis::stats::partitions_of;
+use crate::analysis::trouble::{Interest, Verdicts, is_follower_fetch};
 use crate::protocol::schema::Direction;
 use crate::source::session::Entity;
 
@@ -91,12 +92,15 @@ impl VariableResolver for Variables<'_> {
                 let text = error_text(state.fields.index, state.fields.exchange);
                 CowVal::owned(CelString::from(text))
             }
-            "routine" | "uneventful" => {
-                let ExchangeFields { session, index, exchange } = state.fields;
-                let is_follower = || is_follower_fetch(session, exchange);
-                let is_true = name == "uneventful" && is_steady(state.fields)
-                    || is_routine(session, index, exchange, is_follower);
-                CowVal::owned(CelBool::from(is_true))
+            "routine" => {
+                CowVal::owned(CelBool::from(own_interest(state.fields) == Interest::Routine))
+            }
+            "uneventful" => {
+                CowVal::owned(CelBool::from(own_interest(state.fields) < Interest::Eventful))
+            }
+            INTEREST => {
+                let standing = Verdicts::of(state.fields.session).standing(state.fields);
+                CowVal::owned(CelInt::from(standing.interest(|| own_interest(state.fields)) as i64))
             }
             "partitions" => {
                 let ExchangeFields { session, index, exchange } = state.fields;
@@ -128,6 +132,10 @@ impl VariableResolver for Variables<'_> {
             },
         })
     }
+}
+
+fn own_interest(row: ExchangeFields<'_>) -> Interest {
+    Interest::of(row, || is_follower_fetch(row.session, row.exchange))
 }
 
 impl<'r> EvalState<'r> {

@@ -11,7 +11,8 @@ mod length;
 mod phrases;
 mod reader;
 
-use crate::analysis::model::{ExchangeFields, ignored_trailing_bytes, trouble_words};
+use crate::analysis::model::{ExchangeFields, trouble_words};
+use crate::analysis::trouble::ignored_trailing_bytes;
 use crate::protocol::event::{MILLISECOND, Text, duration, n_trailing_bytes};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::Kind;

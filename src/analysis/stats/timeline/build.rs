@@ -24,7 +24,7 @@ use crate::analysis::history::{
 };
 use crate::analysis::stats::tally::failures;
 use crate::protocol::event::Text;
-use crate::protocol::{explain::ErrorCode, schema::error_codes::is_protocol_step};
+use crate::protocol::explain::ErrorCode;
 use crate::source::session::{Endpoint, Exchange};
 
 /// The number of time slots in all lanes together, which bounds the memory. A slot is the shortest
@@ -194,8 +194,9 @@ impl Builder<'_, '_> {
     }
 
     fn add_errors(&mut self, id: &LaneId, connection: &TcpConnection<'_>) {
+        let history = self.history;
         for exchange in connection.exchanges() {
-            let is_harmless = |&code: &i16| is_protocol_step(exchange.api_key(), code);
+            let is_harmless = |&code: &i16| history.error_fates().is_harmless(&exchange, code);
             if let Some(code) = failures(connection.index, &exchange).min_by_key(is_harmless)
                 && let Some(response) = exchange.response
             {
@@ -224,7 +225,7 @@ impl Builder<'_, '_> {
                 // An error has its own mark, which is dim if it is harmless.
                 let has_mark = |cited: Exchange| {
                     let mut codes = failures(self.history.index, &cited);
-                    codes.any(|code| !is_protocol_step(cited.api_key(), code))
+                    codes.any(|code| !self.history.error_fates().is_harmless(&cited, code))
                 };
                 if exchange.is_some_and(has_mark) {
                     continue;

@@ -5,6 +5,7 @@ use std::net::IpAddr;
 use super::cells::{push_cell, topics_text};
 use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeField};
 use crate::analysis::stats::Stalls;
+use crate::analysis::trouble::Standing;
 use crate::protocol::event::Text;
 use crate::source::session::{Exchange, Index, Status};
 
@@ -44,8 +45,7 @@ pub struct ExchangeRow {
     pub(crate) tcp_analysis: String,
     /// The latency, if it is long and not an intended wait.
     pub(crate) slow_latency: Option<i64>,
-    /// Whether its faults are only those that healthy clients have too.
-    pub(crate) is_harmless: bool,
+    pub(crate) standing: Standing,
 }
 
 impl ExchangeRow {

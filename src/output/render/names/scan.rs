@@ -5,7 +5,8 @@ use std::{net::IpAddr, sync::Arc};
 use foldhash::HashSet;
 
 use super::{Names, shorten::Use, words::is_base64_id};
-use crate::analysis::model::{escape_str, escape_unquoted, is_follower_fetch};
+use crate::analysis::model::{escape_str, escape_unquoted};
+use crate::analysis::trouble::is_follower_fetch;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Entity, Exchange, Index, NameId, Session};
 

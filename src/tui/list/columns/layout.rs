@@ -14,9 +14,9 @@ const GAP: usize = 2;
 /// The width beyond which a short client id grows only after `info` has its preferred width.
 const CLIENT_ID_BESIDE_INFO: usize = 14;
 
-/// A terminal of 120 columns has this many beside the scrollbar and the arrow. From there on, a shared
+/// A terminal of 120 columns has this many beside the marks and the scrollbar. From there on, a shared
 /// client id has the end of its host, in at least the second width, as in `consumer-1@…176.238`.
-const MIN_WIDTH_FOR_HOSTS: usize = 117;
+const MIN_WIDTH_FOR_HOSTS: usize = 118;
 const CLIENT_ID_WITH_HOST: usize = 19;
 
 /// The version is hidden just before the client id.
@@ -28,8 +28,8 @@ const AMPLE_INFO_WIDTH: usize = 80;
 /// The width up to which other columns grow before `info` exceeds its preferred width.
 const SHORT_CELL_WIDTH: usize = 22;
 
-/// Cells reserved for the arrow that indicates more columns.
-const ARROW_WIDTH: usize = 1;
+/// Cells before the first column, for the mark of a row's state.
+const MARK_WIDTH: usize = 1;
 
 /// A visible column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,17 +63,14 @@ impl ColumnLayout {
         sorted: &str,
         widest_shared_id: usize,
     ) -> ColumnLayout {
-        let shared = if width > MIN_WIDTH_FOR_HOSTS { widest_shared_id } else { 0 };
-        match scroll {
-            None => match fitted(all, width, sorted, shared) {
-                // Keep the arrow from covering a header.
-                layout if layout.has_more_right => {
-                    fitted(all, width.saturating_sub(ARROW_WIDTH), sorted, shared)
-                }
-                layout => layout,
-            },
+        let width = width.saturating_sub(MARK_WIDTH);
+        let shared = if width >= MIN_WIDTH_FOR_HOSTS { widest_shared_id } else { 0 };
+        let mut layout = match scroll {
+            None => fitted(all, width, sorted, shared),
             Some(skipped) => scrolled(all, skipped, width),
-        }
+        };
+        layout.columns.iter_mut().for_each(|column| column.x += MARK_WIDTH);
+        layout
     }
 
     /// Whether a column is visible and not clipped by scrolling.

@@ -3,15 +3,22 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use super::TableInput;
-use crate::analysis::check::{Coverage, Entry, Extent, Options, check_beside, timeline::spans};
+use crate::analysis::check::{
+    Coverage, Entry, Extent, Options, check_beside, timeline::spans, verdicts,
+};
 use crate::analysis::history::{History, endings::Endings, groups::Group};
+use crate::analysis::model::ExchangeFields;
 use crate::analysis::stats::{GroupOffsets, clients::Clients, group_offsets, timeline::Timeline};
+use crate::analysis::trouble::{Interest, Standing, Verdicts, is_follower_fetch};
 use crate::output::render::{clients::RowAccounts, coverage_lines};
 use crate::source::session::Exchange;
+use crate::tui::source::traffic::Counts;
 
 /// What the tables need of the history, which cannot be kept because it borrows the index.
 pub(super) struct Analysis {
     pub findings: Findings,
+    /// How many exchanges the findings flag, and what those count as by themselves.
+    pub promoted: (usize, Counts),
     pub groups: Vec<Group>,
     pub group_offsets: Vec<GroupOffsets>,
     /// By client id, each host with a summary of what the client did there.
@@ -35,13 +42,17 @@ impl Analysis {
         session.derive_unless(index, stop, || {
             let mut parts = Default::default();
             let whole = TableInput { keep: &all, filter: None, ..input };
-            let findings = Findings::beside(whole, |history| {
+            let endings = Endings::of(session, index);
+            let (findings, history) = Findings::beside(whole, &endings, |history| {
                 history.store_inferences();
                 let clients = RowAccounts::new(&Clients::of(history, &|_| true)).summaries();
                 parts = (history.groups().to_vec(), group_offsets(history), clients);
             });
             let (groups, group_offsets, clients) = parts;
-            Analysis { findings, groups, group_offsets, clients }
+            let verdicts =
+                session.derive_unless(index, stop, || verdicts(&history, &findings.entries));
+            let promoted = promoted(input, &verdicts);
+            Analysis { findings, promoted, groups, group_offsets, clients }
         })
     }
 }
@@ -49,17 +60,20 @@ impl Analysis {
 impl Findings {
     /// Checks the exchanges that `input` selects.
     pub(super) fn of(input: TableInput<'_>) -> Findings {
-        Findings::beside(input, |_| {})
+        Findings::beside(input, &Endings::of(input.session, input.index), |_| {}).0
     }
 
     /// Also calls `beside` while the detectors run.
-    fn beside(input: TableInput<'_>, beside: impl FnOnce(&History<'_>) + Send) -> Findings {
+    fn beside<'a>(
+        input: TableInput<'a>,
+        endings: &'a Endings<'a>,
+        beside: impl FnOnce(&History<'a>) + Send,
+    ) -> (Findings, History<'a>) {
         let TableInput { session, index, keep, .. } = input;
         let options = Options { extent: Extent::All, slow: None };
-        let endings = Endings::of(session, index);
         let window = input.filter.and_then(|filter| filter.window(index));
         let (entries, history) =
-            check_beside(session, index, &endings, keep, window, options, |it| beside(it));
+            check_beside(session, index, endings, keep, window, options, beside);
         let timeline = Timeline::of(&history, keep, spans(&entries)).map(|mut timeline| {
             // Each span must have the index of its row, and routine notes share the last row.
             let mut entries = entries.iter();
@@ -67,6 +81,21 @@ impl Findings {
             timeline
         });
         let coverage = coverage_lines(&Coverage::of(&history)).join("; ");
-        Findings { entries, timeline, coverage }
+        (Findings { entries, timeline, coverage }, history)
     }
+}
+
+fn promoted(
+    TableInput { session, index, .. }: TableInput<'_>,
+    verdicts: &Verdicts,
+) -> (usize, Counts) {
+    let (mut n_promoted, mut own) = (0, Counts::default());
+    for exchange in
+        verdicts.evidence.union(&verdicts.failed).filter_map(|&n| index.exchange(n as usize))
+    {
+        let row = ExchangeFields { session, index, exchange: &exchange };
+        own.add(Standing::of(row), || Interest::of(row, || is_follower_fetch(session, &exchange)));
+        n_promoted += 1;
+    }
+    (n_promoted, own)
 }

@@ -123,7 +123,12 @@ pub(crate) fn of_capture(
             TableId::Findings if input.is_filtered => {
                 of_findings(&Findings::of(input), input.index)
             }
-            TableId::Findings => of_findings(&Analysis::of(input).findings, input.index),
+            TableId::Findings => {
+                let analysis = Analysis::of(input);
+                let mut built = of_findings(&analysis.findings, input.index);
+                built.findings.iter_mut().for_each(|summary| summary.promoted = analysis.promoted);
+                built
+            }
             _ => capture_table(input, id).into(),
         }
     })

@@ -13,7 +13,7 @@ use crate::output::render::{entries_summary, entry_details, time_of_day};
 use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Index;
-use crate::tui::source::view::View;
+use crate::tui::source::{traffic::Counts, view::View};
 
 /// The id and the kind of the row that stands for all routine notes.
 pub(crate) const ROUTINE: &str = "routine";
@@ -48,6 +48,8 @@ pub(crate) struct FindingsSummary {
     pub n_warnings: usize,
     /// `None` if there is no incident, warning or error.
     pub worst: Option<WorstFinding>,
+    /// How many exchanges the findings flag, and what those count as by themselves.
+    pub promoted: (usize, Counts),
 }
 
 /// The first row of the findings table. The text is escaped.
@@ -64,6 +66,7 @@ pub(super) fn summary(entries: &[Entry]) -> FindingsSummary {
         entries.filter(|entry| entry.severity() == severity).count()
     };
     FindingsSummary {
+        promoted: Default::default(),
         n_errors: count(Severity::Error),
         n_warnings: count(Severity::Warning),
         worst: entries.first().filter(|entry| entry.is_notable()).map(|entry| WorstFinding {

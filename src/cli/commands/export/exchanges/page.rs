@@ -3,8 +3,10 @@
 use std::{collections::BTreeSet, slice};
 
 use super::{SelectedExchanges, head, is_single_page};
-use crate::analysis::check::{Differences, kinds};
+use crate::analysis::check::{self, Differences, kinds};
+use crate::analysis::model::ExchangeFields;
 use crate::analysis::query::columns;
+use crate::analysis::trouble::Verdicts;
 use crate::cli::commands::export::{
     char_count::CharCount,
     contents::{self, Contents},
@@ -23,7 +25,7 @@ use crate::output::render::{
     message_facts,
 };
 use crate::protocol::event::counted;
-use crate::protocol::schema::{Direction, error_codes::is_protocol_step};
+use crate::protocol::schema::Direction;
 use crate::source::session::{Exchange, Index};
 
 /// Maximum number of rows in a document's exchange list without `--wide`. Web browsers are slow to
@@ -90,7 +92,10 @@ impl SelectedExchanges<'_> {
                     for note in differences.into_iter().flat_map(difference_notes) {
                         document.paragraph(out, &note)?;
                     }
-                    self.list(&mut document, out, &index, &contents)?;
+                    let evidence =
+                        overview.as_ref().map(|it| check::cited(&it.entries)).unwrap_or_default();
+                    let verdicts = Verdicts { evidence, ..Verdicts::default() };
+                    self.list(&mut document, out, &index, &contents, &verdicts)?;
                     let fold = Fold::for_exchanges(contents.included.len());
                     for exchange in contents.included.iter().filter_map(|&n| index.exchange(n)) {
                         let title = exchange_title(&index, &exchange);
@@ -190,6 +195,7 @@ impl SelectedExchanges<'_> {
         out: &mut dyn std::fmt::Write,
         index: &Index,
         contents: &Contents,
+        verdicts: &Verdicts,
     ) -> std::fmt::Result {
         // Only a page has the width for one more column.
         let with_info = || columns("+info").ok().filter(|_| matches!(document, Document::Html));
@@ -197,13 +203,12 @@ impl SelectedExchanges<'_> {
         let heads = cells.headings();
         let mut rows = contents.listed.iter().filter_map(|&n| {
             let exchange = index.exchange(n)?;
+            let row = ExchangeFields { session: self.session, index, exchange: &exchange };
             Some(ListRow {
                 n,
                 has_messages: contents.includes(n),
-                has_error: index
-                    .errors(&exchange)
-                    .iter()
-                    .any(|&code| !is_protocol_step(exchange.api_key(), code)),
+                has_error: !index.errors(&exchange).is_empty()
+                    && verdicts.standing(row).is_flagged(),
                 cells: cells.cells(self.session, index, &exchange),
             })
         });

@@ -1,0 +1,34 @@
+//! Corrects what single exchanges suggest with what the whole capture shows.
+
+use foldhash::HashSet;
+
+use super::{Entry, Severity, coverage::examined_period, deadlines::Deadlines};
+use crate::analysis::history::{History, waits::MIN_OVERDUE};
+use crate::analysis::model::ExchangeFields;
+use crate::analysis::trouble::{OVERDUE, Standing, Verdicts};
+
+/// The verdicts on a capture, given all its `entries`.
+pub(crate) fn verdicts(history: &History<'_>, entries: &[Entry]) -> Verdicts {
+    let History { session, index, endings, .. } = *history;
+    let end = examined_period(history).map_or(i64::MIN, |period| period.end);
+    let mut deadlines = Deadlines::default();
+    let failed = index.exchanges().filter(|exchange| {
+        let due = deadlines.advance(session, index, exchange);
+        let is_overdue =
+            |due| match endings.connection(exchange.connection).and_then(|it| it.client_close()) {
+                Some(closed) => closed.saturating_sub(due) >= OVERDUE,
+                None => end.saturating_sub(due) >= MIN_OVERDUE,
+            };
+        let mut codes = index.errors(exchange).iter();
+        Standing::of(ExchangeFields { session, index, exchange }) == Standing::Harmless
+            && (due.is_some_and(is_overdue)
+                || codes.any(|&code| !history.error_fates().is_harmless(exchange, code)))
+    });
+    Verdicts { failed: failed.map(|exchange| exchange.n).collect(), evidence: cited(entries) }
+}
+
+/// The numbers of the exchanges that are evidence of a warning or an error.
+pub(crate) fn cited(entries: &[Entry]) -> HashSet<u32> {
+    let alarms = entries.iter().filter(|entry| entry.severity() > Severity::Note);
+    alarms.flat_map(Entry::evidence).filter_map(|piece| piece.n).collect()
+}

@@ -1,0 +1,111 @@
+//! The one definition of trouble, by which exchanges are counted, coloured, visited and hidden.
+//!
+//! An exchange is first judged by itself. The [`Verdicts`] of `check` can only make it worse.
+
+mod routine;
+
+use std::sync::{Arc, LazyLock};
+
+use foldhash::HashSet;
+
+pub(crate) use routine::{Interest, OVERDUE, ignored_trailing_bytes, is_follower_fetch};
+
+use crate::analysis::model::{ExchangeFields, has_only_error_codes};
+use crate::protocol::schema::{ApiKey, error_codes::is_protocol_step};
+use crate::source::session::{Connection, Exchange, Session, Status};
+
+/// What is wrong with an exchange, from least to most.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Standing {
+    #[default]
+    Sound,
+    /// It has only faults that healthy traffic has too: an error code that is a step of the protocol,
+    /// a side that the capture's start or end cut off, or a long poll that its client ended.
+    Harmless,
+    /// It has any other error code, or is malformed or incomplete.
+    Failed,
+    /// A warning or an error cites it.
+    Evidence,
+}
+
+/// What only the whole capture shows, as exchange numbers.
+#[derive(Debug, Default)]
+pub(crate) struct Verdicts {
+    pub(crate) evidence: HashSet<u32>,
+    /// The exchanges that look harmless, but whose error lasted or whose response is overdue.
+    pub(crate) failed: HashSet<u32>,
+}
+
+impl Verdicts {
+    /// The latest verdicts on `session`; empty until it has been checked.
+    pub(crate) fn of(session: &Session) -> Arc<Verdicts> {
+        static NONE: LazyLock<Arc<Verdicts>> = LazyLock::new(Arc::default);
+        session.last_derived().unwrap_or_else(|| Arc::clone(&NONE))
+    }
+
+    pub(crate) fn standing(&self, row: ExchangeFields<'_>) -> Standing {
+        match row.exchange.n {
+            n if self.evidence.contains(&n) => Standing::Evidence,
+            n if self.failed.contains(&n) => Standing::Failed,
+            _ => Standing::of(row),
+        }
+    }
+}
+
+impl Standing {
+    /// As far as the exchange and its connection show it.
+    pub(crate) fn of(row: ExchangeFields<'_>) -> Standing {
+        let ExchangeFields { index, exchange, .. } = row;
+        let codes = index.errors(exchange);
+        if has_only_error_codes(exchange) && codes.is_empty() {
+            return Standing::Sound;
+        }
+        let lacks_side = || {
+            index
+                .connection(exchange.connection)
+                .is_some_and(|connection| lacks_side_harmlessly(exchange, connection))
+        };
+        let is_harmless = codes.iter().all(|&code| is_protocol_step(exchange.api_key(), code))
+            && (has_only_error_codes(exchange)
+                || lacks_side()
+                || ignored_trailing_bytes(row).is_some());
+        if is_harmless { Standing::Harmless } else { Standing::Failed }
+    }
+
+    /// Whether the exchange is trouble.
+    pub(crate) fn is_flagged(self) -> bool {
+        self >= Standing::Failed
+    }
+
+    /// The interest of an exchange with this standing, and with the interest `own` by itself.
+    pub(crate) fn interest(self, own: impl FnOnce() -> Interest) -> Interest {
+        match self {
+            Standing::Sound => own(),
+            Standing::Harmless => Interest::Uneventful,
+            Standing::Failed | Standing::Evidence => Interest::Eventful,
+        }
+    }
+}
+
+fn lacks_side_harmlessly(exchange: &Exchange, connection: &Connection) -> bool {
+    let mut messages = exchange.request.iter().chain(&exchange.response);
+    let is_whole = exchange.problems == 0 && messages.all(|message| message.is_fully_captured());
+    let is_poll = matches!(exchange.api_key(), ApiKey::FETCH | ApiKey::SHARE_FETCH);
+    is_whole
+        && match exchange.status {
+            Status::Unanswered if connection.is_closed_by_client() => is_poll,
+            Status::Unanswered | Status::RequestNotCaptured => is_at_edge(exchange, connection),
+            _ => false,
+        }
+}
+
+/// Whether the request was sent before the capture started, or the capture ended before the response.
+pub(crate) fn is_at_edge(exchange: &Exchange, connection: &Connection) -> bool {
+    let (from_client, from_server) = (connection.counts.a, connection.counts.b);
+    let is_cut = match (exchange.request, exchange.response) {
+        (None, _) => !connection.from_start && from_client.lost == 0,
+        (_, None) => from_server.close.or(from_client.close).is_none() && from_server.lost == 0,
+        _ => false,
+    };
+    is_cut && from_client.packets > 0 && from_server.packets > 0
+}
