@@ -2,9 +2,8 @@
 
 use foldhash::HashSet;
 
-use super::{Entry, Severity, coverage::examined_period, deadlines::Deadlines};
+use super::{Entry, Kind, Root, Severity, coverage::examined_period, deadlines::Deadlines};
 use crate::analysis::history::{History, waits::MIN_OVERDUE};
-use crate::analysis::model::ExchangeFields;
 use crate::analysis::trouble::{OVERDUE, Standing, Verdicts};
 
 /// The verdicts on a capture, given all its `entries`.
@@ -20,15 +19,22 @@ pub(crate) fn verdicts(history: &History<'_>, entries: &[Entry]) -> Verdicts {
                 None => end.saturating_sub(due) >= MIN_OVERDUE,
             };
         let mut codes = index.errors(exchange).iter();
-        Standing::of(ExchangeFields { session, index, exchange }) == Standing::Harmless
+        Standing::of(session, index, exchange) == Standing::Harmless
             && (due.is_some_and(is_overdue)
                 || codes.any(|&code| !history.error_fates().is_harmless(exchange, code)))
     });
     Verdicts { failed: failed.map(|exchange| exchange.n).collect(), evidence: cited(entries) }
 }
 
+/// Every request of an old client has a removed version, and succeeds. The first stand for all.
+const MAX_OLD_REQUESTS: usize = 5;
+
 /// The numbers of the exchanges that are evidence of a warning or an error.
 pub(crate) fn cited(entries: &[Entry]) -> HashSet<u32> {
     let alarms = entries.iter().filter(|entry| entry.severity() > Severity::Note);
-    alarms.flat_map(Entry::evidence).filter_map(|piece| piece.n).collect()
+    let evidence = alarms.flat_map(|entry| {
+        let is_old = matches!(&entry.root, Root::Finding(it) if it.kind == Kind::RemovedVersion);
+        entry.evidence().iter().take(if is_old { MAX_OLD_REQUESTS } else { usize::MAX })
+    });
+    evidence.filter_map(|piece| piece.n).collect()
 }

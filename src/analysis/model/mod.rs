@@ -24,7 +24,7 @@ pub use exchange::{
     DEFAULT_COLUMNS, DecidedBy, ERROR_WORDS, ExchangeField, ExchangeFields, FieldType, FieldValue,
     PROBLEM_MEMBERS, Presence, error_text, exchange_problems,
 };
-pub(crate) use exchange::{has_only_error_codes, push_error, trouble_words};
+pub(crate) use exchange::{push_error, trouble_words};
 pub use hex::hex;
 pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_position};
 pub(crate) use json::{FieldJson, body_value, data_children, embedded_values};

@@ -12,7 +12,7 @@ use crate::analysis::history::{
 };
 use crate::analysis::model::{ExchangeFields, FieldType, FieldValue};
 use crate::analysis::stats::partitions_of;
-use crate::source::session::Entity;
+use crate::source::session::{Entity, Status};
 
 /// An exchange field that is not in the released enum
 /// [`ExchangeField`](crate::analysis::model::ExchangeField), which cannot grow. Its accessor may
@@ -66,6 +66,7 @@ computed_fields! {
     "wait_broker_ms" "wait_broker" Span, Provisional: |row| part(row, WaitPart::Broker);
     "wait_unknown_ms" "wait_unknown" Span, Provisional: |row| part(row, WaitPart::Unknown);
     "wait_receiving_ms" "wait_receiving" Span, Provisional: |row| part(row, WaitPart::Receiving);
+    "idle_ms" "idle" Span, Provisional: |row| span(idle(row));
     "tcp_analysis" "tcp_analysis" Texts, Provisional: tcp_analysis;
 }
 
@@ -114,6 +115,16 @@ fn part(row: ExchangeFields<'_>, part: WaitPart) -> FieldValue<'_> {
 
 fn wait(row: ExchangeFields<'_>) -> Option<Wait> {
     Wait::of(row.session, row.index, row.exchange)
+}
+
+/// The time from the previous response on the connection to the request; `None` if a response was
+/// pending. A producer with `acks=0` gets none, however busy it is.
+fn idle(row: ExchangeFields<'_>) -> Option<i64> {
+    let request =
+        row.exchange.request.filter(|_| row.exchange.status != Status::NoResponseExpected)?;
+    let response = row.index.served_before(row.exchange)?.response?;
+    let is_earlier = (response.last_time, response.packet) < (request.time, request.packet);
+    is_earlier.then(|| request.time.saturating_sub(response.last_time))
 }
 
 fn span<'a>(nanos: Option<i64>) -> FieldValue<'a> {

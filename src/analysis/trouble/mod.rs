@@ -2,17 +2,18 @@
 //!
 //! An exchange is first judged by itself. The [`Verdicts`] of `check` can only make it worse.
 
+mod counts;
 mod routine;
 
 use std::sync::{Arc, LazyLock};
 
 use foldhash::HashSet;
 
+pub(crate) use counts::{Correction, Counts};
 pub(crate) use routine::{Interest, OVERDUE, ignored_trailing_bytes, is_follower_fetch};
 
-use crate::analysis::model::{ExchangeFields, has_only_error_codes};
 use crate::protocol::schema::{ApiKey, error_codes::is_protocol_step};
-use crate::source::session::{Connection, Exchange, Session, Status};
+use crate::source::session::{Connection, Exchange, Index, Session, Status};
 
 /// What is wrong with an exchange, from least to most.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,21 +44,25 @@ impl Verdicts {
         session.last_derived().unwrap_or_else(|| Arc::clone(&NONE))
     }
 
-    pub(crate) fn standing(&self, row: ExchangeFields<'_>) -> Standing {
-        match row.exchange.n {
+    pub(crate) fn standing(
+        &self,
+        session: &Session,
+        index: &Index,
+        exchange: &Exchange,
+    ) -> Standing {
+        match exchange.n {
             n if self.evidence.contains(&n) => Standing::Evidence,
             n if self.failed.contains(&n) => Standing::Failed,
-            _ => Standing::of(row),
+            _ => Standing::of(session, index, exchange),
         }
     }
 }
 
 impl Standing {
     /// As far as the exchange and its connection show it.
-    pub(crate) fn of(row: ExchangeFields<'_>) -> Standing {
-        let ExchangeFields { index, exchange, .. } = row;
+    pub(crate) fn of(session: &Session, index: &Index, exchange: &Exchange) -> Standing {
         let codes = index.errors(exchange);
-        if has_only_error_codes(exchange) && codes.is_empty() {
+        if exchange.has_only_error_codes() && codes.is_empty() {
             return Standing::Sound;
         }
         let lacks_side = || {
@@ -66,9 +71,9 @@ impl Standing {
                 .is_some_and(|connection| lacks_side_harmlessly(exchange, connection))
         };
         let is_harmless = codes.iter().all(|&code| is_protocol_step(exchange.api_key(), code))
-            && (has_only_error_codes(exchange)
+            && (exchange.has_only_error_codes()
                 || lacks_side()
-                || ignored_trailing_bytes(row).is_some());
+                || ignored_trailing_bytes(session, index, exchange).is_some());
         if is_harmless { Standing::Harmless } else { Standing::Failed }
     }
 

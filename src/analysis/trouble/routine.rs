@@ -4,10 +4,9 @@
 use std::cell::LazyCell;
 
 use crate::analysis::history::{fields::fields, waits::allowed_wait};
-use crate::analysis::model::{ExchangeFields, has_only_error_codes};
 use crate::protocol::event::{Code, Problem, ProblemSink, SECOND, Scope, Value};
 use crate::protocol::schema::{ApiKey, Direction};
-use crate::source::session::{Exchange, Session, Status};
+use crate::source::session::{Exchange, Index, Session, Status};
 
 /// A response is overdue from this long after the wait that its request allows.
 pub(crate) const OVERDUE: i64 = SECOND;
@@ -73,8 +72,12 @@ impl Interest {
     ///
     /// `is_follower` is called only for a Fetch. It must answer as [`is_follower_fetch`] does, which
     /// decodes the request, so a caller may cache it by connection.
-    pub(crate) fn of(row: ExchangeFields<'_>, is_follower: impl FnOnce() -> bool) -> Interest {
-        let ExchangeFields { session, index, exchange } = row;
+    pub(crate) fn of(
+        session: &Session,
+        index: &Index,
+        exchange: &Exchange,
+        is_follower: impl FnOnce() -> bool,
+    ) -> Interest {
         let api = exchange.api_key();
         let is_follower = LazyCell::new(is_follower);
         let interest = match api {
@@ -88,10 +91,10 @@ impl Interest {
             }
             _ => return Interest::Eventful,
         };
-        let is_clean = has_only_error_codes(exchange) && index.errors(exchange).is_empty();
-        let is_quiet = (is_clean || ignored_trailing_bytes(row).is_some())
+        let is_clean = exchange.has_only_error_codes() && index.errors(exchange).is_empty();
+        let is_quiet = (is_clean || ignored_trailing_bytes(session, index, exchange).is_some())
             && index.throttle_ms(exchange).is_none_or(|ms| ms == 0)
-            && !is_overdue(row)
+            && !is_overdue(session, index, exchange)
             && !has_news(session, exchange, || *is_follower);
         match interest {
             _ if !is_quiet => Interest::Eventful,
@@ -101,7 +104,7 @@ impl Interest {
     }
 }
 
-fn is_overdue(ExchangeFields { session, index, exchange }: ExchangeFields<'_>) -> bool {
+fn is_overdue(session: &Session, index: &Index, exchange: &Exchange) -> bool {
     exchange.latency_to_last().is_some_and(|nanos| {
         nanos >= OVERDUE && nanos.saturating_sub(allowed_wait(session, index, exchange)) >= OVERDUE
     })
@@ -165,8 +168,11 @@ fn has_news(session: &Session, exchange: &Exchange, is_follower: impl FnOnce() -
 
 /// The number of bytes after the last field of a request, if the broker accepted it and nothing else
 /// is wrong with the exchange. librdkafka pads its request for all topics.
-pub(crate) fn ignored_trailing_bytes(fields: ExchangeFields<'_>) -> Option<usize> {
-    let ExchangeFields { session, index, exchange } = fields;
+pub(crate) fn ignored_trailing_bytes(
+    session: &Session,
+    index: &Index,
+    exchange: &Exchange,
+) -> Option<usize> {
     let mut messages = exchange.request.iter().chain(&exchange.response);
     let is_accepted = exchange.problems == 1
         && exchange.status == Status::Answered

@@ -56,7 +56,8 @@ pub(in crate::cli) struct ListArgs {
     /// partitions, problems, request, response, type.
     ///
     /// Where the time went: wait is the sum of wait_sending, wait_network, wait_queue,
-    /// wait_throttle, wait_intended, wait_broker, wait_unknown and wait_receiving.
+    /// wait_throttle, wait_intended, wait_broker, wait_unknown and wait_receiving; idle is
+    /// the time since the connection's previous response.
     ///
     /// Any message field can be selected by path: body.Topics[].Name, request.body.TimeoutMs,
     /// response.body.ThrottleTimeMs. An array in the path selects all its elements; [0] selects

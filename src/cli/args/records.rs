@@ -57,7 +57,7 @@ pub(in crate::cli) struct RecordsArgs {
     /// Origin: type, direction, exchange, time, api, connection, client, server, client_id,
     /// group, transactional_id, replica_id, file, batch, topic, partition.
     ///
-    /// Record: offset, timestamp, record_time, log_append_time, key, value, headers, key_size,
+    /// Record: offset, timestamp, record_time, age_ms, log_append_time, key, value, headers, key_size,
     /// value_size, key_hex, value_hex, producer_id, producer_epoch, sequence, transactional,
     /// control_type.
     ///

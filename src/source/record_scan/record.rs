@@ -36,6 +36,13 @@ pub(crate) struct Record<'a> {
 }
 
 impl Record<'_> {
+    /// The milliseconds from the record's timestamp to the time of its message; `None` if it is stored,
+    /// or has no timestamp.
+    pub(crate) fn age_ms(&self) -> Option<i64> {
+        let timestamp = self.timestamp.filter(|&millis| millis >= 0)?;
+        self.provenance.time?.div_euclid(1_000_000).checked_sub(timestamp)
+    }
+
     /// A hash of the key and value. It omits the timestamp, which some clients renew in a retry.
     pub(crate) fn content_hash(&self) -> u64 {
         FixedState::default().hash_one((self.key, self.value))

@@ -40,6 +40,7 @@ mod tests;
 pub(crate) use brokers::{canonical, canonical_server, host_address};
 pub use compat::*;
 pub use excerpt::{CarriedSecrets, Excerpt};
+pub(crate) use index::InferredNames;
 pub(crate) use index::TcpTrouble;
 pub use index::{
     Connection, Disorder, Exchange, FirstBytes, Index, Kind, ListId, Message, NameId, Note,

@@ -59,6 +59,13 @@ impl<'s> PacketScan<'s> {
     }
 }
 
+impl Session {
+    /// The time of the first packet that is still kept.
+    pub(crate) fn first_packet_time(&self) -> Option<i64> {
+        Some(PacketScan::new(self).packets().next()?.time)
+    }
+}
+
 /// Writes every packet that has arrived, with the decryption secrets that the input embeds.
 pub(crate) fn write_all_packets(
     session: &Session,

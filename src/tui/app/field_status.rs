@@ -1,10 +1,13 @@
 //! What the status lines say about the selected field, or the selected row of the list.
 
+use std::collections::BTreeSet;
+
 use ratatui::{layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::App;
 use crate::analysis::model::{ExchangeField, Truncation, escape_str, node_text};
+use crate::analysis::query::INFO;
 use crate::message::tree::NodeId;
 use crate::output::render::problem_label;
 use crate::protocol::event::{Problem, Role, Text, Value};
@@ -23,6 +26,9 @@ const MIN_PATH_WIDTH: usize = 16;
 
 /// The cells by which `info` shrinks until its words wrap into the status lines.
 const NAME_STEP: usize = 8;
+
+/// `info` is not shortened to fewer cells than this for the sake of other facts.
+const MIN_INFO_WIDTH: usize = 40;
 
 /// Text and its style.
 pub(super) type Part = (String, Style);
@@ -94,21 +100,43 @@ pub(super) fn row_problems(app: &App, areas: &Areas) -> Vec<Part> {
     app.panes.message().map(|message| problems(app, message, areas)).unwrap_or_default()
 }
 
-/// What to draw in `area` about the selected row of the list: its `info`, with names as long as they
-/// can be, and its `problems`. What TCP did, the meaning of an error and the client id follow if
-/// there is room.
-pub(super) fn row_parts(app: &App, info: &Text, problems: &[Part], area: Rect) -> Vec<Part> {
-    let with_info = |width| {
-        let info = (app.traffic.names().shorten(info, width), Style::new());
-        [problems, &[info]].concat()
+/// What to draw in `area` about the selected row of the list: its `problems`, what the row cuts of its
+/// `info` and client id, and its packet. What TCP did and the meaning of an error follow if there is
+/// room.
+pub(super) fn row_parts(
+    app: &App,
+    forms: &[Text],
+    problems: &[Part],
+    areas: &Areas,
+    area: Rect,
+) -> Vec<Part> {
+    let (row, dim) = (app.list.selected_row(), app.theme.dim());
+    let is_cut = |name: &str, text: &str| text.width() > app.list.width_of(name, areas.exchanges);
+    let client = row.map(|row| app.list.client_text(row));
+    let client = client.filter(|text| is_cut(ExchangeField::ClientId.name(), text));
+    let packet = app.panes.message().and_then(OpenMessage::first_packet);
+    let mut facts = Vec::from_iter(client.map(|text| (text.into(), dim)));
+    facts.extend(packet.map(|number| (format!("packet {number}"), dim)));
+    let with_info =
+        |info: String, facts: &[Part]| [problems, &[(info, Style::new())], facts].concat();
+    let full = forms.first().filter(|full| is_cut(INFO, full)).cloned().unwrap_or_default();
+    // Rather than shorten a name twice, say it once.
+    let names_once = |form: &&Text| form.names().count() == BTreeSet::from_iter(form.names()).len();
+    let info = match forms.iter().find(names_once) {
+        Some(form) if !full.is_empty() && !fits(&with_info(full.to_string(), &facts), area) => form,
+        _ => &full,
     };
-    let mut candidates = (0..=info.width()).rev().step_by(NAME_STEP).map(with_info);
-    let mut parts = candidates.find(|parts| fits(parts, area)).unwrap_or_else(|| with_info(0));
-    let (row, mut extras) = (app.list.selected_row(), Vec::new());
-    extras.extend(row.map(|row| (row.tcp_analysis.clone(), app.theme.warning())));
+    let widths = (MIN_INFO_WIDTH.min(info.width())..=info.width()).rev().step_by(NAME_STEP);
+    let shortened = |width, facts| with_info(app.traffic.names().shorten(info, width), facts);
+    let mut candidates = [&facts[..], &[]]
+        .into_iter()
+        .flat_map(|facts| widths.clone().map(move |width| (width, facts)));
+    let (width, facts) =
+        candidates.find(|&(width, facts)| fits(&shortened(width, facts), area)).unwrap_or_default();
+    let mut parts = shortened(width, facts);
+    let mut extras = Vec::from_iter(row.map(|row| (row.tcp_analysis.clone(), app.theme.warning())));
     let advice = app.panes.message().into_iter().flat_map(|it| error_texts(it, it.selected()));
     extras.extend(advice.map(|text| (text.to_owned(), Style::new())));
-    extras.extend(row.map(|row| (row.text(ExchangeField::ClientId).to_owned(), app.theme.dim())));
     add_fitting(&mut parts, &extras, area);
     parts
 }

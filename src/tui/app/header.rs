@@ -10,13 +10,14 @@ use ratatui::{
 };
 
 use super::{App, Screen};
+use crate::analysis::trouble::Counts;
 use crate::output::render::time_of_day;
 use crate::tui::{
     Effect, Pane, Target,
     header::{Summary, SummaryClick, TabBar},
     keys::Action,
     list::Hidden,
-    source::traffic::{Counts, Traffic},
+    source::traffic::Traffic,
     tab::Tab,
 };
 
@@ -96,6 +97,16 @@ impl App {
         self.show_time_range(base, time.min(other)..=time.max(other))
     }
 
+    pub(super) fn cycle_time_format(&mut self) {
+        if self.screen() != Screen::Exchanges {
+            return self.notify("only the list of exchanges has other time formats");
+        }
+        let number = self.list.selected_exchange().map(|idx| idx + 1);
+        let selected = number.zip(self.list.selected_row().and_then(|row| row.time));
+        self.list.time_format = self.list.time_format.next(selected);
+        self.notify(format!("time: {}", self.list.time_format.description()));
+    }
+
     fn show_time_range(&mut self, base: String, times: RangeInclusive<i64>) -> Effect {
         let duration = self.traffic.traffic().and_then(Traffic::duration);
         let query = self.list.with_time_range(base, times, duration);
@@ -110,7 +121,7 @@ impl App {
     /// What the exchanges are, with the findings as far as they are known.
     pub(super) fn counts(&self) -> Counts {
         let own = self.traffic.traffic().map(|traffic| traffic.counts).unwrap_or_default();
-        self.findings_summary().map_or(own, |findings| own.corrected(findings.promoted))
+        self.findings_summary().map_or(own, |findings| own.corrected(findings.correction))
     }
 
     fn summary(&self) -> Summary<'_> {

@@ -45,12 +45,6 @@ const EDIT_MODE: [Hint; 6] = [
     (&[Action::EndEditing], "end"),
 ];
 
-const LIST_LEGEND: [(&str, &str); 3] = [
-    ("!", "before a number: evidence of a warning or error"),
-    ("~", "before a number: a retransmission or other TCP trouble"),
-    ("flagged", "evidence, or a fault that healthy traffic does not have"),
-];
-
 const OVERLAY: [Hint; 2] = [(&[Action::Quit], "back"), (&[Action::Exit], "quit")];
 
 impl App {
@@ -76,10 +70,6 @@ impl App {
         let mut hints = current_hints(self);
         hints.retain(|&hint| hint != HELP);
         let mut help = Help::new(&place, self.bound_pane(), hints);
-        if self.screen() == Screen::Exchanges && self.layout.focus == Pane::Exchanges {
-            help.legend =
-                Vec::from(LIST_LEGEND.map(|(symbol, meaning)| (symbol, meaning.to_owned())));
-        }
         if let Some(is_focused) = is_timeline_focused {
             help.legend = timeline::help::legend();
             if is_focused {
@@ -91,25 +81,27 @@ impl App {
 }
 
 /// The keys and labels of as many hints as fit in `available` cells. The last one, which exits, is
-/// included first.
+/// included first, and then help, filter and search.
 pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)> {
     let hints = current_hints(app).into_iter().filter_map(|(actions, label)| {
         let keys = actions.iter();
         let keys = keys.filter_map(|&it| app.search_key(it).or_else(|| app.keymap.key_of(it)));
         let keys: Vec<String> = keys.map(Key::name).collect();
-        (!keys.is_empty()).then(|| (keys.join("/"), label))
+        (!keys.is_empty()).then(|| (actions, keys.join("/"), label))
     });
-    let mut hints: Vec<(String, &str)> = hints.collect();
+    let hints = Vec::from_iter(hints);
+    let is_essential =
+        |actions: &[Action]| matches!(actions, [Action::Help | Action::Filter | Action::Search]);
+    let mut ranked = Vec::from_iter(hints.iter().enumerate());
+    ranked.sort_by_key(|&(idx, (actions, ..))| (idx + 1 < hints.len(), !is_essential(actions)));
     let mut free = available + GAP.len();
-    let mut fits = |(keys, label): &(String, &str)| {
+    ranked.retain(|(_, (_, keys, label))| {
         let rest = free.checked_sub(keys.width() + 1 + label.width() + GAP.len());
         free = rest.unwrap_or(free);
         rest.is_some()
-    };
-    let last = hints.pop().filter(&mut fits);
-    hints.retain(fits);
-    hints.extend(last);
-    hints
+    });
+    ranked.sort_by_key(|&(idx, _)| idx);
+    ranked.into_iter().map(|(_, (_, keys, label))| (keys.clone(), *label)).collect()
 }
 
 /// The hints for the current screen, most important first, with the exit key last.
@@ -338,23 +330,24 @@ fn in_list(app: &App) -> Vec<Hint> {
         (&[Action::Open], "open"),
         (&[Action::OtherSide], app.wanted_side().other().name()),
         (&[Action::Filter], "filter"),
+        SEARCH,
     ];
     if !query.is_all() {
         hints.push((&[Action::ClearFilter], "clear"));
     }
     let zoom: Hint = (&[Action::Zoom], if app.layout.zoomed { "restore" } else { "maximise" });
     let is_small = app.layout.size.0 < SMALL_SCREEN_WIDTH;
+    hints.push(SAVE);
     hints.extend(is_small.then_some(zoom));
     hints.extend::<[Hint; 5]>([
-        SAVE,
         (&[Action::Sort], sort),
+        routine_hint(app),
+        (&[Action::TimeFormat], "time"),
         (&[Action::Segments], "segments"),
         (&[Action::Compare], "compare"),
-        routine_hint(app),
     ]);
     hints.extend((!is_small).then_some(zoom));
-    hints.extend::<[Hint; 3]>([
-        (&[Action::Search], "find"),
+    hints.extend::<[Hint; 2]>([
         (&[Action::NextProblem], "next flagged"),
         (&[Action::NextPane], "pane"),
     ]);

@@ -262,6 +262,7 @@ impl App {
             Action::HideRoutine => return Some(self.toggle_routine()),
             Action::OnlyConnection => return Some(self.toggle_only_connection()),
             Action::MarkTime => return Some(self.mark_time()),
+            Action::TimeFormat => self.cycle_time_format(),
             Action::Sort => return Some(self.next_sort_preset()),
             Action::OrderByColumn => return Some(self.sort_by_cursor_column()),
             Action::TraceRecord => self.trace_record_in_message(),

@@ -338,7 +338,9 @@ impl App {
             return Effect::None;
         }
         if !self.pastes.has_messages() {
-            if self.has_capture() {
+            if self.stack.has_pastes_below {
+                self.notify("the pastes are under this input; q closes it")
+            } else if self.has_capture() {
                 self.notify("nothing has been pasted; paste bytes to decode them")
             } else {
                 self.prompt_for_paste("")

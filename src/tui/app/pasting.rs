@@ -36,6 +36,8 @@ pub(in crate::tui) enum Stacked {
 /// The place of an [`App`] in the stack of inputs.
 #[derive(Debug, Default)]
 pub(super) struct Stack {
+    /// Whether an input below this one has pasted messages.
+    pub has_pastes_below: bool,
     request: Option<Stacked>,
     /// The filter with which the requested records are listed.
     record_filter: Option<String>,
@@ -78,6 +80,7 @@ impl App {
         self.saver.input_files.captures.extend_from_slice(&inherited.captures);
         self.saver.input_files.auxiliary.extend_from_slice(&inherited.auxiliary);
         self.stack.opened_on = tab;
+        self.stack.has_pastes_below = below.pastes.has_messages() || below.stack.has_pastes_below;
         if tab.is_some() {
             self.title.push_str(" (Esc goes back)");
         }

@@ -8,6 +8,7 @@ use crate::analysis::query::conjunction;
 use crate::tui::{
     Effect, Pane, Step, Task, TaskOutput,
     keys::Action,
+    list::TimeScale,
     prompt::PromptKind,
     source::records::{RecordId, RecordLocation},
     task::TaskReply,
@@ -38,9 +39,12 @@ impl App {
         if let TaskReply::Traffic(scan) = output.reply {
             self.list.shared_ids = Arc::clone(&scan.shared_ids);
             self.records.shared_ids = Arc::clone(&scan.shared_ids);
+            self.panes.tree_options.inferred_names = Arc::clone(&scan.inferred_names);
             self.traffic.finish(scan);
             if let Some(traffic) = self.traffic.traffic() {
                 self.list.set_widest(traffic.widest.clone());
+                let (start, duration) = traffic.since_first_packet().unwrap_or_default();
+                self.list.time_scale = TimeScale { start, duration };
             }
             return self.finish_update(Effect::None);
         }
@@ -53,12 +57,12 @@ impl App {
             return self.finish_update(Effect::None);
         }
         if let TaskReply::Table(reply) = output.reply {
-            let promoted =
-                |app: &App| app.findings_summary().map(|it| it.promoted).unwrap_or_default();
-            let before = promoted(self);
+            let correction =
+                |app: &App| app.findings_summary().map(|it| it.correction).unwrap_or_default();
+            let before = correction(self);
             self.tables.apply(output.ticket, reply);
             let relisting =
-                (promoted(self) != before).then(|| self.list.apply_findings()).flatten();
+                (correction(self) != before).then(|| self.list.apply_findings()).flatten();
             let effect =
                 match if self.tables.is_open_deferred { self.open_row() } else { Effect::None } {
                     // A search that is running resumes the query when it ends.

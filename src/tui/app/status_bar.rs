@@ -48,7 +48,7 @@ pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
     };
     let parts = if let Some(info) = app.list.selected_info().filter(|_| is_in_list) {
         let problems = row_problems(app, areas);
-        row_parts(app, &info, &problems, make_room(&|area| fits(&problems, area)))
+        row_parts(app, &info, &problems, areas, make_room(&|area| fits(&problems, area)))
     } else if let Some(field) = field_status(app, areas) {
         field.parts(make_room(&|area| field.fits(area)))
     } else {
@@ -201,7 +201,7 @@ fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
     }
     match status.n_notes {
         0 => {}
-        n => append(format!("{} (N)", counted(n, "note"))),
+        n => append(format!("{} (N)", counted(n, "remark"))),
     }
     let available = usize::from(area.width);
     let start = available.saturating_sub(state.width());

@@ -12,16 +12,14 @@ use unicode_width::UnicodeWidthStr;
 use super::sparkline;
 use crate::analysis::check::QUIET;
 use crate::analysis::stats::timeline::Timeline;
+use crate::analysis::trouble::Counts;
 use crate::output::render::{cut_to_width, latency_text};
 use crate::protocol::event::{Severity, counted};
 use crate::tui::{
     Theme,
     keys::{Action, Key},
     list::Hidden,
-    source::{
-        tables::findings::FindingsSummary,
-        traffic::{Counts, Traffic},
-    },
+    source::{tables::findings::FindingsSummary, traffic::Traffic},
     tab::Tab,
     widgets::{DrawContext, text_at},
 };

@@ -183,6 +183,12 @@ pub(super) const GLOBAL: &[Section] = &[
                 "mark a time; the second mark lists that range",
             ),
             bind(
+                &[Char('@')],
+                Everywhere,
+                TimeFormat,
+                "show the time since the first packet, this row or the previous row",
+            ),
+            bind(
                 &[Char('o')],
                 Everywhere,
                 Sort,
@@ -212,7 +218,7 @@ pub(super) const GLOBAL: &[Section] = &[
                 &[Char('K')],
                 Everywhere,
                 Segments,
-                "TCP segments of the message; again, of its connection",
+                "TCP segments (~ marks trouble); again, the whole connection's",
             ),
             bind(
                 &[Char('X')],

@@ -125,6 +125,8 @@ pub(crate) enum Action {
     OnlyConnection,
     /// Marks one end of a time range.
     MarkTime,
+    /// Cycles what the time column shows.
+    TimeFormat,
     /// Applies the diagnosis to the open message.
     Repair,
     /// Steps through the readings of the open message and its strict tree.

@@ -16,7 +16,12 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
     section(
         "exchange list",
         &[
-            bind(&[Char('e')], Only(Pane::Exchanges), NextProblem, "next flagged exchange"),
+            bind(
+                &[Char('e')],
+                Only(Pane::Exchanges),
+                NextProblem,
+                "next flagged exchange: a fault, or evidence of a warning (marked !)",
+            ),
             bind(&[Char('E')], Only(Pane::Exchanges), PreviousProblem, "previous flagged exchange"),
             bind(
                 &[Char('h'), Code(KeyCode::Left), Shift(KeyCode::Left)],

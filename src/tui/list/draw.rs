@@ -10,7 +10,6 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
-use crate::analysis::history::offsets::ClientKey;
 use crate::analysis::model::{ExchangeField, escape_unquoted};
 use crate::analysis::query::INFO;
 use crate::analysis::trouble::Standing;
@@ -58,7 +57,14 @@ impl ListWidget<'_> {
             return;
         }
         let height = usize::from(area.height).saturating_sub(1);
-        draw_header(ui, list, &layout, area, buffer);
+        // The arrow for more columns is above the gap before the scrollbar.
+        draw_header(
+            ui,
+            list,
+            &layout,
+            Rect { width: area.width.saturating_sub(1), ..area },
+            buffer,
+        );
         let area = self.draw_scrollbar(ui, area, buffer);
         for (position, row) in (list.first_row..).zip(&list.rows) {
             if !(list.scroll..list.scroll + height).contains(&position) {
@@ -105,7 +111,12 @@ impl ListWidget<'_> {
             });
             // A time loses digits of its fraction instead of ending in an ellipsis.
             let is_time = column.is(ExchangeField::Time);
-            let text = text.map(|text| match text.get(..visible.width) {
+            let seconds = row.time.filter(|_| is_time).and_then(|time| {
+                let previous = position.checked_sub(self.list.first_row + 1);
+                let previous = previous.and_then(|idx| self.list.rows.get(idx)?.time);
+                self.list.time_format.cell(time, previous, self.list.time_scale, visible.width)
+            });
+            let text = seconds.as_deref().or(text).map(|text| match text.get(..visible.width) {
                 Some(start) if is_time && start.len() >= "00:00:00".len() => {
                     start.trim_end_matches('.')
                 }
@@ -133,9 +144,8 @@ impl ListWidget<'_> {
             };
             let text = match (&info, text) {
                 (Some(info), _) => info.clone(),
-                (_, Some(id)) if layout.shows_hosts && column.is(ExchangeField::ClientId) => {
-                    let client = self.list.shared_ids.text(ClientKey { id, address: row.host });
-                    ui.names.fit(&client, visible.width)
+                _ if layout.shows_hosts && column.is(ExchangeField::ClientId) => {
+                    ui.names.fit(&self.list.client_text(row), visible.width)
                 }
                 (_, Some(text)) => {
                     ui.names.cell(&[column.typed(text, row)], column.content.room(visible.width))
@@ -277,13 +287,14 @@ fn draw_header(
         let Some(column) = list.columns.all().get(visible.idx) else {
             continue;
         };
+        let relative = list.time_format.title().filter(|_| column.is(ExchangeField::Time));
         let title = if shows_last_byte(list, &column.name) {
             ExchangeField::LatencyLastMs.heading()
         } else {
-            column.title()
+            relative.as_deref().unwrap_or(column.title())
         };
         let title = truncate_start(title, visible.width);
-        let title = aligned(&title, visible.width, column.is_right_aligned());
+        let title = aligned(&title, visible.width, column.is_right_aligned() || relative.is_some());
         let mut style = ui.theme.dim();
         if visible.idx == list.columns.cursor && ui.focus == Pane::Exchanges {
             style = style.add_modifier(Modifier::UNDERLINED);

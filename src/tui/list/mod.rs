@@ -6,26 +6,25 @@
 
 mod active_query;
 mod bookmarks;
+mod column_actions;
 mod columns;
 mod draw;
 mod jump_list;
 mod scope;
+mod time;
 mod unit;
 mod window;
 
-use crate::analysis::history::SharedIds;
+use crate::analysis::history::{SharedIds, offsets::ClientKey};
+use crate::analysis::model::ExchangeField;
 use crate::protocol::event::Text;
 use std::{slice, sync::Arc};
 
-use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
 
-use super::{
-    Effect, History, Query, QueryResult, Row, Work,
-    widgets::{scroll_to_show, scrollbar},
-};
+use super::{Effect, Query, QueryResult, Row, Work, widgets::scroll_to_show};
 use active_query::ActiveQuery;
-use columns::ColumnLayout;
+use time::TimeFormat;
 
 pub(super) use super::source::SLOWEST_FIRST;
 pub(super) use active_query::Hidden;
@@ -34,6 +33,7 @@ pub use bookmarks::Bookmarks;
 pub(super) use columns::Columns;
 pub(super) use draw::ListWidget;
 pub(super) use jump_list::{JumpList, JumpLocation};
+pub(super) use time::TimeScale;
 pub(super) use unit::Unit;
 
 /// The sort orders that the `sort` action cycles through. The `:sort` command accepts any column.
@@ -67,6 +67,8 @@ pub(super) struct ExchangeList {
     pub columns: Columns,
     pub unit: Unit,
     pub scope: scope::Scope,
+    pub time_format: TimeFormat,
+    pub time_scale: TimeScale,
 }
 
 // Selection and scrolling.
@@ -106,10 +108,15 @@ impl ExchangeList {
         }
     }
 
-    /// The `info` of the selected exchange, which is empty until it has been computed; `None` without
-    /// that column.
-    pub(super) fn selected_info(&self) -> Option<Text> {
-        self.columns.info_text(self.selected_exchange()?)
+    /// The forms of the selected exchange's `info`, longest first, once they have been computed; `None`
+    /// without that column.
+    pub(super) fn selected_info(&self) -> Option<Vec<Text>> {
+        self.columns.info_forms(self.selected_exchange()?)
+    }
+
+    /// The client id of a row, with the end of its host if the id is shared.
+    pub(super) fn client_text(&self, row: &Row) -> Text {
+        self.shared_ids.text(ClientKey { id: row.text(ExchangeField::ClientId), address: row.host })
     }
 
     /// The position of an exchange or, if it is filtered out, of the next one that is listed.
@@ -160,11 +167,14 @@ impl ExchangeList {
         self.scroll = scroll_to_show(self.scroll, self.selected, height, self.len());
     }
 
-    /// The first visible position and the indexes of up to `height` exchanges from there.
+    /// The first visible position and the indexes of up to `height` exchanges from there. They
+    /// start one earlier if the first row shows the time since that.
     pub(super) fn wanted_rows(&self, height: usize) -> (usize, Vec<usize>) {
-        let positions = self.scroll..self.len().min(self.scroll + height);
+        let first =
+            self.scroll.saturating_sub((self.time_format == TimeFormat::SincePrevious).into());
+        let positions = first..self.len().min(self.scroll + height);
         let exchanges = positions.filter_map(|position| self.query.exchange_at(position));
-        (self.scroll, exchanges.collect())
+        (first, exchanges.collect())
     }
 
     pub(super) fn set_rows(&mut self, first: usize, rows: Vec<Row>) {
@@ -362,128 +372,6 @@ impl ExchangeList {
             _ => column.to_owned(),
         }))
     }
-}
-
-// Columns. `area` is the list's pane, and a returned string is a notice for the status line.
-impl ExchangeList {
-    pub(super) fn column_layout(&self, area: Rect) -> ColumnLayout {
-        self.columns.layout(width_for_columns(area), self.sort_column())
-    }
-
-    pub(super) fn move_column_cursor(&mut self, by: isize, area: Rect) {
-        let sorted = self.sort_column().to_owned();
-        self.columns.move_cursor(by, width_for_columns(area), &sorted);
-    }
-
-    /// Changes the width of the cursor column by `by` cells.
-    pub(super) fn widen_column(&mut self, by: isize, area: Rect) -> Option<String> {
-        let idx = self.columns.cursor;
-        let layout = self.column_layout(area);
-        let width = match layout.columns.iter().find(|visible| visible.idx == idx) {
-            Some(visible) => visible.width,
-            None => self.columns.all().get(idx)?.natural_width(),
-        };
-        self.resize_column(idx, width.saturating_add_signed(by))
-    }
-
-    /// Makes column `idx` end at screen column `x`.
-    pub(super) fn drag_column(&mut self, idx: usize, x: u16, area: Rect) -> Option<String> {
-        let layout = self.column_layout(area);
-        let start = layout.columns.iter().find(|visible| visible.idx == idx)?.x;
-        let end = usize::from(x.saturating_sub(area.x));
-        self.resize_column(idx, end.saturating_sub(start))
-    }
-
-    /// Returns the cursor column to automatic width or, if it already has that, fits it to the
-    /// loaded rows.
-    pub(super) fn fit_column(&mut self, history: &mut History) -> Option<String> {
-        let idx = self.columns.cursor;
-        if let Some(name) = self.columns.reset_width(idx) {
-            history.remove_width(name);
-            return Some(format!("column {name} has automatic width"));
-        }
-        let rows = with_indexes(&self.query, self.first_row, &self.rows);
-        let width = self.columns.content_width(idx, rows)?;
-        let notice = self.resize_column(idx, width);
-        self.save_widths(history);
-        notice
-    }
-
-    /// Records the fixed column widths for the next run.
-    pub(super) fn save_widths(&self, history: &mut History) {
-        // Batch columns share names with exchange columns, but not their widths.
-        for column in self.columns.all().iter().filter(|_| !self.has_batches()) {
-            if let Some(width) = column.width {
-                history.set_width(&column.name, width);
-            }
-        }
-    }
-
-    /// Replaces the columns. An empty list restores the default columns and widths.
-    pub(super) fn set_columns(
-        &mut self,
-        names: &[String],
-        history: &mut History,
-    ) -> Result<(), String> {
-        self.columns = if names.is_empty() {
-            history.clear_widths();
-            Columns::default()
-        } else {
-            Columns::parse(names, &self.columns)?
-        };
-        self.columns.restore_widths(|name| history.width(name));
-        self.measure_columns();
-        self.columns.fit_numbers(self.total);
-        self.save_widths(history);
-        Ok(())
-    }
-
-    /// Adds the named column, or removes it if it is present.
-    pub(super) fn toggle_column(
-        &mut self,
-        name: &str,
-        history: &mut History,
-    ) -> Result<String, String> {
-        let is_present = self.columns.all().iter().any(|column| column.name == name);
-        let (sign, verb) = if is_present { ('-', "removed") } else { ('+', "added") };
-        self.set_columns(&[format!("{sign}{name}")], history)?;
-        Ok(format!("{verb} column {name}"))
-    }
-
-    /// Requests the computed cells that the loaded rows are missing.
-    pub(super) fn request_cells(&mut self) -> Option<Effect> {
-        let names = self.columns.computed_names();
-        if names.is_empty() {
-            return None;
-        }
-        let rows = with_indexes(&self.query, self.first_row, &self.rows);
-        let exchanges = self.columns.missing(rows)?;
-        Some(Effect::Fill { names, exchanges })
-    }
-
-    /// The loaded rows whose forms of `info` must be computed.
-    pub(super) fn request_info(&mut self) -> Option<Vec<usize>> {
-        self.columns.info_position()?;
-        self.columns.info.missing(with_indexes(&self.query, self.first_row, &self.rows))
-    }
-
-    fn resize_column(&mut self, idx: usize, width: usize) -> Option<String> {
-        let (name, width) = self.columns.resize(idx, width)?;
-        Some(format!("column {name} is {width} wide"))
-    }
-
-    /// The name of the column that shows the sort key.
-    fn sort_column(&self) -> &str {
-        match self.query().sort.as_str() {
-            SLOWEST_FIRST => "latency",
-            sort => sort.trim_start_matches('-'),
-        }
-    }
-}
-
-/// The width of the pane without its scrollbar. The columns stay in place when that disappears.
-fn width_for_columns(area: Rect) -> usize {
-    usize::from(area.width.saturating_sub(scrollbar::WIDTH))
 }
 
 /// Pairs `rows`, which start at position `first`, with their exchange indexes.

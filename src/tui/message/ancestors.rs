@@ -9,7 +9,8 @@ pub(super) const SEPARATOR: &str = " › ";
 /// The ancestors of node `id` below the body, without those that the next step implies.
 pub(super) fn ancestors_line(message: &OpenMessage, id: NodeId) -> Text {
     let tree = message.tree.as_ref();
-    let summariser = Summariser { tree, leaves: &message.leaves };
+    let summariser =
+        Summariser { tree, leaves: &message.leaves, inferred_names: &message.inferred_names };
     let mut labels = Vec::new();
     let mut is_list = false;
     for step in tree.ancestors(id).take_while(|&step| !message.is_whole(step)) {

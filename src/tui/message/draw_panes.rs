@@ -71,6 +71,11 @@ impl MessagePanes {
         let options = &self.tree_options;
         let scroll = |message: Option<&mut OpenMessage>, tree: Rect, grid| {
             if let Some(message) = message {
+                if !message.is_standalone {
+                    message.inferred_names.clone_from(&options.inferred_names);
+                }
+                message
+                    .start_at_subject(TreeWindow::new(options, message, tree).area.height.into());
                 draw_grid::scroll_to_cursor(message, grid);
                 message.scroll = TreeWindow::new(options, message, tree).scroll_to_cursor();
                 message.is_centring &= tree.is_empty() && grid.is_empty();

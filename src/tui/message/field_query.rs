@@ -6,9 +6,12 @@ use super::open_message::OpenMessage;
 use crate::analysis::model::{is_hidden, scalar_text};
 use crate::analysis::query::{Column, Filter, text_literal};
 use crate::message::tree::{NodeId, Secrecy, Tree};
-use crate::protocol::event::{Role, Shape, Value};
+use crate::protocol::event::{Node, Role, Shape, Value};
 use crate::protocol::schema::Direction;
 use crate::tui::source::records::MAX_COMPARED_BYTES;
+
+/// The variables for the elements of nested arrays, which are mostly topics and then partitions.
+const ELEMENT_NAMES: [&str; 6] = ["t", "p", "x", "y", "z", "w"];
 
 /// The name of the list column that shows field `id`.
 ///
@@ -64,13 +67,15 @@ pub(crate) fn field_filter(message: &OpenMessage) -> Option<String> {
 }
 
 /// A condition on field `id` of the body or, if filters do not see it, on the field that holds it.
-/// So a length prefix stands for its array, and an array for its size.
+/// So a length prefix stands for its array, and an array for its size. Within an array, any element
+/// may match.
 fn body_filter(tree: &Tree, id: NodeId) -> Option<String> {
     let mut chain: Vec<NodeId> = std::iter::once(id).chain(tree.ancestors(id)).collect();
     let is_body =
         |&id: &NodeId| tree.node(id).is_some_and(|node| matches!(node.shape, Shape::Body { .. }));
     chain.truncate(chain.iter().rposition(is_body)? + 1);
     let (mut field, mut variable) = (chain.pop()?, "body".to_owned());
+    let mut quantifiers = Vec::new();
     for step in chain.into_iter().rev() {
         let shape = tree.node(step)?.shape;
         if matches!(shape, Shape::TaggedFields { .. } | Shape::TaggedField { known: true, .. }) {
@@ -79,11 +84,28 @@ fn body_filter(tree: &Tree, id: NodeId) -> Option<String> {
         let Some(selector) = selector(tree, field, step) else {
             break;
         };
-        (field, variable) = (step, variable + &selector);
+        if is_list(tree.node(field)?) {
+            let element = ELEMENT_NAMES.get(quantifiers.len())?;
+            quantifiers.push(format!("{variable}.exists({element}, "));
+            variable = (*element).to_owned();
+        } else {
+            variable += &selector;
+        }
+        field = step;
     }
+    let condition = condition(tree, field, &variable)?;
+    Some(format!("{}{condition}{}", quantifiers.concat(), ")".repeat(quantifiers.len())))
+}
+
+fn is_list(node: &Node) -> bool {
+    node.role == Role::Records || matches!(node.shape, Shape::Array { .. })
+}
+
+/// A condition that `variable` is like `field`.
+fn condition(tree: &Tree, field: NodeId, variable: &str) -> Option<String> {
     let node = tree.node(field)?;
     match node.shape {
-        _ if tree.value(field).is_some() => equality(tree, field, &variable),
+        _ if tree.value(field).is_some() => equality(tree, field, variable),
         Shape::Array { len: None, .. } | Shape::Struct { present: false, .. } => {
             Some(format!("{variable} == null"))
         }
@@ -100,7 +122,7 @@ fn body_filter(tree: &Tree, id: NodeId) -> Option<String> {
         Shape::Struct { .. } => tree.children(field).find_map(|child| {
             equality(tree, child, &format!("{variable}{}", selector(tree, field, child)?))
         }),
-        _ => equality(tree, field, &variable),
+        _ => equality(tree, field, variable),
     }
 }
 
@@ -114,7 +136,7 @@ fn selector(tree: &Tree, owner: NodeId, child: NodeId) -> Option<String> {
         _ => !matches!(node.shape, Shape::TaggedField { .. }),
     };
     match (owner.role, owner.shape) {
-        (Role::Records, _) | (_, Shape::Array { .. }) => Some(format!("[{}]", node.index?)),
+        _ if is_list(owner) => Some(format!("[{}]", node.index?)),
         (Role::Payload | Role::Secret, _) | (_, Shape::Content { .. } | Shape::Leaf { .. }) => None,
         _ => is_field.then(|| format!(".{}", node.name)),
     }

@@ -4,6 +4,7 @@ use std::collections::HashSet;
 
 use super::{faults::root_cause, open_message::OpenMessage};
 use crate::message::tree::{NodeId, NodeProblem};
+use crate::protocol::event::{Role, Shape};
 use crate::tui::{Pattern, Step};
 
 /// A place that `e` visits. Stops are ordered as the rows are.
@@ -110,6 +111,35 @@ impl OpenMessage {
         };
         self.offer(id);
         true
+    }
+
+    /// Finds the first topic or partition of the body, which [`Self::start_at_subject`] selects.
+    pub(super) fn find_subject(&mut self) {
+        let tree = &self.tree;
+        let is_embedded = |id| {
+            let mut outer = tree.ancestors(id).filter_map(|outer| tree.node(outer));
+            outer.any(|node| matches!(node.shape, Shape::Content { .. }))
+        };
+        let mut fields = self.body().into_iter().flat_map(|body| tree.descendants(body));
+        let name = fields.find(|&id| {
+            let role = tree.node(id).map(|node| node.role);
+            matches!(role, Some(Role::TopicName | Role::TopicId | Role::Partition))
+                && tree.value(id).is_some()
+                && !is_embedded(id)
+        });
+        let is_element = |id: &NodeId| tree.node(*id).is_some_and(|node| node.index.is_some());
+        self.subject = name.and_then(|name| tree.parent(name).filter(is_element).or(Some(name)));
+    }
+
+    /// Moves a cursor that is still at the start to the subject, unless the whole body fits in
+    /// `height` rows. The folds stay as they are.
+    pub(super) fn start_at_subject(&mut self, height: usize) {
+        let is_needed = self.is_at_start && self.rows().len() - self.cursor > height && height > 0;
+        if let Some(subject) = self.subject.take_if(|_| is_needed) {
+            let n_before = self.rows().partition_point(|&id| id <= subject);
+            self.select_row(n_before.saturating_sub(1));
+            (self.is_at_start, self.placed) = (true, self.selected());
+        }
     }
 
     /// Selects and centres a field that the user did not ask for.

@@ -28,6 +28,7 @@ mod open_message;
 mod panes;
 mod pending_jump;
 mod scroll_marks;
+mod short_values;
 mod side_choice;
 mod summary;
 mod summary_line;

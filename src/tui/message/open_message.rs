@@ -18,7 +18,7 @@ use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Role, Section, Shape};
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::record_scan::record_node;
-use crate::source::session::Origin;
+use crate::source::session::{InferredNames, Origin};
 use crate::text::paste::EarlierRequest;
 use crate::tui::{DecodedMessage, Pattern, Step};
 
@@ -39,7 +39,10 @@ pub(crate) struct OpenMessage {
     pub(super) max_rows: usize,
     /// The number of faults before any edit, for the same reason.
     pub(super) n_first_faults: usize,
-    /// Whether the cursor is still where the message opened: on its root or its body.
+    /// The first topic or partition of a captured message, until the cursor has moved there.
+    pub(super) subject: Option<NodeId>,
+    pub(super) inferred_names: Arc<InferredNames>,
+    /// Whether the cursor is still where the message opened: on its root, body or subject.
     pub(super) is_at_start: bool,
     /// The tree row of the selected node.
     pub cursor: usize,
@@ -98,6 +101,8 @@ impl OpenMessage {
             is_standalone: false,
             needed_widths: OnceLock::new(),
             max_rows: tree.len(),
+            subject: None,
+            inferred_names: Arc::default(),
             is_at_start: true,
             detected: detected_interpretation(tree.strict(), decoded.as_ref()),
             with_secrets: tree.strict().has_secrets().then(|| tree.clone()),
@@ -187,6 +192,11 @@ impl OpenMessage {
     pub(super) fn starts_packet(&self, at: usize) -> bool {
         let found = self.origins.binary_search_by_key(&at, |it| it.range.start);
         self.buffer() == BufferId::FRAME && found.is_ok()
+    }
+
+    /// The number of the packet in which the message starts.
+    pub(crate) fn first_packet(&self) -> Option<u64> {
+        Some(self.origins.first()?.packet)
     }
 
     /// Whether the capture was merged from several files.

@@ -193,6 +193,7 @@ impl MessagePanes {
     /// Like [`Self::prepare`], and selects a fault or an error code unless the user has chosen a field.
     fn prepare_captured(&self, (_, side): MessageId, decoded: DecodedMessage) -> OpenMessage {
         let mut message = self.prepare(decoded);
+        message.find_subject();
         let is_free = !self.choice.has_field(&message.api_name());
         if is_free && !message.select_blamed() && side == Side::Response {
             message.select_first_error();

@@ -5,26 +5,25 @@
 
 use std::collections::BTreeSet;
 
-use super::{leaf_index::LeafIndex, summary_line::Summary};
-use crate::analysis::model::{MAX_WHOLE_STRING_BYTES, escape, hex};
+use super::{
+    leaf_index::LeafIndex,
+    short_values::{MAX_VALUE_WIDTH, bytes_text, string_text, text_start},
+    summary_line::Summary,
+};
+use crate::analysis::model::{escape, escape_str};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::cut_to_width;
 use crate::protocol::event::{Attributes, Meaning, Node, Role, Shape, Text, Value, ranges};
 use crate::protocol::explain::{self, ErrorCode};
 use crate::protocol::schema::secrets::HIDDEN;
 use crate::protocol::wire::Span;
+use crate::source::session::InferredNames;
 
 /// Number of children or descendants that are read from one node.
 const MAX_NODES: usize = 32;
 
 /// Number of elements listed for an array, or fields for a nested value.
 const MAX_LISTED: usize = 6;
-
-/// Width of one value.
-const MAX_VALUE_WIDTH: usize = 48;
-
-/// Number of bytes shown of a value that is not text.
-const MAX_HEX_BYTES: usize = 8;
 
 /// The most partitions that are read to write them as ranges.
 const MAX_RANGED_PARTITIONS: usize = 1_024;
@@ -54,6 +53,7 @@ pub(super) struct BatchFacts {
 pub(super) struct Summariser<'a> {
     pub tree: &'a Tree,
     pub leaves: &'a LeafIndex,
+    pub inferred_names: &'a InferredNames,
 }
 
 impl<'a> Summariser<'a> {
@@ -65,7 +65,7 @@ impl<'a> Summariser<'a> {
         };
         match node.shape {
             Shape::Struct { .. } | Shape::Body { .. } | Shape::Header { .. } => {
-                let has_topic = self.topic(id).is_some();
+                let has_topic = self.has_topic(id);
                 summary.partition = self.partition(id).filter(|_| !has_topic);
                 let has_subject = summary.partition.is_some();
                 match self.error(id, has_subject) {
@@ -118,28 +118,35 @@ impl<'a> Summariser<'a> {
         if let Some(partition) = self.partition(id) {
             let enclosing = std::iter::once(id).chain(self.tree.ancestors(id));
             let mut enclosing = enclosing.take_while(|&outer| outer >= outermost);
-            return Some(match enclosing.find_map(|outer| self.topic(outer)) {
-                Some(topic) => topic + "-" + partition,
-                None => "partition " + partition,
-            });
+            let suffix = format!("-{partition}");
+            let named = enclosing.find_map(|outer| self.topic(outer, &suffix));
+            return Some(named.unwrap_or("partition " + partition));
         }
         let broker = || {
             let (host, port) = (text(Role::Host)?, text(Role::Port)?);
             let broker = text(Role::BrokerId).filter(|_| !host.is_empty())?;
             Some("broker " + broker + " at " + host + ":" + port)
         };
-        self.topic(id).or_else(broker).or_else(|| text(Role::ApiKey))
+        self.topic(id, "").or_else(broker).or_else(|| text(Role::ApiKey))
     }
 
     fn partition(self, id: NodeId) -> Option<Text> {
         self.bare_text(self.with_role(id, Role::Partition)?)
     }
 
-    /// The topic that a struct names, or else gives the id of.
-    fn topic(self, id: NodeId) -> Option<Text> {
+    fn has_topic(self, id: NodeId) -> bool {
+        self.topic(id, "").is_some()
+    }
+
+    /// The topic that a struct names, or else gives the id of, followed by `suffix`.
+    fn topic(self, id: NodeId, suffix: &str) -> Option<Text> {
         let text = |role| self.bare_text(self.with_role(id, role)?);
         let name = text(Role::TopicName).filter(|name| !name.is_empty());
-        name.or_else(|| text(Role::TopicId)).map(|name| Text::name(&name))
+        let known = name.or_else(|| text(Role::TopicId))?;
+        Some(match self.inferred_names.get(&*known) {
+            Some(inferred) => Text::topic(&escape_str(inferred), suffix, true),
+            None => Text::topic(&known, suffix, false),
+        })
     }
 
     /// Adds the fields of a struct that its subject and error do not cover.
@@ -167,7 +174,13 @@ impl<'a> Summariser<'a> {
                 }
                 Role::Payload | Role::Compressed => true,
                 _ if is_record && value.is_some() => continue,
-                Role::TopicName | Role::TopicId | Role::Partition | Role::ApiKey => continue,
+                Role::TopicId => {
+                    let id =
+                        self.bare_text(child).filter(|id| self.inferred_names.contains_key(&**id));
+                    summary.details.extend(id);
+                    continue;
+                }
+                Role::TopicName | Role::Partition | Role::ApiKey => continue,
                 Role::BrokerId | Role::Host | Role::Port if has_address => continue,
                 Role::ErrorCode => continue,
                 _ if self.is_unset(child, node) => continue,
@@ -284,7 +297,7 @@ impl<'a> Summariser<'a> {
             let index = match self.tree.node(element).filter(|node| is_content(node)) {
                 None => continue,
                 Some(node) if node.role == Role::Partition => element,
-                Some(_) if self.topic(element).is_some() => return None,
+                Some(_) if self.has_topic(element) => return None,
                 Some(_) => self.with_role(element, Role::Partition)?,
             };
             match self.tree.value(index).filter(|_| !self.tree.is_hidden(index)) {
@@ -456,32 +469,4 @@ fn integer(value: Value<'_>) -> Option<i64> {
         Value::Uint32(value) | Value::Uvarint(value) => value.into(),
         _ => return None,
     })
-}
-
-fn bytes_text(bytes: &[u8]) -> String {
-    match (text_start(bytes), bytes.get(..MAX_HEX_BYTES)) {
-        (Some(text), _) => format!("\"{}\"", short_text(text)),
-        (None, Some(start)) if start.len() < bytes.len() => format!("0x{}…", hex(start)),
-        (None, _) => format!("0x{}", hex(bytes)),
-    }
-}
-
-/// As much of `bytes` as a summary can show, if that is UTF-8 without control characters.
-fn text_start(bytes: &[u8]) -> Option<&[u8]> {
-    let start = bytes.get(..4 * MAX_VALUE_WIDTH).unwrap_or(bytes);
-    let text = start.utf8_chunks().next().map_or("", |chunk| chunk.valid());
-    // The limit may split a character.
-    let is_whole = text.len() == start.len() || text.len() + 4 > 4 * MAX_VALUE_WIDTH;
-    (is_whole && !text.chars().any(char::is_control)).then_some(text.as_bytes())
-}
-
-/// A name is whole here, and is shortened only when the line is fitted. A sentence is cut.
-fn string_text(text: &[u8]) -> String {
-    let is_name = text.len() <= MAX_WHOLE_STRING_BYTES && !text.contains(&b' ');
-    if is_name { escape(text) } else { short_text(text) }
-}
-
-fn short_text(text: &[u8]) -> String {
-    let start = text.get(..4 * MAX_VALUE_WIDTH).unwrap_or(text);
-    cut_to_width(&escape(start), MAX_VALUE_WIDTH)
 }

@@ -1,17 +1,25 @@
-//! The user's choice of the columns of the object tree.
+//! How all object trees are shown.
+
+use std::sync::Arc;
 
 use crate::output::render::TreeColumn;
+use crate::source::session::InferredNames;
 
-/// The columns that the tree shows.
 #[derive(Clone, Debug)]
 pub(crate) struct TreeOptions {
     pub columns: Vec<TreeColumn>,
     /// Whether each description has a line of its own, below its row.
     pub describes_below: bool,
+    /// The names to show for the topic ids of captured messages.
+    pub inferred_names: Arc<InferredNames>,
 }
 
 impl Default for TreeOptions {
     fn default() -> TreeOptions {
-        TreeOptions { columns: TreeColumn::ALL.to_vec(), describes_below: false }
+        TreeOptions {
+            columns: TreeColumn::ALL.to_vec(),
+            describes_below: false,
+            inferred_names: Arc::default(),
+        }
     }
 }

@@ -57,7 +57,8 @@ impl ValueCell {
             Shape::Struct { .. } => "",
             _ => printed.unwrap_or_default(),
         };
-        let summary = Summariser { tree, leaves }.summary(id, size);
+        let summary =
+            Summariser { tree, leaves, inferred_names: &message.inferred_names }.summary(id, size);
         let forms = summary.forms(if size.is_empty() { "" } else { EQUALS });
         (!forms.is_empty()).then(|| ValueCell {
             text: ValueText::of_summary(forms, summary.n_optional),

@@ -34,7 +34,8 @@ const MIN_DESCRIPTION_WIDTH: usize = 24;
 const DESCRIPTION_INDENT: usize = 6;
 
 /// Help that comes from neither table.
-const TIPS: [&str; 6] = [
+const TIPS: [&str; 7] = [
+    "before a number: ! evidence of a warning or error, ~ a retransmission or other TCP trouble",
     "sparkline: requests over time; red or ! marks errors, ◆ the selection; a click goes there",
     "+ after a latency: the response stalled after its first byte",
     "side-by-side request and response needs at least 160 columns",

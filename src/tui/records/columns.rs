@@ -25,7 +25,7 @@ const GAP: usize = 2;
 const GROWTH_FROM: usize = 100;
 
 /// The columns at their narrowest, in the order of [`cells`] and of `RecordColumn`.
-pub(super) fn columns(unit: Unit) -> [TableColumn; 11] {
+pub(super) fn columns(unit: Unit) -> [TableColumn; 12] {
     [
         column(unit.singular(), "n", Number, 4),
         column("time", "time", Sizing::Text { min: 15 }, 3),
@@ -38,6 +38,7 @@ pub(super) fn columns(unit: Unit) -> [TableColumn; 11] {
         column("value", "value", Sizing::Text { min: 16 }, 1),
         column("headers", "headers", Sizing::Text { min: 24 }, 10),
         column("outcome", "outcome", Sizing::Text { min: 7 }, 8),
+        column("age_ms", "age_ms", Number, 0),
     ]
 }
 
@@ -57,6 +58,7 @@ pub(super) struct Presentation {
     /// The columns with one value, which the title has instead.
     pub constant: Vec<RecordColumn>,
     pub hides_microseconds: bool,
+    pub shows_age: bool,
     /// In a trace, the time of the first occurrence.
     pub origin: Option<i64>,
     pub shared_ids: Arc<SharedIds>,
@@ -70,7 +72,7 @@ impl Presentation {
         unit: Unit,
         overview: &Overview,
         width: usize,
-    ) -> ([TableColumn; 11], Vec<TableCell>) {
+    ) -> ([TableColumn; 12], Vec<TableCell>) {
         use RecordColumn::{Client, Direction, Key, Outcome, Topic, Value};
         let mut columns = columns(unit);
         self.hides_microseconds = false;
@@ -182,6 +184,7 @@ fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Tabl
         None => TableCell::text("null").toned(Tone::Dim),
     };
     let offset = row.offset.map(|offset| TableCell::text(offset.to_string()));
+    let age = row.age_ms.filter(|_| presentation.shows_age);
     let outcome = if row.is_failed { Tone::Error } else { Tone::Normal };
     vec![
         TableCell::text((id.idx + 1).to_string()),
@@ -195,5 +198,6 @@ fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Tabl
         data(row.value.as_deref()),
         data(Some(&row.headers)),
         TableCell::text(&row.outcome).toned(outcome),
+        TableCell::text(age.map(|ms| ms.to_string()).unwrap_or_default()),
     ]
 }

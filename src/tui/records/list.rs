@@ -285,6 +285,7 @@ impl RecordList {
         let is_trace = matches!(self.selection, RecordSelection::SameAs(_));
         let presentation = &mut self.presentation;
         presentation.origin = self.overview.earliest.filter(|_| is_trace);
+        presentation.shows_age = self.sort.is_some_and(|sort| sort.column == RecordColumn::Age);
         presentation.constant.clone_from(&self.overview.constant);
         // A single record has only constants, and in a trace the direction carries the delay.
         presentation.constant.retain(|&column| {

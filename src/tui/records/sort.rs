@@ -19,11 +19,11 @@ pub(super) fn by_next_column(
 /// The order by the column at index `column`, or the reverse if that is the `current` one. Numbers
 /// start with the largest, and text with the first in the alphabet.
 pub(super) fn by_column(current: Option<RecordSort>, column: usize) -> Option<RecordSort> {
-    use RecordColumn::{Exchange, Offset, Partition, Time};
+    use RecordColumn::{Age, Exchange, Offset, Partition, Time};
     let column = *RecordColumn::ALL.get(column)?;
     let is_descending = match current {
         Some(sort) if sort.column == column => !sort.is_descending,
-        _ => matches!(column, Exchange | Time | Partition | Offset),
+        _ => matches!(column, Exchange | Time | Partition | Offset | Age),
     };
     Some(RecordSort { column, is_descending })
 }

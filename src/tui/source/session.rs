@@ -26,7 +26,7 @@ use crate::output::render::{ColumnCells, ExchangeRow, cut_to_width};
 use crate::protocol::event::DAY;
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::protocol::wire::Span;
-use crate::source::session::{Exchange, Index, Session, TcpTrouble};
+use crate::source::session::{self, Exchange, Index, Session, TcpTrouble};
 
 /// A capture session and the schemas used to decode its messages.
 #[derive(Debug)]
@@ -88,7 +88,7 @@ pub(super) fn list_row(session: &Session, index: &Index, exchange: &Exchange) ->
     row.broker.extend(broker.map(|node| node.to_string()));
     let troubles = index.tcp_troubles(exchange).into_iter();
     row.tcp_analysis = Vec::from_iter(troubles.map(TcpTrouble::name)).join(",");
-    row.standing = Verdicts::of(session).standing(ExchangeFields { session, index, exchange });
+    row.standing = Verdicts::of(session).standing(session, index, exchange);
     row.slow_latency = exchange.latency().filter(|&nanos| {
         Tone::of_latency(nanos) != Tone::Normal && !is_intended_wait(session, exchange)
     });
@@ -118,7 +118,10 @@ impl<'s> SessionSource<'s> {
         let has_error = !index.errors(exchange).is_empty();
         let same = match target {
             Target::Trouble => {
-                let shown = || self.problem_side(index, exchange).unwrap_or(Side::Request);
+                let is_odd =
+                    exchange.response.is_some() && exchange.status != session::Status::Answered;
+                let usual = if is_odd { Side::Response } else { Side::Request };
+                let shown = || self.problem_side(index, exchange).unwrap_or(usual);
                 return self.is_flagged(index, exchange).then(shown);
             }
             Target::Error => return has_error.then_some(Side::Response),
@@ -146,8 +149,7 @@ impl<'s> SessionSource<'s> {
     }
 
     fn is_flagged(&self, index: &Index, exchange: &Exchange) -> bool {
-        let row = ExchangeFields { session: self.session, index, exchange };
-        Verdicts::of(self.session).standing(row).is_flagged()
+        Verdicts::of(self.session).standing(self.session, index, exchange).is_flagged()
     }
 
     fn problem_side(&self, index: &Index, exchange: &Exchange) -> Option<Side> {

@@ -17,10 +17,10 @@ use super::{
 };
 use crate::analysis::history::SharedIds;
 use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeFields};
-use crate::analysis::trouble::{Interest, Standing, is_follower_fetch};
+use crate::analysis::trouble::{Counts, Interest, Standing, is_follower_fetch};
 use crate::output::render::{NameScan, NameSets};
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Exchange, Index, NameId, Session};
+use crate::source::session::{Exchange, Index, InferredNames, NameId, Session};
 
 /// Exchanges examined while the index is locked.
 const BATCH: usize = 1 << 10;
@@ -40,38 +40,14 @@ pub(crate) struct Traffic {
     pub counts: Counts,
     /// The widest cell of each column of the list.
     pub widest: Row,
+    /// The time of the first packet, whatever it carries.
+    first_packet: Option<i64>,
     /// The times of the earliest and the latest exchange.
     times: Option<(i64, i64)>,
     /// An interval is `1 << shift` nanoseconds long.
     shift: u32,
     /// The non-empty intervals, by `time >> shift`.
     intervals: BTreeMap<i64, Interval>,
-}
-
-/// How many exchanges are flagged, and how many each step of `H` hides.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Counts {
-    pub n_flagged: usize,
-    pub n_routine: usize,
-    pub n_uneventful: usize,
-}
-
-impl Counts {
-    pub(super) fn add(&mut self, standing: Standing, own: impl FnOnce() -> Interest) {
-        let interest = standing.interest(own);
-        self.n_flagged += usize::from(standing.is_flagged());
-        self.n_routine += usize::from(interest == Interest::Routine);
-        self.n_uneventful += usize::from(interest < Interest::Eventful);
-    }
-
-    /// The counts once `n_promoted` exchanges are all flagged, which by themselves count as `own`.
-    pub(crate) fn corrected(self, (n_promoted, own): (usize, Counts)) -> Counts {
-        Counts {
-            n_flagged: (self.n_flagged + n_promoted).saturating_sub(own.n_flagged),
-            n_routine: self.n_routine.saturating_sub(own.n_routine),
-            n_uneventful: self.n_uneventful.saturating_sub(own.n_uneventful),
-        }
-    }
 }
 
 /// The exchanges that started in one period.
@@ -99,6 +75,13 @@ impl Traffic {
     /// Nanoseconds from the earliest exchange to the latest; `None` if there are none.
     pub(crate) fn duration(&self) -> Option<i64> {
         self.times.map(|(first, last)| last.saturating_sub(first))
+    }
+
+    /// The time of the first packet, and the nanoseconds from there to the last exchange.
+    pub(crate) fn since_first_packet(&self) -> Option<(i64, i64)> {
+        let (first, last) = self.times?;
+        let start = self.first_packet.map_or(first, |time| time.min(first));
+        Some((start, last.saturating_sub(start)))
     }
 
     /// Divides the capture into `count` periods of equal length.
@@ -157,6 +140,7 @@ pub(crate) struct TrafficScan {
     pub new_names: Option<NameSets>,
     names: NameScan,
     pub shared_ids: Arc<SharedIds>,
+    pub inferred_names: Arc<InferredNames>,
     /// Each client id and host so far, and whether one has been added since `shared_ids` was built.
     senders: HashSet<(Option<NameId>, Option<IpAddr>)>,
     has_new_sender: bool,
@@ -164,6 +148,8 @@ pub(crate) struct TrafficScan {
     examined: usize,
     /// The numbers of the counted exchanges whose outcome is not known yet.
     pending: Vec<usize>,
+    /// The counts of all others.
+    settled: Counts,
     /// Whether the fetches of a connection come from a replica.
     followers: HashMap<u32, bool>,
     was_numbering_final: bool,
@@ -187,6 +173,9 @@ impl TrafficScan {
             self.followers.clear();
         }
         drop(index);
+        if self.traffic.first_packet.is_none() && len > 0 {
+            self.traffic.first_packet = session.first_packet_time();
+        }
         let n_names = self.names.sets.len();
         let pending = std::mem::take(&mut self.pending);
         let mut numbers = pending.into_iter().chain(self.examined + 1..=len).peekable();
@@ -199,9 +188,22 @@ impl TrafficScan {
             }
         }
         self.examined = self.examined.max(len);
+        self.count_pending(session);
         self.names.add_hosts(session);
+        self.inferred_names = session.index().inferred_names();
         self.find_shared_ids(session);
         self.new_names = (self.names.sets.len() > n_names).then(|| self.names.sets.clone());
+    }
+
+    /// An exchange that is never answered stays pending.
+    fn count_pending(&mut self, session: &Session) {
+        let index = session.index();
+        self.traffic.counts = self.settled;
+        for exchange in self.pending.iter().filter_map(|&n| index.exchange(n)) {
+            self.traffic
+                .counts
+                .add(Standing::of(session, &index, &exchange), || Interest::Eventful);
+        }
     }
 
     /// That takes a pass over all exchanges, so it waits for the end of a file.
@@ -220,7 +222,7 @@ impl TrafficScan {
         let has_error = exchange.is_complete() && !index.errors(exchange).is_empty();
         let fields = ExchangeFields { session, index, exchange };
         let is_malformed = exchange.is_complete() && fields.is_malformed();
-        let standing = Standing::of(fields);
+        let standing = Standing::of(session, index, exchange);
         let is_trouble = (has_error || is_malformed) && standing.is_flagged();
         let interval = Interval {
             n_exchanges: u64::from(n > self.examined),
@@ -240,7 +242,7 @@ impl TrafficScan {
             let cached = self.followers.entry(exchange.connection);
             *cached.or_insert_with(|| is_follower_fetch(session, exchange))
         };
-        self.traffic.counts.add(standing, || Interest::of(fields, is_follower));
+        self.settled.add(standing, || Interest::of(session, index, exchange, is_follower));
         self.traffic.n_malformed += usize::from(is_malformed && is_trouble);
     }
 

@@ -18,6 +18,8 @@ const MAX_LINE_WIDTH: usize = 160;
 
 /// One screen line of details.
 pub(super) struct Line<'a> {
+    /// The number of its paragraph, from 0.
+    pub nth: usize,
     label: &'a str,
     indent: usize,
     content: Content<'a>,
@@ -43,7 +45,7 @@ pub(super) fn lines<'a>(
     let details = details.map(|it| (it.label.as_str(), it.text.as_str(), it.tone, it.row.as_ref()));
     let note = note.map(|note| ("", note, Tone::Warning, None));
     let paragraphs = note.into_iter().chain(details);
-    paragraphs.flat_map(move |(label, text, tone, row)| {
+    paragraphs.enumerate().flat_map(move |(nth, (label, text, tone, row))| {
         let indent = if label.is_empty() { 0 } else { margin };
         let available = width.saturating_sub(indent).max(1);
         let contents = match row {
@@ -53,6 +55,7 @@ pub(super) fn lines<'a>(
             None => wrap_long_words(text, available).into_iter().map(Content::Text).collect(),
         };
         contents.into_iter().enumerate().map(move |(n, content)| Line {
+            nth,
             label: if n == 0 { label } else { "" },
             indent,
             content,

@@ -23,6 +23,9 @@ use crate::tui::{
 /// Rows whose details decide the height of the detail area, so that it stays put while scrolling.
 const SAMPLED_ROWS: usize = 16;
 
+/// The rows that essential details leave to the table.
+const MIN_ROWS: u16 = 3;
+
 /// Below this height there is no detail area.
 const MIN_HEIGHT_FOR_DETAILS: u16 = 9;
 
@@ -52,17 +55,21 @@ impl<'a> Screen<'a> {
         }
     }
 
-    /// The details get up to two fifths of `area`, and whatever the rows do not need.
+    /// The details get up to two fifths of `area`, and whatever the rows do not need. Essential ones get
+    /// all but a few rows, and go before the timeline.
     pub(super) fn areas(self, area: Rect) -> Areas {
         let (siblings, body) = split(area, u16::from(!self.siblings().is_empty()));
         let view = self.table.timeline.as_ref().filter(|_| self.zoom.is_none());
-        let height = view.map_or(0, |view| view.height(body.height, MIN_HEIGHT_FOR_DETAILS));
+        let len = u16::try_from(self.table.len().max(2)).unwrap_or(u16::MAX);
+        let min_grid = HEADER_ROWS + len.min(MIN_ROWS);
+        let essential = self.essential_height(body.width).min(body.height.saturating_sub(min_grid));
+        let reserved = MIN_HEIGHT_FOR_DETAILS.max(min_grid + essential);
+        let height = view.map_or(0, |view| view.height(body.height, reserved));
         let (timeline, body) = split(body, height);
         if self.table.id.is_linked() {
             // The status line has the details.
             return Areas { siblings, timeline, grid: body, details: Rect::default() };
         }
-        let len = u16::try_from(self.table.len().max(2)).unwrap_or(u16::MAX);
         let limit = usize::from(body.height) * 2 / 5;
         let sampled = (0..SAMPLED_ROWS).map(|position| self.table.row(position));
         let wanted = sampled.map(|row| self.lines(row, body.width).take(limit).count());
@@ -71,12 +78,24 @@ impl<'a> Screen<'a> {
             _ if body.height < MIN_HEIGHT_FOR_DETAILS => body.height,
             0 if self.n_detail_lines(body.width) == 0 => body.height,
             wanted => {
-                let reserved = u16::try_from((wanted + 1).max(3).min(limit)).unwrap_or(0);
+                let reserved =
+                    u16::try_from((wanted + 1).max(3).min(limit)).unwrap_or(0).max(essential);
                 (body.height - reserved).min(len.saturating_add(HEADER_ROWS))
             }
         };
         let (grid, details) = split(body, height);
         Areas { siblings, timeline, grid, details }
+    }
+
+    /// The lines of the first rows' essential details, with the rule above them.
+    fn essential_height(self, width: u16) -> u16 {
+        let rows = (0..SAMPLED_ROWS).filter_map(|position| self.table.row(position));
+        let heights = rows.filter(|row| row.n_essential > 0).map(|row| {
+            1 + details::lines(None, &row.details, width)
+                .take_while(|line| line.nth < row.n_essential)
+                .count()
+        });
+        heights.max().unwrap_or(0).try_into().unwrap_or(u16::MAX)
     }
 
     pub(super) fn n_detail_lines(self, width: u16) -> usize {

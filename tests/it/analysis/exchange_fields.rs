@@ -212,7 +212,7 @@ fn computed_field_is_documented_completed_and_shown_in_the_tui() {
         tui.enter(":", &format!("sort {sort}"));
         let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
         let top = Vec::from_iter(list.lines().nth(1).unwrap().split_whitespace());
-        let shown = screen.lines().nth(4).unwrap().split_whitespace();
+        let shown = screen.lines().nth(4).unwrap()[1..].split_whitespace();
         assert!(top.len() > 1, "{list}");
         assert_eq!(Vec::from_iter(shown.take(top.len())), top, "{screen}");
 

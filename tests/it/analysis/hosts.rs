@@ -52,7 +52,7 @@ fn only_a_shared_id_has_its_host() {
         tui.find("sarama@…0.12");
         tui.lacks("audit@");
     }
-    Tui::open(&pods(), 100, 40).lacks("sarama@");
+    assert!(!Tui::open(&pods(), 100, 40).line("12:00:00.000").contains('@'));
 }
 
 #[test]

@@ -24,8 +24,9 @@ impl Session<SessionSource<'static>> {
     fn texts_from(&self, x: usize) -> Vec<String> {
         let screen = self.screen(140, 40).replace(['⟦', '⟧'], "");
         let rows = screen.lines().skip(4);
-        let rows =
-            rows.take_while(|row| row.trim_start().starts_with(|c: char| c.is_ascii_digit()));
+        let rows = rows.take_while(|row| {
+            row.trim_start_matches([' ', '!', '~']).starts_with(|c: char| c.is_ascii_digit())
+        });
         rows.map(|row| row.chars().skip(x).collect()).collect()
     }
 }
@@ -33,19 +34,19 @@ impl Session<SessionSource<'static>> {
 fn on_four_columns() -> Session<SessionSource<'static>> {
     let mut tui = workload_tui();
     tui.enter(":", "columns n:5,api:20,v:4,error:20");
-    assert_eq!(tui.title_at("API"), Some(7));
-    assert_eq!(tui.title_at("error"), Some(35));
+    assert_eq!(tui.title_at("API"), Some(8));
+    assert_eq!(tui.title_at("error"), Some(36));
     tui
 }
 
 #[test]
 fn dragged_column_width_is_remembered() {
     let mut tui = on_four_columns();
-    tui.mouse(MouseEventKind::Down(MouseButton::Left), 27, 3);
+    tui.mouse(MouseEventKind::Down(MouseButton::Left), 28, 3);
     tui.mouse(MouseEventKind::Drag(MouseButton::Left), 33, 3);
-    tui.mouse(MouseEventKind::Drag(MouseButton::Left), 37, 4);
-    tui.mouse(MouseEventKind::Up(MouseButton::Left), 37, 4);
-    assert_eq!(tui.title_at("error"), Some(45));
+    tui.mouse(MouseEventKind::Drag(MouseButton::Left), 38, 4);
+    tui.mouse(MouseEventKind::Up(MouseButton::Left), 38, 4);
+    assert_eq!(tui.title_at("error"), Some(46));
     assert!(tui.shows("column api is 30 wide"));
     // The drag does not count as a header click, which would sort the list.
     assert!(!tui.heading().contains("by"), "{}", tui.heading());
@@ -54,22 +55,22 @@ fn dragged_column_width_is_remembered() {
     let mut later = workload_tui();
     later.app.set_history(memory);
     later.enter(":", "columns n,api,v,error");
-    assert_eq!(later.title_at("error"), Some(45));
+    assert_eq!(later.title_at("error"), Some(46));
     // An explicit width wins, and `columns` without arguments restores the defaults.
     later.enter(":", "columns n,api:10,v,error");
-    assert_eq!(later.title_at("error"), Some(25));
+    assert_eq!(later.title_at("error"), Some(26));
     later.enter(":", "columns");
     later.enter(":", "columns n,api,v,error");
-    assert_ne!(later.title_at("error"), Some(25));
+    assert_ne!(later.title_at("error"), Some(26));
 }
 
 #[test]
 fn keys_resize_and_fit_the_current_column() {
     let mut tui = on_four_columns();
     tui.press("l } }");
-    assert_eq!(tui.title_at("error"), Some(39));
+    assert_eq!(tui.title_at("error"), Some(40));
     tui.press("{");
-    assert_eq!(tui.title_at("error"), Some(37));
+    assert_eq!(tui.title_at("error"), Some(38));
     tui.press("~");
     let longest = tui.texts_from(7).iter().map(|row| row.split("  ").next().unwrap().len()).max();
     assert!(tui.title_at("error").unwrap() - 15 >= longest.unwrap());
@@ -96,7 +97,7 @@ fn numbers_are_never_truncated_and_widths_can_be_reset() {
     later.app.set_history(tui.app.history().clone());
     let len = capture().index().len().to_string();
     later.press("G");
-    let last = format!("\n{len}  ");
+    let last = format!("\n {len}  ");
     assert!(later.shows(&last), "{}", later.screen(140, 40));
     later.press("~");
     assert!(later.shows("column n has automatic width"));

@@ -11,6 +11,9 @@ use ratatui::{
     style::{Color, Modifier},
 };
 
+use serde_json::Value as Json;
+
+use crate::support::{capture_builder::lines, program::kafscope};
 use crate::support::{tui_session::Session, tui_workload::capture};
 
 const STALE_LEADER: &str = "tests/data/incidents/minimal-3.9.2-stale-leader.pcap.zst";
@@ -94,14 +97,14 @@ fn the_summary_counts_errors_and_leads_to_them() {
     let failed = matching(&capture, "size(errors) > 0");
     let mut tui = tui(&capture);
     let summary = row(&tui, 1);
-    assert_has(&summary, &format!(" {} error codes <e>", failed.len()));
+    assert_has(&summary, &format!(" {} flagged <e>", failed.len()));
     assert_has(&summary, "<3>  stale-leader");
     tui.press("e");
     assert_has(&row(&tui, 2), &format!("exchange {} of", failed[0].n));
     assert_has(&tui.screen(80, 24), "NOT_LEADER_OR");
     // On another tab, the key is a sequence.
     tui.press("4");
-    assert_has(&row(&tui, 1), "error codes  ");
+    assert_has(&row(&tui, 1), "flagged  ");
     tui.press("] e");
     assert_has(&row(&tui, 2), &format!("exchange {} of", failed[1].n));
 }
@@ -144,10 +147,10 @@ fn the_sparkline_is_labelled_cuts_no_finding_and_ignores_the_focus() {
 fn counts_follow_the_index() {
     let capture = Capture::open(&[Input::named(STALE_LEADER)], Options::default()).unwrap();
     let mut tui = tui(&capture);
-    assert!(!row(&tui, 1).contains("error"));
+    assert!(!row(&tui, 1).contains("flagged"));
     assert_has(&row(&tui, 23), "L follow");
     capture.run(&mut SchemaSummariser::new(Catalogue::current()));
-    let expected = format!(" {} error codes", matching(&capture, "size(errors) > 0").len());
+    let expected = format!(" {} flagged", matching(&capture, "size(errors) > 0").len());
     // A repeated scan counts nothing twice.
     for _ in 0..2 {
         tui.send(Msg::Status(source(&capture).status()));
@@ -201,14 +204,21 @@ fn routine_traffic_is_healthy_background_traffic() {
 #[test]
 fn one_key_hides_routine_traffic_under_any_filter() {
     let capture = open(CLUSTER);
-    let (routine, total) = (matching(&capture, "routine"), capture.index().len());
     let mut tui = tui(&capture);
+    // All of these requests have a removed version. Only the few that `check` lists stay.
+    let listed = lines(&kafscope(&["check", "--json", CLUSTER], ""));
+    let warnings = listed.iter().filter(|finding| finding["severity"] == "warning");
+    let cited =
+        Json::from_iter(warnings.flat_map(|it| it["exchanges"].as_array().unwrap().clone()));
+    let hidden = format!("routine && !(n in {cited})");
+    let (routine, total) = (matching(&capture, &hidden), capture.index().len());
+    assert!(routine.len() > 100);
     tui.press("H");
     assert_has(&row(&tui, 1), &format!("{} routine hidden <H>", routine.len()));
     assert_has(&row(&tui, 2), &format!("of {} ({total} total)", total - routine.len()));
     tui.enter("f", "n > 50");
     tui.press("o");
-    let n_listed = matching(&capture, "n > 50 && !routine").len();
+    let n_listed = matching(&capture, &format!("n > 50 && !({hidden})")).len();
     assert_has(&row(&tui, 2), &format!(" 1 of {n_listed} ({total} total), filter n > 50"));
     tui.press("F F");
     assert_has(&row(&tui, 2), &format!("of {} ({total} total)", total - routine.len()));
@@ -242,7 +252,7 @@ fn the_slowest_produce_is_four_keys_away() {
     let mut tui = tui(capture());
     assert_eq!(
         row(&tui, 23),
-        "? help  Enter open  r response  f filter  z maximise  w save  o slowest  q quit"
+        "? help  Enter open  r response  f filter  / search  w save  z maximise  q quit"
     );
     tui.press("f");
     assert_has(&row(&tui, 23), "Produce,");

@@ -97,7 +97,16 @@ fn duplicates_work_but_are_not_advertised() {
 }
 
 #[test]
-fn the_footer_of_the_list_has_segments_and_compare() {
-    let screen = plain(&after("1", 120), 120);
-    assert!(screen.contains("K segments  X compare"), "{screen}");
+fn the_footer_has_help_filter_and_search_at_every_width() {
+    for (keys, width) in ["1", "1 <tab>", "2", "3", "4", "7"]
+        .into_iter()
+        .flat_map(|it| [(it, 60), (it, 80), (it, 120)])
+    {
+        let screen = plain(&after(keys, width), width);
+        let footer = screen.lines().last().unwrap();
+        assert!(
+            ["? help", "f filter", "/ search"].iter().all(|it| footer.contains(it)),
+            "{screen}"
+        );
+    }
 }

@@ -64,9 +64,19 @@ fn the_status_lines_have_the_selected_info_and_a_jump_centres_its_row() {
     let mut tui = production(80, 24);
     tui.press("z").run("643");
     let rows = Vec::from_iter(tui.text().lines().map(str::to_owned));
-    assert!(rows[12].starts_with("643 "), "{rows:#?}");
-    assert!(rows[21].starts_with("prod.payments.ledger-writer.authorizations:"), "{rows:#?}");
-    assert!(rows[22].contains("20 partitions") && rows[23].contains("z restore"), "{rows:#?}");
+    assert!(rows[12].starts_with(" 643 "), "{rows:#?}");
+    let status = format!("{} {}", rows[21].trim_end(), rows[22].trim_end());
+    assert!(
+        status.contains("ledger-writer.authorizations: ") && status.contains("20 partitions"),
+        "{status}"
+    );
+    assert!(
+        status.ends_with("consumer-prod.payments.ledger-writer.authorizations-2  packet 3713"),
+        "{status}"
+    );
+    // The name that the full line has twice.
+    let status = tui.run("150").line("5 partitions: 6 records");
+    assert!(status.starts_with("prod.eu-west-1.payments.captures.v2 (inferred), "), "{status}");
 }
 
 #[test]
@@ -97,7 +107,7 @@ fn only_trouble_is_emphasised() {
 fn the_second_level_hides_successful_work_in_the_list_only() {
     let mut tui = Tui::open(&mixed(), 120, 40);
     tui.press("H").find(" of 5 (6 total)");
-    tui.press("H").find(" of 3 (6 total)");
+    tui.press("H").find(" of 2 (6 total)");
     tui.find("abort tx");
     tui.press("4").find("statistics of 5 exchanges");
     tui.press("1 H").find(" of 6");

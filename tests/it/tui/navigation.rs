@@ -367,7 +367,7 @@ fn error_code_is_selected_and_explained() {
     let mut tui = workload_tui();
     tui.enter(":", "7");
     tui.press("<tab> e");
-    assert!(tui.shows("InitProducerIdResponse"), "{}", tui.screen(140, 40));
+    assert!(tui.shows("response: ProduceResponse"), "{}", tui.screen(140, 40));
     tui.press("E");
     assert!(tui.shows("Topics[0].ErrorCode"), "{}", tui.screen(140, 40));
     tui.press("v");
@@ -505,7 +505,7 @@ fn footer_shows_truncated_lines_and_pending_keys() {
     let mut session = Session::on(SessionSource::new(capture(), Catalogue::current()), 80, 24);
     session.press("P j");
     let screen = session.screen(80, 24);
-    assert!(screen.contains("response to a request that expects …"), "{screen}");
+    assert!(screen.contains("response to a request that expects…"), "{screen}");
     assert!(screen.contains("request that expects none"), "{screen}");
     session.press("<esc> ]");
     let screen = session.screen(80, 24);

@@ -31,9 +31,9 @@ fn screens(width: u16, height: u16) -> Vec<String> {
         ("5", &["5 groups", "lag at end"]),
         ("6", &["3 transactions"]),
         ("7", &["56 connections"]),
-        ("3", &["findings: 1 warning, ", "peak 124"]),
+        ("3", &["findings: 1 warning, ", "loses that record"]),
         // An OffsetCommit for 20 partitions.
-        ("1:643\r", &["exchange 643 of 863", "request: OffsetCommit", "20 partitions"]),
+        ("1:643\r", &["exchange 643 of 863", "request: OffsetCommit", "packet 3713"]),
         ("\tz", &["▌request", "39 at 4170451924"]),
         ("z2", &["record 1392 of 1910", "key: merchant", "644 23:11:17.600"]),
     ];

@@ -82,14 +82,14 @@ fn redraws_after_extreme_resizes() {
     }
     terminal.resize(120, 40);
     // Keys may arrive before the resizes, leaving the list scrolled for an earlier size.
-    terminal.wait_for("H hide routine  q quit  24 exchanges");
+    terminal.wait_for("  24 exchanges");
     terminal.send("kj");
     // All panes are back, with no leftovers from other sizes.
     terminal.wait("screen of this size", |screen| {
         let contents = screen.contents();
         let parts = [
             "exchange 2 of 24",
-            "▸\n 1  17:52:33.943  ApiVersions",
+            "▸\n  1  17:52:33.943  ApiVersions",
             "request: MetadataRequest v12",
             "\n0000  00 00 00 17 00 03 00 0c",
             "\n? help  Enter open",

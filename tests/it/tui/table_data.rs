@@ -200,7 +200,8 @@ fn a_retransmission_is_marked_found_and_counted() {
     let mut tui = open("samples/cluster.pcap.zst");
     tui.enter("/", "retrans");
     assert_line(&tui, &["exchange 45 of 74"]);
-    assert_line(&tui, &["3 records retransmission"]);
+    assert_line(&tui, &["~45", "3 records"]);
+    assert_line(&tui, &["packet 234 retransmission"]);
     tui.press("7");
     assert_line(&tui, &["TCP 1 retransmission"]);
 }

@@ -90,8 +90,8 @@ fn configured_columns_keep_their_order() {
     let mut tui = Tui::open(&shop(), 120, 40);
     tui.session.app = App::new(String::new(), 120, 40, true).configured(config, Theme::Dark);
     tui.session.send(Msg::Status(source(&shop()).status()));
-    let line = tui.line("Acks");
-    assert!(line.starts_with("[0x") && !line.contains("-1"), "{line}");
+    let line = tui.line("+-- Index");
+    assert!(line.starts_with("[0x") && !line.contains("= 2"), "{line}");
 }
 
 #[test]

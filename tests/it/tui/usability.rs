@@ -56,14 +56,14 @@ fn the_summary_alarms_only_with_warnings_or_errors() {
     let healthy = open(CLUSTER);
     assert!(!matching(&healthy, "size(errors) > 0").is_empty());
     let mut calm = tui(&healthy, 80);
-    assert_has(&row(&calm, 80, 1), "error codes <e>  no known incident <3>");
+    assert_has(&row(&calm, 80, 1), "2 flagged <e>  no known incident <3>");
     assert!(!is_red(&calm, 1));
     calm.press("4");
     assert!(!row(&calm, 80, 1).contains(']'));
 
     let broken = open(MALFORMED);
     let alarmed = tui(&broken, 80);
-    let expected = " 8 malformed, 1 error code <e>  3 errors <3>";
+    let expected = " flagged, 8 malformed <e>  3 errors <3>";
     assert_has(&row(&alarmed, 80, 1), expected);
     assert!(is_red(&alarmed, 1));
 }
@@ -259,8 +259,8 @@ fn check_filters_from_fields(path: &str, selection: &str) -> HashSet<String> {
 fn a_filter_from_any_field_matches_its_message() {
     let apis = r#"api in ["CreateTopics", "JoinGroup"] || api == "Produce" && records > 0"#;
     let filters = check_filters_from_fields(CLUSTER, apis);
-    assert!(filters.contains("body.Topics[0].Configs.size() == 0"));
-    for part in ["TopicId == \"", "r.key == ", "Records[0].magic == 2", " == null"] {
+    assert!(filters.contains("body.Topics.exists(t, t.Configs.size() == 0)"));
+    for part in ["TopicId == \"", "r.key == ", "Records.exists(x, x.magic == 2)", " == null"] {
         assert!(filters.iter().any(|it| it.contains(part)), "{part}: {filters:#?}");
     }
     check_filters_from_fields(MALFORMED, "n == 6");

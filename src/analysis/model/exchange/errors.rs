@@ -52,17 +52,6 @@ pub(crate) fn trouble_words(exchange: &Exchange) -> impl Iterator<Item = &'stati
     [problem, status].into_iter().flatten()
 }
 
-/// Whether [`push_error`] appends only the names of error codes.
-#[inline(always)]
-pub(crate) fn has_only_error_codes(exchange: &Exchange) -> bool {
-    let is_complete =
-        |message: &Option<Message>| message.as_ref().is_none_or(Message::is_fully_captured);
-    exchange.problems == 0
-        && matches!(exchange.status, Status::Answered | Status::NoResponseExpected)
-        && is_complete(&exchange.request)
-        && is_complete(&exchange.response)
-}
-
 impl ExchangeFields<'_> {
     /// Whether the `error` column says that a message is malformed.
     pub(crate) fn is_malformed(&self) -> bool {

@@ -5,7 +5,7 @@ mod fields;
 mod problems;
 
 pub use errors::{ERROR_WORDS, error_text};
-pub(crate) use errors::{has_only_error_codes, push_error, trouble_words};
+pub(crate) use errors::{push_error, trouble_words};
 pub use fields::{
     DEFAULT_COLUMNS, DecidedBy, ExchangeField, ExchangeFields, FieldType, FieldValue,
     PROBLEM_MEMBERS, Presence,

@@ -148,6 +148,7 @@ fields! {
         let nanos = record.timestamp.and_then(|millis| millis.checked_mul(1_000_000));
         nanos.map_or(V::Null, V::Time)
     };
+    AgeMs "age_ms" Int, Asked, Record: int(record.age_ms());
     LogAppendTime "log_append_time" Bool, Sometimes, Record: V::Bool(record.is_append_time);
     Key "key" Bytes, Line, Record: record.key.map_or(V::Null, V::Bytes);
     Value "value" Bytes, Line, Record: record.value.map_or(V::Null, V::Bytes);

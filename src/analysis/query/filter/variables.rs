@@ -99,7 +99,8 @@ impl VariableResolver for Variables<'_> {
                 CowVal::owned(CelBool::from(own_interest(state.fields) < Interest::Eventful))
             }
             INTEREST => {
-                let standing = Verdicts::of(state.fields.session).standing(state.fields);
+                let ExchangeFields { session, index, exchange } = state.fields;
+                let standing = Verdicts::of(session).standing(session, index, exchange);
                 CowVal::owned(CelInt::from(standing.interest(|| own_interest(state.fields)) as i64))
             }
             "partitions" => {
@@ -134,8 +135,8 @@ impl VariableResolver for Variables<'_> {
     }
 }
 
-fn own_interest(row: ExchangeFields<'_>) -> Interest {
-    Interest::of(row, || is_follower_fetch(row.session, row.exchange))
+fn own_interest(ExchangeFields { session, index, exchange }: ExchangeFields<'_>) -> Interest {
+    Interest::of(session, index, exchange, || is_follower_fetch(session, exchange))
 }
 
 impl<'r> EvalState<'r> {

@@ -57,7 +57,8 @@ impl<'a> Info<'a> {
             _ if api == ApiKey::FETCH && row.exchange.records == 0 => read_empty_fetch(messages),
             paths => messages.read(Direction::Response, paths),
         };
-        let (errors, ignored_bytes) = (Errors::of(messages), ignored_trailing_bytes(row));
+        let (errors, ignored_bytes) =
+            (Errors::of(messages), ignored_trailing_bytes(row.session, row.index, row.exchange));
         Info { messages, forwarded, entry, request, response, errors, ignored_bytes }
     }
 

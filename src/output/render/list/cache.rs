@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use crate::analysis::model::{DecidedBy, ExchangeField as F, has_only_error_codes};
+use crate::analysis::model::{DecidedBy, ExchangeField as F};
 use crate::analysis::query::Column;
 use crate::protocol::event::DAY;
 use crate::source::session::{Exchange, Index, Kind, Side};
@@ -107,7 +107,7 @@ pub fn cell_cache_key(field: F, index: &Index, exchange: &Exchange) -> usize {
 pub(super) fn table_key(by: DecidedBy, index: &Index, exchange: &Exchange) -> usize {
     match by {
         DecidedBy::Topics if exchange.topics_cut => UNCACHED,
-        DecidedBy::Errors if !has_only_error_codes(exchange) => UNCACHED,
+        DecidedBy::Errors if !exchange.has_only_error_codes() => UNCACHED,
         _ => value_key(by, index, exchange),
     }
 }

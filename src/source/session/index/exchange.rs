@@ -118,6 +118,17 @@ impl Status {
 }
 
 impl Exchange {
+    /// Whether nothing is wrong with the exchange, apart from any error codes.
+    #[inline(always)]
+    pub(crate) fn has_only_error_codes(&self) -> bool {
+        let is_complete =
+            |message: &Option<Message>| message.as_ref().is_none_or(Message::is_fully_captured);
+        self.problems == 0
+            && matches!(self.status, Status::Answered | Status::NoResponseExpected)
+            && is_complete(&self.request)
+            && is_complete(&self.response)
+    }
+
     /// Whether the whole response was captured, and neither message has a problem or an error code.
     pub(crate) fn is_accepted(&self) -> bool {
         self.response.is_some_and(|response| response.is_fully_captured())

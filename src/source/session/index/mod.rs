@@ -6,6 +6,7 @@ mod connection;
 mod discard;
 mod exchange;
 mod extent;
+mod inferred_names;
 mod names;
 mod note;
 mod order;
@@ -22,6 +23,7 @@ pub use connection::{Connection, FirstBytes, ProxyHeader, Termination, TlsFacts}
 pub(super) use discard::IndexMark;
 pub use exchange::{Exchange, Kind, Message, Status};
 pub(super) use extent::{Extent, MAX_UNCAPTURED_BYTES};
+pub(crate) use inferred_names::InferredNames;
 pub(super) use names::{Dictionary, Interner};
 pub use names::{ListId, NameId};
 pub use note::{Disorder, Note, Subject};
@@ -76,7 +78,7 @@ pub struct Index {
     names: Vec<Arc<str>>,
     topics: TopicSets,
     /// The names inferred for unresolved topic ids, by id. They are set after indexing.
-    inferred_names: OnceLock<HashMap<Arc<str>, Arc<str>>>,
+    inferred_names: OnceLock<Arc<InferredNames>>,
     /// The node ids inferred for servers, by canonical address. They are set after indexing.
     pub(super) inferred_brokers: OnceLock<HashMap<Endpoint, i32>>,
     /// Maps the summary worker's topic set numbers to those of `topics`.
@@ -261,7 +263,7 @@ impl Index {
         private.for_each(|name| *name = HIDDEN.into());
         self.revision += 1;
         if let Some(inferred) = self.inferred_names.get_mut() {
-            inferred.retain(|_, name| !is_private(name));
+            Arc::make_mut(inferred).retain(|_, name| !is_private(name));
         }
     }
 
@@ -295,25 +297,6 @@ impl Index {
     /// The topic ids without a name, in base64.
     pub(crate) fn unresolved_topic_ids(&self) -> impl ExactSizeIterator<Item = &str> {
         self.topics.unresolved().iter().map(|&id| self.name(id))
-    }
-
-    /// The name that was inferred for a topic which [`Index::topics`] lists by its id.
-    pub(crate) fn inferred_name(&self, id: &str) -> Option<&str> {
-        self.inferred_names.get()?.get(id).map(AsRef::as_ref)
-    }
-
-    /// Stores the inferred names by topic id, unless that has been done.
-    pub(crate) fn set_inferred_names(&self, names: HashMap<Arc<str>, Arc<str>>) {
-        self.inferred_names.get_or_init(|| names);
-    }
-
-    /// Whether names have been inferred, even if none was found.
-    pub(crate) fn has_inferred_names(&self) -> bool {
-        self.inferred_names.get().is_some()
-    }
-
-    pub(crate) fn n_inferred_names(&self) -> usize {
-        self.inferred_names.get().map_or(0, HashMap::len)
     }
 
     /// Changes whenever exchanges that were listed under a topic id get the name.

@@ -16,7 +16,7 @@ const CLIENT_ID_BESIDE_INFO: usize = 14;
 
 /// A terminal of 120 columns has this many beside the marks and the scrollbar. From there on, a shared
 /// client id has the end of its host, in at least the second width, as in `consumer-1@…176.238`.
-const MIN_WIDTH_FOR_HOSTS: usize = 118;
+const MIN_WIDTH_FOR_HOSTS: usize = 117;
 const CLIENT_ID_WITH_HOST: usize = 19;
 
 /// The version is hidden just before the client id.

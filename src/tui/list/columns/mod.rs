@@ -208,13 +208,13 @@ impl Columns {
         self.all.iter().filter(|column| column.is_computed()).position(|it| it.name == INFO)
     }
 
-    /// The whole `info` of an exchange, which is empty while it is being computed; `None` without
-    /// that column.
-    pub(crate) fn info_text(&self, exchange: usize) -> Option<Text> {
+    /// The forms of an exchange's `info`, of which there are none while it is being computed; `None`
+    /// without that column.
+    pub(crate) fn info_forms(&self, exchange: usize) -> Option<Vec<Text>> {
         let nth = self.info_position()?;
         let text = self.computed.get(&exchange).and_then(|cells| cells.texts.get(nth));
-        let typed = self.info.forms(exchange).and_then(<[Text]>::first);
-        Some(typed.cloned().or(text.map(Text::from)).unwrap_or_default())
+        let typed = self.info.forms(exchange).map(<[Text]>::to_vec);
+        Some(typed.unwrap_or_else(|| Vec::from_iter(text.map(Text::from))))
     }
 
     /// Widens the automatic widths for `rows`.

@@ -30,7 +30,7 @@ pub(crate) struct Overview {
     pub last: RecordId,
     /// The widest cell of each column.
     pub widest: RecordRow,
-    sampler: Sampler<9>,
+    sampler: Sampler<10>,
     first: Option<Provenance>,
 }
 
@@ -62,6 +62,7 @@ impl Overview {
             provenance.topic.as_deref().map_or(0, str::len),
             provenance.partition.map_or(0, |index| digits(index.unsigned_abs().into())),
             record.offset.map_or(0, |offset| digits(offset.unsigned_abs())),
+            record.age_ms().map_or(0, |ms| digits(ms.unsigned_abs()) + usize::from(ms < 0)),
             record.key.map_or(0, <[u8]>::len),
             magnitude(record.value),
             usize::from(record.headers.iter().next().is_some()),
@@ -80,6 +81,8 @@ impl Overview {
         widest.time = widest.time.max(row.time);
         widest.partition = widest.partition.max(row.partition);
         widest.offset = widest.offset.max(row.offset);
+        widest.age_ms =
+            widest.age_ms.into_iter().chain(row.age_ms).max_by_key(|ms| ms.to_string().len());
         if row.direction.len() > widest.direction.len() {
             widest.direction = row.direction;
         }

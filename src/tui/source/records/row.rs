@@ -46,6 +46,7 @@ pub(crate) struct RecordRow {
     pub topic: Option<Text>,
     pub partition: Option<i32>,
     pub offset: Option<i64>,
+    pub age_ms: Option<i64>,
     pub key: Option<String>,
     pub value: Option<String>,
     /// The widths of the key and the value if they are interpreted, or else 0.
@@ -88,6 +89,7 @@ impl RecordRow {
             topic: fields.topic_text().map(|topic| topic.escaped(escape_unquoted)),
             partition: provenance.partition,
             offset: record.offset,
+            age_ms: record.age_ms(),
             key,
             value,
             interpreted_widths: [key_width, value_width],
@@ -167,6 +169,7 @@ pub(super) fn fields(record: &Record<'_>) -> RowFields {
         field(RecordField::Exchange),
         field(RecordField::Batch),
         field(RecordField::Time),
+        field(RecordField::AgeMs),
     ];
     let mut json = Vec::new();
     record_format(false).push(&mut json, &row);

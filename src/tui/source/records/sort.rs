@@ -32,11 +32,13 @@ pub(crate) enum RecordColumn {
     Value,
     Headers,
     Outcome,
+    /// Shown only while it is the sort column.
+    Age,
 }
 
 impl RecordColumn {
     /// In display order.
-    pub(crate) const ALL: [RecordColumn; 11] = [
+    pub(crate) const ALL: [RecordColumn; 12] = [
         Self::Exchange,
         Self::Time,
         Self::Direction,
@@ -48,6 +50,7 @@ impl RecordColumn {
         Self::Value,
         Self::Headers,
         Self::Outcome,
+        Self::Age,
     ];
 
     fn value(self, id: RecordId, record: &Record<'_>) -> Option<SortValue> {
@@ -73,6 +76,7 @@ impl RecordColumn {
                 let start: Box<[u8]> = parts.flatten().copied().take(MAX_KEY_BYTES).collect();
                 (!start.is_empty()).then_some(SortValue::Bytes(start))
             }
+            Self::Age => record.age_ms().map(SortValue::Number),
             Self::Outcome => text(&outcome_text(record)),
         }
     }

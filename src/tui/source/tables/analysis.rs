@@ -7,18 +7,15 @@ use crate::analysis::check::{
     Coverage, Entry, Extent, Options, check_beside, timeline::spans, verdicts,
 };
 use crate::analysis::history::{History, endings::Endings, groups::Group};
-use crate::analysis::model::ExchangeFields;
 use crate::analysis::stats::{GroupOffsets, clients::Clients, group_offsets, timeline::Timeline};
-use crate::analysis::trouble::{Interest, Standing, Verdicts, is_follower_fetch};
+use crate::analysis::trouble::Correction;
 use crate::output::render::{clients::RowAccounts, coverage_lines};
 use crate::source::session::Exchange;
-use crate::tui::source::traffic::Counts;
 
 /// What the tables need of the history, which cannot be kept because it borrows the index.
 pub(super) struct Analysis {
     pub findings: Findings,
-    /// How many exchanges the findings flag, and what those count as by themselves.
-    pub promoted: (usize, Counts),
+    pub correction: Correction,
     pub groups: Vec<Group>,
     pub group_offsets: Vec<GroupOffsets>,
     /// By client id, each host with a summary of what the client did there.
@@ -51,8 +48,8 @@ impl Analysis {
             let (groups, group_offsets, clients) = parts;
             let verdicts =
                 session.derive_unless(index, stop, || verdicts(&history, &findings.entries));
-            let promoted = promoted(input, &verdicts);
-            Analysis { findings, promoted, groups, group_offsets, clients }
+            let correction = Correction::of(session, index, &verdicts);
+            Analysis { findings, correction, groups, group_offsets, clients }
         })
     }
 }
@@ -83,19 +80,4 @@ impl Findings {
         let coverage = coverage_lines(&Coverage::of(&history)).join("; ");
         (Findings { entries, timeline, coverage }, history)
     }
-}
-
-fn promoted(
-    TableInput { session, index, .. }: TableInput<'_>,
-    verdicts: &Verdicts,
-) -> (usize, Counts) {
-    let (mut n_promoted, mut own) = (0, Counts::default());
-    for exchange in
-        verdicts.evidence.union(&verdicts.failed).filter_map(|&n| index.exchange(n as usize))
-    {
-        let row = ExchangeFields { session, index, exchange: &exchange };
-        own.add(Standing::of(row), || Interest::of(row, || is_follower_fetch(session, &exchange)));
-        n_promoted += 1;
-    }
-    (n_promoted, own)
 }

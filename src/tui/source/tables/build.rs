@@ -126,7 +126,10 @@ pub(crate) fn of_capture(
             TableId::Findings => {
                 let analysis = Analysis::of(input);
                 let mut built = of_findings(&analysis.findings, input.index);
-                built.findings.iter_mut().for_each(|summary| summary.promoted = analysis.promoted);
+                built
+                    .findings
+                    .iter_mut()
+                    .for_each(|summary| summary.correction = analysis.correction);
                 built
             }
             _ => capture_table(input, id).into(),

@@ -9,11 +9,12 @@ use super::{
 };
 use crate::analysis::check::{Entry, QUIET, Root, Severity, excerpt::identity, routine_summary};
 use crate::analysis::model::{DetailLabel, escape_unquoted};
+use crate::analysis::trouble::Correction;
 use crate::output::render::{entries_summary, entry_details, time_of_day};
 use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Index;
-use crate::tui::source::{traffic::Counts, view::View};
+use crate::tui::source::view::View;
 
 /// The id and the kind of the row that stands for all routine notes.
 pub(crate) const ROUTINE: &str = "routine";
@@ -48,8 +49,7 @@ pub(crate) struct FindingsSummary {
     pub n_warnings: usize,
     /// `None` if there is no incident, warning or error.
     pub worst: Option<WorstFinding>,
-    /// How many exchanges the findings flag, and what those count as by themselves.
-    pub promoted: (usize, Counts),
+    pub correction: Correction,
 }
 
 /// The first row of the findings table. The text is escaped.
@@ -66,7 +66,7 @@ pub(super) fn summary(entries: &[Entry]) -> FindingsSummary {
         entries.filter(|entry| entry.severity() == severity).count()
     };
     FindingsSummary {
-        promoted: Default::default(),
+        correction: Correction::default(),
         n_errors: count(Severity::Error),
         n_warnings: count(Severity::Warning),
         worst: entries.first().filter(|entry| entry.is_notable()).map(|entry| WorstFinding {
@@ -109,6 +109,7 @@ fn row(entry: &Entry, index: Option<&Index>) -> TableRow {
     let id = identity(entry);
     let headline = entry.headline().escaped(escape_unquoted);
     let description = entry.description().escaped(escape_unquoted);
+    let (details, n_essential) = details(entry);
     TableRow {
         cells: vec![
             TableCell::number(severity.name(), severity as i64).toned(tone),
@@ -118,7 +119,8 @@ fn row(entry: &Entry, index: Option<&Index>) -> TableRow {
             TableCell::text(&headline),
         ],
         target: Some(target(EvidenceList::of(&id, description, [entry], index))),
-        details: details(entry, Detail::new("", headline + entry.number_suffix()).toned(tone)),
+        details,
+        n_essential,
         id,
         ..TableRow::default()
     }
@@ -159,10 +161,13 @@ fn period(entry: &Entry) -> Option<(i64, i64)> {
     Some((periods.first()?.start, periods.last()?.end))
 }
 
-/// What happened and how to fix it, followed by the supporting facts.
-fn details(entry: &Entry, headline: Detail) -> Vec<Detail> {
+/// What happened and how to fix it, followed by the supporting facts, and how many details the former
+/// takes.
+fn details(entry: &Entry) -> (Vec<Detail>, usize) {
     let summary = entry.summary();
     let mut lines = entry_details(entry, MAX_HOSTS);
+    // The row has the headline, so the sentence must name its own subject.
+    lines.retain(|&(label, _)| label != DetailLabel::What);
     if let Root::Finding(finding) = &entry.root {
         let code = entry.about.error_code;
         lines.extend(code.and_then(ErrorCode::advice).map(|it| (DetailLabel::Fix, it.into())));
@@ -188,8 +193,11 @@ fn details(entry: &Entry, headline: Detail) -> Vec<Detail> {
             (DetailLabel::Evidence, place + &escape_unquoted(&seen.detail))
         }));
     }
-    lines.sort_by_key(|&(label, _)| label);
-    let lines = lines.into_iter();
-    let lines = lines.map(|(label, text)| Detail::new(label.name(), text));
-    [headline].into_iter().chain(lines).collect()
+    let is_essential = |label| matches!(label, DetailLabel::Who | DetailLabel::Fix);
+    lines.sort_by_key(|&(label, _)| (!is_essential(label), label));
+    let n_essential = 1 + lines.iter().filter(|&&(label, _)| is_essential(label)).count();
+    let what = escape_unquoted(&entry.description()) + &entry.number_suffix();
+    let others = lines.into_iter().map(|(label, text)| Detail::new(label.name(), text));
+    let details = [Detail::new(DetailLabel::What.name(), what)].into_iter().chain(others);
+    (details.collect(), n_essential)
 }

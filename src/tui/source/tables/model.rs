@@ -164,6 +164,8 @@ pub(crate) struct TableRow {
     /// Shown below the table while the row is selected, most important first: about eight lines
     /// fit at 80x24.
     pub details: Vec<Detail>,
+    /// How many of the details get their lines before a timeline or further rows do.
+    pub n_essential: usize,
     /// What Enter opens.
     pub target: Option<RowTarget>,
     /// For a TCP segment, the parts of messages in it, in stream order.

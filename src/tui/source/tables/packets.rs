@@ -188,6 +188,7 @@ fn row(session: &Session, segment: &TcpSegment) -> TableRow {
         details: lines,
         target: (!set.members.is_empty()).then_some(RowTarget::Exchanges(set)),
         carried: carried.collect(),
+        n_essential: 0,
         connection: Some(segment.connection),
         cells: cells.map(|cell| cell.toned(tone)).into(),
     }

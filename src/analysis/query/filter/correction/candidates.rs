@@ -42,6 +42,20 @@ pub(super) fn candidates(text: &str, names: &Names) -> Option<Vec<String>> {
     if is_foreign(name) {
         return None;
     }
+    match (name, operator) {
+        ("frame.number", "==") => {
+            return Some(vec![format!("request.packet == {value} || response.packet == {value}")]);
+        }
+        ("frame.number", _) => return Some(vec![applied("packet", operator, value)]),
+        // No variable has the bytes of a message, but these have its names.
+        ("frame", "contains" | "matches") => {
+            let texts = if names.has("info") { ["info", "client_id"] } else { ["key", "value"] };
+            return Some(vec![
+                texts.map(|text| applied(text, operator, &quoted(value))).join(" || "),
+            ]);
+        }
+        _ => {}
+    }
     if let Some(condition) = bare(value).and_then(|value| of_endpoints(name, value)) {
         match operator {
             "==" => return Some(vec![condition]),

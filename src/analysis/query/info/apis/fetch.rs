@@ -4,7 +4,6 @@ use super::{
     Entry, asks,
     records::{new_leader, records_of},
 };
-use crate::analysis::model::has_only_error_codes;
 use crate::analysis::query::info::{
     aborted::n_aborted,
     digest::{Digest, Partition, are_same},
@@ -67,7 +66,7 @@ pub(super) fn entry(api: ApiKey) -> Option<Entry> {
 pub(crate) fn read_empty_fetch(messages: Messages<'_>) -> Digest {
     let exchange = messages.row.exchange;
     match &exchange.response {
-        Some(it) if it.size < MIN_SIZE_WITH_REASON && has_only_error_codes(exchange) => {
+        Some(it) if it.size < MIN_SIZE_WITH_REASON && exchange.has_only_error_codes() => {
             Digest { is_whole: true, ..Digest::default() }
         }
         _ => messages.read(Direction::Response, REASONS),

@@ -4,7 +4,6 @@ use std::{collections::BTreeSet, slice};
 
 use super::{SelectedExchanges, head, is_single_page};
 use crate::analysis::check::{self, Differences, kinds};
-use crate::analysis::model::ExchangeFields;
 use crate::analysis::query::columns;
 use crate::analysis::trouble::Verdicts;
 use crate::cli::commands::export::{
@@ -203,12 +202,11 @@ impl SelectedExchanges<'_> {
         let heads = cells.headings();
         let mut rows = contents.listed.iter().filter_map(|&n| {
             let exchange = index.exchange(n)?;
-            let row = ExchangeFields { session: self.session, index, exchange: &exchange };
             Some(ListRow {
                 n,
                 has_messages: contents.includes(n),
                 has_error: !index.errors(&exchange).is_empty()
-                    && verdicts.standing(row).is_flagged(),
+                    && verdicts.standing(self.session, index, &exchange).is_flagged(),
                 cells: cells.cells(self.session, index, &exchange),
             })
         });

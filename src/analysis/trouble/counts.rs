@@ -1,0 +1,52 @@
+//! Counts the exchanges that are flagged, routine and uneventful.
+
+use super::{Interest, Standing, Verdicts, is_follower_fetch};
+use crate::source::session::{Index, Session};
+
+/// Routine exchanges are uneventful too.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Counts {
+    pub(crate) n_flagged: usize,
+    pub(crate) n_routine: usize,
+    pub(crate) n_uneventful: usize,
+}
+
+/// How verdicts change the counts of exchanges that were judged by themselves.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Correction {
+    /// The exchanges with a verdict, which are all flagged.
+    n_exchanges: usize,
+    /// What they had been counted as.
+    counted: Counts,
+}
+
+impl Counts {
+    pub(crate) fn add(&mut self, standing: Standing, own: impl FnOnce() -> Interest) {
+        let interest = standing.interest(own);
+        self.n_flagged += usize::from(standing.is_flagged());
+        self.n_routine += usize::from(interest == Interest::Routine);
+        self.n_uneventful += usize::from(interest < Interest::Eventful);
+    }
+
+    pub(crate) fn corrected(self, Correction { n_exchanges, counted }: Correction) -> Counts {
+        Counts {
+            n_flagged: (self.n_flagged + n_exchanges).saturating_sub(counted.n_flagged),
+            n_routine: self.n_routine.saturating_sub(counted.n_routine),
+            n_uneventful: self.n_uneventful.saturating_sub(counted.n_uneventful),
+        }
+    }
+}
+
+impl Correction {
+    pub(crate) fn of(session: &Session, index: &Index, verdicts: &Verdicts) -> Correction {
+        let mut correction = Correction::default();
+        let numbers = verdicts.evidence.union(&verdicts.failed);
+        for exchange in numbers.filter_map(|&n| index.exchange(n as usize)) {
+            let is_follower = || is_follower_fetch(session, &exchange);
+            let interest = || Interest::of(session, index, &exchange, is_follower);
+            correction.counted.add(Standing::of(session, index, &exchange), interest);
+            correction.n_exchanges += 1;
+        }
+        correction
+    }
+}

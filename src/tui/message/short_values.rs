@@ -1,0 +1,38 @@
+//! Strings and bytes, cut to the width that a summary has for one value.
+
+use crate::analysis::model::{MAX_WHOLE_STRING_BYTES, escape, hex};
+use crate::output::render::cut_to_width;
+
+/// Width of one value.
+pub(super) const MAX_VALUE_WIDTH: usize = 48;
+
+/// Number of bytes shown of a value that is not text.
+const MAX_HEX_BYTES: usize = 8;
+
+pub(super) fn bytes_text(bytes: &[u8]) -> String {
+    match (text_start(bytes), bytes.get(..MAX_HEX_BYTES)) {
+        (Some(text), _) => format!("\"{}\"", short_text(text)),
+        (None, Some(start)) if start.len() < bytes.len() => format!("0x{}…", hex(start)),
+        (None, _) => format!("0x{}", hex(bytes)),
+    }
+}
+
+/// As much of `bytes` as a summary can show, if that is UTF-8 without control characters.
+pub(super) fn text_start(bytes: &[u8]) -> Option<&[u8]> {
+    let start = bytes.get(..4 * MAX_VALUE_WIDTH).unwrap_or(bytes);
+    let text = start.utf8_chunks().next().map_or("", |chunk| chunk.valid());
+    // The limit may split a character.
+    let is_whole = text.len() == start.len() || text.len() + 4 > 4 * MAX_VALUE_WIDTH;
+    (is_whole && !text.chars().any(char::is_control)).then_some(text.as_bytes())
+}
+
+/// A name is whole here, and is shortened only when the line is fitted. A sentence is cut.
+pub(super) fn string_text(text: &[u8]) -> String {
+    let is_name = text.len() <= MAX_WHOLE_STRING_BYTES && !text.contains(&b' ');
+    if is_name { escape(text) } else { short_text(text) }
+}
+
+fn short_text(text: &[u8]) -> String {
+    let start = text.get(..4 * MAX_VALUE_WIDTH).unwrap_or(text);
+    cut_to_width(&escape(start), MAX_VALUE_WIDTH)
+}

@@ -1,0 +1,213 @@
+//! The header's count, the colours, the marks, `e` and `H` agree on what is trouble, and with `check`.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use kafscope::{
+    schema::Catalogue,
+    tui::{App, Effect, Exchanges, Msg, SessionSource, draw, perform},
+};
+use ratatui::{buffer::Buffer, crossterm::event::KeyCode, layout::Rect};
+use regex::Regex;
+use serde_json::{Value as Json, json};
+
+use crate::support::{
+    capture_builder::Traffic,
+    recording::{DIRECTORY, findings_of, recordings_of_every_kind},
+    timed_capture,
+    tui_shop::{fetch_request, fetch_response},
+    tui_tree::Tui,
+};
+
+const SAMPLE: &str = "samples/production.pcap.zst";
+
+fn source(path: &str) -> SessionSource<'static> {
+    let session = Box::leak(Box::new(timed_capture::session(path.as_ref())));
+    SessionSource::new(session, Catalogue::current())
+}
+
+/// The mark and the number of each visible row.
+fn rows(screen: &str) -> Vec<(char, u64)> {
+    let row = Regex::new(r"(?m)^([ !~]) *(\d+) +\d\d:\d\d:").unwrap();
+    row.captures_iter(screen).map(|it| (it[1].parse().unwrap(), it[2].parse().unwrap())).collect()
+}
+
+fn number_before(word: &str, tui: &Tui) -> usize {
+    let count = Regex::new(&format!(r"(\d+) {word}")).unwrap();
+    count.captures(&tui.text()).unwrap()[1].parse().unwrap()
+}
+
+#[test]
+fn the_second_step_leaves_the_evidence_and_the_failures_of_a_start_in_mid_stream() {
+    let mut tui = Tui::on(source(SAMPLE), 120, 40);
+    tui.find(" 6 flagged <e>");
+    tui.press("e").find("exchange 9 of 863");
+    tui.press("e").find("exchange 71 of 863");
+    let expected = [('!', 9), (' ', 71), ('!', 406), (' ', 729), (' ', 782), ('!', 834)];
+    assert_eq!(rows(&tui.press("H H z").text()), expected);
+    tui.find("857 hidden");
+}
+
+#[test]
+#[ignore = "slow"]
+fn evidence_is_marked_and_never_hidden_and_the_counts_are_those_of_the_list() {
+    for name in recordings_of_every_kind(7) {
+        let mut tui = Tui::on(source(&format!("{DIRECTORY}/{name}")), 200, 20);
+        let alarms = findings_of(&name).iter().filter(|it| it["severity"] != "note");
+        let evidence = alarms.flat_map(|it| it["evidence"].as_array().unwrap());
+        let cited = BTreeSet::from_iter(evidence.filter_map(|piece| piece["exchange"].as_u64()));
+        tui.press("z H H");
+        for n in cited {
+            assert!(rows(&tui.run(&n.to_string()).text()).contains(&('!', n)), "{name}: {n}");
+            let [n_hidden, total] = ["hidden", "total"].map(|word| number_before(word, &tui));
+            tui.find(&format!(" of {} ({total} total)", total - n_hidden));
+        }
+    }
+}
+
+#[test]
+fn e_visits_as_many_exchanges_as_the_header_counts() {
+    let mut tui =
+        Tui::on(source(&format!("{DIRECTORY}/librdkafka-3.9.2-rebalance-loop.pcap.zst")), 120, 20);
+    let n_flagged = number_before("flagged", &tui);
+    for _ in 0..n_flagged {
+        tui.press("e").lacks("no further exchange");
+    }
+    tui.press("e").find("no further exchange that is flagged");
+}
+
+/// Commits that fail with COORDINATOR_NOT_AVAILABLE every second, and then perhaps one that succeeds.
+fn commits(n_failed: usize, recovers: bool) -> Traffic {
+    let mut traffic = Traffic::new();
+    for code in std::iter::repeat_n(15, n_failed).chain(recovers.then_some(0)) {
+        let topics = |partition| json!([{"Name": "orders", "Partitions": [partition]}]);
+        let request = json!({"GroupId": "g", "Topics": topics(json!({}))});
+        let response = json!({"Topics": topics(json!({"ErrorCode": code}))});
+        traffic.exchange(1, "app", ("OffsetCommit", 8), &request, &response);
+        traffic.wait(1_000_000);
+    }
+    traffic
+}
+
+#[test]
+fn a_step_of_the_protocol_is_harmless_only_if_it_does_not_last() {
+    let n_flagged = |traffic| number_before("flagged", &Tui::open(&traffic, 120, 40));
+    assert_eq!(n_flagged(commits(2, true)), 0);
+    assert_eq!(n_flagged(commits(2, false)), 2);
+    assert!(n_flagged(commits(20, true)) >= 20);
+    let colour =
+        |traffic| Tui::open(&traffic, 120, 40).press("z G").cell("COORDINATOR_NOT").style();
+    assert_ne!(colour(commits(2, true)), colour(commits(20, true)));
+}
+
+#[test]
+fn a_missing_response_is_harmless_until_it_is_overdue() {
+    let n_flagged = |seconds: u64| {
+        let mut traffic = Traffic::new();
+        traffic.exchange(1, "app", ("ApiVersions", 0), &json!({}), &json!({}));
+        traffic.ask(1, "app", ("Heartbeat", 4), &json!({"GroupId": "g"}));
+        traffic.wait(seconds * 1_000_000);
+        traffic.exchange(2, "other", ("ApiVersions", 0), &json!({}), &json!({}));
+        number_before("flagged", &Tui::open(&traffic, 120, 40))
+    };
+    assert_eq!([1, 60].map(n_flagged), [0, 1]);
+}
+
+#[test]
+fn what_is_overdue_or_changes_something_is_neither_routine_nor_uneventful() {
+    let is_quiet = |api, request: &Json, response: &Json, seconds: u64| {
+        let mut traffic = Traffic::new();
+        let pending = traffic.ask(1, "app", api, request);
+        traffic.wait(seconds * 1_000_000);
+        traffic.answer(&pending, response);
+        !traffic.json(&["list", "--filter", "routine || uneventful"]).is_empty()
+    };
+    let with = |mut base: Json, name: &str, value: Json| {
+        base[name] = value;
+        base
+    };
+    let poll = |ms| with(fetch_request(), "MaxWaitMs", json!(ms));
+    assert!(is_quiet(("Fetch", 12), &poll(20_000), &fetch_response(&[]), 20));
+    assert!(!is_quiet(("Fetch", 12), &poll(500), &fetch_response(&[]), 20));
+
+    let member = json!({"MemberEpoch": 5});
+    let follower = with(fetch_request(), "ReplicaId", json!(2));
+    let diverged = json!([{"Partitions": [{"DivergingEpoch": {"Epoch": 3, "EndOffset": 9}}]}]);
+    for (api, request, calm, name, news) in [
+        (
+            ("ConsumerGroupHeartbeat", 1),
+            &member,
+            &member,
+            "Assignment",
+            json!({"TopicPartitions": []}),
+        ),
+        (("StreamsGroupHeartbeat", 0), &member, &member, "ActiveTasks", json!([])),
+        (("StreamsGroupHeartbeat", 0), &member, &member, "Status", json!([{"StatusCode": 1}])),
+        (("BrokerHeartbeat", 1), &json!({}), &json!({"IsFenced": false}), "IsFenced", json!(true)),
+        (("Fetch", 12), &follower, &fetch_response(&[]), "Responses", diverged),
+    ] {
+        assert!(is_quiet(api, request, calm, 0), "{name}");
+        assert!(!is_quiet(api, request, &with(calm.clone(), name, news), 0), "{name}");
+    }
+    let acknowledges = |kind| {
+        let partitions = json!([{"AcknowledgementBatches": [{"AcknowledgeTypes": [kind]}]}]);
+        is_quiet(
+            ("ShareAcknowledge", 1),
+            &json!({"Topics": [{"Partitions": partitions}]}),
+            &json!({}),
+            0,
+        )
+    };
+    assert_eq!([1, 2, 3].map(acknowledges), [true, false, false]);
+    assert!(!is_quiet(("AlterPartition", 2), &json!({}), &json!({}), 0));
+}
+
+/// Performs `effect` and those that follow from it, but no task.
+fn carry(app: &mut App, source: &dyn Exchanges, effect: Effect) {
+    let mut effects = VecDeque::from([effect]);
+    while let Some(effect) = effects.pop_front() {
+        let mut replies = Vec::new();
+        perform(source, effect, &|| false, &mut |reply| replies.push(reply));
+        effects.extend(replies.into_iter().map(|reply| app.update(reply)));
+    }
+}
+
+fn listed(app: &mut App, source: &dyn Exchanges) -> (String, Vec<(char, u64)>) {
+    let (first, wanted) = app.wanted_rows();
+    app.update(Msg::Rows { first, rows: source.rows(&wanted) });
+    let mut buffer = Buffer::empty(Rect::new(0, 0, 120, 12));
+    draw(app, &mut buffer);
+    let lines = buffer
+        .content()
+        .chunks(120)
+        .map(|line| String::from_iter(line.iter().map(|it| it.symbol())));
+    let screen = Vec::from_iter(lines).join("\n");
+    (screen.clone(), rows(&screen))
+}
+
+#[test]
+fn the_selected_row_stays_in_place_when_the_findings_arrive() {
+    let source = source(&format!("{DIRECTORY}/librdkafka-3.9.2-consumer-lag.pcap.zst"));
+    let mut app = App::new(String::new(), 120, 12, false);
+    let keys = "zHHG".chars().map(|key| Msg::Key(KeyCode::Char(key).into()));
+    for msg in [Msg::Status(source.status())].into_iter().chain(keys) {
+        let effect = app.update(msg);
+        carry(&mut app, &source, effect);
+    }
+    let (_, before) = listed(&mut app, &source);
+    while let Some(task) = app.next_task() {
+        let mut outputs = Vec::new();
+        task.perform(&source, &|| false, &mut |output| outputs.push(output));
+        for output in outputs {
+            let effect = app.apply_output(output);
+            carry(&mut app, &source, effect);
+        }
+    }
+    let (screen, after) = listed(&mut app, &source);
+    let selected = before.last().unwrap();
+    assert_eq!(after.get(before.len() - 1), Some(selected), "{screen}");
+    assert!(screen.contains(&format!("exchange {},", selected.1)), "{screen}");
+    assert!(
+        after.iter().any(|row| row.0 == '!' && before.iter().all(|old| old.1 != row.1)),
+        "{screen}"
+    );
+}
