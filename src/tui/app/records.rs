@@ -25,7 +25,7 @@ impl App {
             .next_task(self.pager_area(), self.panes.secrecy())
             .or_else(|| self.list.request_info().map(Task::info))
             .or_else(|| self.traffic.request(self.is_indexing()).map(Task::traffic))
-            .or_else(|| self.traffic.request_names().map(Task::names))
+            .or_else(|| self.traffic.request_names(self.is_indexing()).map(Task::names))
             .or_else(|| self.next_table_task())
     }
 

@@ -11,6 +11,9 @@ use crate::tui::source::traffic::{Traffic, TrafficScan};
 /// Minimum time between two scans of a growing index.
 const PAUSE: Duration = Duration::from_millis(200);
 
+/// While the index grows, the pause after shortening the names is this many times as long as that took.
+const PAUSE_FACTOR: u32 = 4;
+
 /// The latest totals, and the scan that refreshes them.
 #[derive(Debug)]
 pub(crate) struct TrafficCounter {
@@ -23,7 +26,10 @@ pub(crate) struct TrafficCounter {
     names: Names,
     /// The names that have no short forms yet, with all others.
     new_names: Option<NameSets>,
-    is_shortening: bool,
+    /// When the task that shortens names was requested, while it runs.
+    shortening_since: Option<Instant>,
+    /// The earliest time for the next such task while the index grows.
+    next_shortening: Instant,
 }
 
 impl Default for TrafficCounter {
@@ -35,7 +41,8 @@ impl Default for TrafficCounter {
             last_finished: None,
             names: Names::default(),
             new_names: None,
-            is_shortening: false,
+            shortening_since: None,
+            next_shortening: Instant::now(),
         }
     }
 }
@@ -71,15 +78,20 @@ impl TrafficCounter {
     }
 
     /// The names to shorten, if some are new and no task is doing that.
-    pub(crate) fn request_names(&mut self) -> Option<NameSets> {
-        let names = self.new_names.take_if(|_| !self.is_shortening)?;
-        self.is_shortening = true;
+    pub(crate) fn request_names(&mut self, is_indexing: bool) -> Option<NameSets> {
+        let now = Instant::now();
+        let is_due =
+            self.shortening_since.is_none() && (!is_indexing || now >= self.next_shortening);
+        let names = self.new_names.take_if(|_| is_due)?;
+        self.shortening_since = Some(now);
         Some(names)
     }
 
     pub(crate) fn set_names(&mut self, names: Names) {
         let old = std::mem::replace(&mut self.names, names);
-        self.is_shortening = false;
+        if let Some(start) = self.shortening_since.take() {
+            self.next_shortening = Instant::now() + start.elapsed() * PAUSE_FACTOR;
+        }
         // Freeing the labels of many names would hold up the next key.
         drop(thread::Builder::new().spawn(move || drop(old)));
     }

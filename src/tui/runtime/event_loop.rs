@@ -30,10 +30,11 @@ use crate::tui::{
 };
 
 /// How long to wait for input before checking the index again.
-const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(100);
+const IDLE_POLL_INTERVAL: Duration = Duration::from_micros(100_050);
 
-/// How long to wait for input while a background result is expected.
-const BUSY_POLL_INTERVAL: Duration = Duration::from_millis(4);
+/// How long to wait for input while a background result is expected. crossterm sleeps for whole
+/// milliseconds of the time that is left, and spins for the rest: with 4 ms, for a quarter of it.
+const BUSY_POLL_INTERVAL: Duration = Duration::from_micros(4_050);
 
 /// How long the event loop has to react to a signal before the watchdog exits the process.
 const SIGNAL_GRACE_PERIOD: Duration = Duration::from_millis(300);
