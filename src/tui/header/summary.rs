@@ -39,6 +39,9 @@ const KEY_WIDTH: usize = 4;
 /// The worst finding is dropped rather than truncated to fewer cells than this.
 const MIN_WORST_WIDTH: usize = 10;
 
+/// In fewer cells, a headline has no whole word beside its name.
+const MIN_HEADLINE_WIDTH: usize = 20;
+
 /// The worst finding gives way to the sparkline only if it keeps this many cells.
 const AMPLE_WORST_WIDTH: usize = 80;
 
@@ -263,7 +266,7 @@ impl Summary<'_> {
         let kind = cut_to_width(worst.kind, width);
         let rest = width.saturating_sub(kind.width());
         let mut item = Item::text(kind, ui.theme.severity(worst.severity));
-        if rest >= MIN_WORST_WIDTH.min(worst.headline.width() + 1) {
+        if rest >= MIN_HEADLINE_WIDTH.min(worst.headline.width() + 1) {
             let headline = format!(" {}", ui.names.fit(&worst.headline, rest.saturating_sub(1)));
             item.spans.push((headline, Style::new()));
         }

@@ -454,11 +454,8 @@ mod tests {
         let mut reader = PartitionReader::new(&session, rules);
         request(Catalogue::current(), Framing::Sized, frame, &mut reader);
         let text = |row: &PartitionRow| {
-            format!(
-                "{}:{}",
-                format!("{}-{}", reader.topic(row.partition), row.partition.index),
-                row.n_records
-            )
+            let topic = reader.topic(row.partition);
+            format!("{topic}-{}:{}", row.partition.index, row.n_records)
         };
         reader.body.rows.iter().map(text).collect()
     }
