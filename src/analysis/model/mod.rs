@@ -30,8 +30,8 @@ pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_positio
 pub(crate) use json::{FieldJson, body_value, data_children, embedded_values};
 pub(crate) use json_item::ItemLine;
 pub(crate) use node_text::{
-    MAX_WHOLE_STRING_BYTES, fault_note, full_meaning, is_quoted, length_note_of, scalar_text,
-    value_label,
+    MAX_WHOLE_STRING_BYTES, fault_note, full_meaning, is_quoted, length_note_of, named_value,
+    scalar_text, value_label,
 };
 pub use node_text::{NodeText, Truncation, Wording, node_text, range};
 pub(crate) use record::{RecordField, RecordRow, RecordType, RecordValue};

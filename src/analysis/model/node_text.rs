@@ -97,6 +97,22 @@ pub fn node_text(
     })
 }
 
+/// A field's name and value, without how its length is encoded. A topic id gives way to its name.
+pub(crate) fn named_value(tree: &Tree, id: NodeId, truncation: Truncation) -> Option<String> {
+    let quoted = |text| string(text, Prefix::None, truncation);
+    let value = tree.value(id).filter(|_| !tree.is_hidden(id));
+    if let (Role::TopicId, Some(Value::Uuid(topic_id))) = (tree.node(id)?.role, value)
+        && let Some(name) = tree.cluster().topic(topic_id)
+    {
+        return Some(format!("topic {}", quoted(name.as_bytes())));
+    }
+    let text = match value {
+        Some(Value::String(text, _)) => quoted(text),
+        _ => value_text(tree, id, Wording::Counted, truncation)?,
+    };
+    Some(format!("{} {text}", tree.name(id)))
+}
+
 fn value_text(tree: &Tree, id: NodeId, wording: Wording, truncation: Truncation) -> Option<String> {
     if let Some(label) = value_label(tree, id) {
         return Some(label.to_owned());

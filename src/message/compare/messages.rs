@@ -1,10 +1,12 @@
 //! Compares the field values of two messages.
 //!
-//! Fields are paired by name. Array elements are paired by the topic, partition, group or broker
-//! that they identify, and those that remain by their order. Sizes and counts are derived from other
-//! fields and not compared.
+//! Fields are paired by name. Array elements are paired by their key, and those without one by their
+//! order. Sizes and counts are derived from other fields and not compared.
 
-use super::align::{Side, align, pair_leftovers};
+use super::{
+    align::{Side, align, pair_leftovers},
+    keys::{is_topic_id, key_fields},
+};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Role, Shape, Value};
 
@@ -41,8 +43,8 @@ enum SideNode {
 #[derive(PartialEq, Eq, Hash)]
 enum Key {
     Field(&'static str),
-    /// An array element, by its identifying value.
-    Identity(Vec<u8>),
+    /// An array element, by the values of its key.
+    Identity(Vec<Vec<u8>>),
     Position(u32),
 }
 
@@ -55,11 +57,16 @@ impl Comparison<'_> {
             SideNode::From(id) => key(self.from, id),
             SideNode::To(id) => key(self.to, id),
         };
-        let is_element = |at| match at {
-            SideNode::From(id) => has_index(self.from, id),
-            SideNode::To(id) => has_index(self.to, id),
+        // One version names its topics and another has their ids, so the keys cannot be compared.
+        let are_keys_comparable = has_topic_ids(self.from, from) == has_topic_ids(self.to, to);
+        let pairs_in_order = |tree: &Tree, id| {
+            has_index(tree, id) && (!are_keys_comparable || key_fields(tree, id).is_empty())
         };
-        for side in pair_leftovers(align(&first, &second, by_key), is_element) {
+        let can_pair = |at| match at {
+            SideNode::From(id) => pairs_in_order(self.from, id),
+            SideNode::To(id) => pairs_in_order(self.to, id),
+        };
+        for side in pair_leftovers(align(&first, &second, by_key), can_pair) {
             match side {
                 Side::First(SideNode::From(id)) if carries_data(self.from, id) => {
                     self.list.push(Difference { from: Some(id), to: None })
@@ -153,6 +160,12 @@ fn has_index(tree: &Tree, id: NodeId) -> bool {
     tree.node(id).is_some_and(|node| node.index.is_some())
 }
 
+/// Whether every element of an array is known by a topic id alone.
+fn has_topic_ids(tree: &Tree, array: NodeId) -> bool {
+    let has_id = |element| key_fields(tree, element).into_iter().any(|it| is_topic_id(tree, it));
+    tree.children(array).filter(|&child| has_index(tree, child)).all(has_id)
+}
+
 /// The name of a field or the index of an element.
 fn position(tree: &Tree, id: NodeId) -> Key {
     match tree.node(id).map(|node| (node.index, node.name)) {
@@ -164,31 +177,11 @@ fn position(tree: &Tree, id: NodeId) -> Key {
 
 /// The name of a field or the identity of an element.
 fn key(tree: &Tree, id: NodeId) -> Key {
-    if !has_index(tree, id) {
-        return position(tree, id);
+    if has_index(tree, id) && tree.value(id).is_some() {
+        return Key::Identity(vec![content(tree, id)]);
     }
-    if tree.value(id).is_some() {
-        return Key::Identity(content(tree, id));
-    }
-    let mut identity = Vec::new();
-    for child in tree.children(id) {
-        let role = tree.node(child).map_or(Role::Plain, |node| node.role);
-        let identifies = matches!(
-            role,
-            Role::TopicName
-                | Role::TopicId
-                | Role::Partition
-                | Role::GroupId
-                | Role::TransactionalId
-                | Role::BrokerId
-                | Role::ApiKey
-        );
-        if identifies && tree.value(child).is_some() {
-            identity.extend(content(tree, child));
-            break;
-        }
-    }
-    if identity.is_empty() { position(tree, id) } else { Key::Identity(identity) }
+    let values = Vec::from_iter(key_fields(tree, id).into_iter().map(|it| content(tree, it)));
+    if values.is_empty() { position(tree, id) } else { Key::Identity(values) }
 }
 
 /// The bytes of a value without its length prefix.
@@ -274,11 +267,8 @@ mod tests {
     }
 
     #[test]
-    fn a_renamed_element_is_paired_by_position() {
-        let path = |text: &str| Some(text.to_owned());
-        assert_eq!(
-            differing_paths(&[(0, 5)], &[(3, 5)]),
-            [(path("Partitions[0].Index"), path("Partitions[0].Index"))]
-        );
+    fn an_element_with_another_key_is_another_element() {
+        let path = Some("Partitions[0]".to_owned());
+        assert_eq!(differing_paths(&[(0, 5)], &[(3, 5)]), [(None, path.clone()), (path, None)]);
     }
 }

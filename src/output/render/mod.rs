@@ -46,7 +46,8 @@ pub(crate) use report::{
     offsets_table, topic_clients_table, waits_table,
 };
 pub(crate) use report::{
-    DifferenceText, TimelineStyle, coverage_json, coverage_lines, groups_text, wording,
+    DifferenceText, TimelineStyle, coverage_json, coverage_lines, enclosing_keys, groups_text,
+    wording,
 };
 pub use report::{
     Glyphs, LineWidth, RowLimit, StatsLine, changes_text, differences_text, encoding_changes,

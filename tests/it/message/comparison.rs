@@ -7,47 +7,93 @@ use kafscope::{
     schema::{ApiKey, Catalogue, Direction},
     tree::{Builder, Tree},
 };
-use serde_json::json;
+use serde_json::{Value as Json, json};
 
 use crate::support::{program::kafscope, random::Random};
 
-fn create_topics(names: &[usize]) -> Tree {
-    let (catalogue, api) = (Catalogue::current(), ApiKey::parse("CreateTopics").unwrap());
-    let topics: Vec<_> = names.iter().map(|name| json!({"Name": name.to_string()})).collect();
-    let plan = catalogue.api_plan(api, Direction::Request, 7).unwrap();
-    let body = body(plan, &json!({"Topics": topics})).unwrap();
-    let frame = request_frame(catalogue, api, 7, 1, None, &body);
+fn tree(api: &str, version: i16, fields: &Json) -> Tree {
+    let (catalogue, api) = (Catalogue::current(), ApiKey::parse(api).unwrap());
+    let plan = catalogue.api_plan(api, Direction::Request, version).unwrap();
+    let frame = request_frame(catalogue, api, version, 1, None, &body(plan, fields).unwrap());
     Builder::build(frame, |bytes, sink| request(catalogue, Framing::Sized, bytes, sink)).0
 }
 
+/// The path of each difference, after `~`, `-` or `+`, sorted.
+fn changes(from: &Tree, to: &Tree) -> Vec<String> {
+    let lines = differences(from, to).into_iter().map(|it| match (it.from, it.to) {
+        (Some(id), Some(_)) => format!("~{}", from.path(id)),
+        (Some(id), None) => format!("-{}", from.path(id)),
+        (None, id) => format!("+{}", to.path(id.unwrap())),
+    });
+    let mut lines = Vec::from_iter(lines);
+    lines.sort();
+    lines
+}
+
 #[test]
-fn elements_are_paired_by_name_and_the_rest_in_order() {
+fn an_element_with_a_key_is_never_changed_into_another() {
+    // The API, its version, the array, and the element with the n-th key.
+    type Array = (&'static str, i16, &'static str, fn(usize) -> Json);
+    let arrays: [Array; 6] = [
+        ("CreateTopics", 7, "Topics", |n| json!({"Name": "t".repeat(n)})),
+        ("Metadata", 12, "Topics", |n| json!({"Name": n.to_string()})),
+        ("DescribeGroups", 5, "Groups", |n| json!(n.to_string())),
+        ("LeaveGroup", 5, "Members", |n| json!({"MemberId": n.to_string()})),
+        ("UpdateFeatures", 1, "FeatureUpdates", |n| json!({"Feature": n.to_string()})),
+        (
+            "DescribeConfigs",
+            4,
+            "Resources",
+            |n| json!({"ResourceType": 2 + n % 2 * 2, "ResourceName": (n / 2).to_string()}),
+        ),
+    ];
     let mut random = Random(11);
-    for _ in 0..300 {
+    for (api, version, array, element) in arrays.into_iter().cycle().take(600) {
         let [first, second] = [(); 2].map(|()| {
             let mut unused: Vec<usize> = (0..8).collect();
             let len = random.below(6);
             (0..len).map(|_| unused.swap_remove(random.below(unused.len()))).collect::<Vec<_>>()
         });
-        let leftovers = |own: &[usize], other: &[usize]| -> Vec<String> {
+        let mut expected = Vec::new();
+        for (mark, own, other) in [('+', &second, &first), ('-', &first, &second)] {
             let indexes = (0..own.len()).filter(|&idx| !other.contains(&own[idx]));
-            indexes.map(|idx| format!("Topics[{idx}].Name")).collect()
-        };
-        let expected = leftovers(&first, &second).into_iter().zip(leftovers(&second, &first));
-        let (from, to) = (create_topics(&first), create_topics(&second));
-        let found = differences(&from, &to);
-        let pairs =
-            found.iter().filter_map(|pair| Some((from.path(pair.from?), to.path(pair.to?))));
-        let pairs: Vec<_> = pairs.collect();
-        assert_eq!(pairs, expected.collect::<Vec<_>>(), "{first:?} {second:?}");
-        assert_eq!(found.len() - pairs.len(), first.len().abs_diff(second.len()));
+            expected.extend(indexes.map(|idx| format!("{mark}{array}[{idx}]")));
+        }
+        let [from, to] = [&first, &second].map(|keys| {
+            tree(api, version, &json!({array: Vec::from_iter(keys.iter().copied().map(element))}))
+        });
+        assert_eq!(changes(&from, &to), expected, "{api} {first:?} {second:?}");
     }
 }
 
 #[test]
-fn a_refused_topic_is_compared_with_an_accepted_one() {
-    let shown = kafscope(&["diff", "samples/cluster.pcap.zst", "4", "6"], "").stdout;
-    for difference in ["Topics[0].ReplicationFactor  2 -> 3", "Topics[0].ErrorCode  0 -> 38"] {
-        assert!(shown.contains(difference), "{shown}");
+fn elements_without_comparable_keys_are_paired_in_order() {
+    let [from, to] =
+        ["Empty", "Stable"].map(|it| tree("ListGroups", 4, &json!({"StatesFilter": [it]})));
+    assert_eq!(changes(&from, &to), ["~StatesFilter[0]"]);
+
+    let id = "b43323b2-5ac4-461a-ad5e-d8b02f45dece";
+    let fetch = |version, key: &str, value: &str, offset: i64| {
+        let topic = json!({key: value, "Partitions": [{"FetchOffset": offset}]});
+        tree("Fetch", version, &json!({"Topics": [topic]}))
+    };
+    let found = changes(&fetch(12, "Topic", "orders", 5), &fetch(13, "TopicId", id, 6));
+    assert!(found.contains(&"~Topics[0].Partitions[0].FetchOffset".to_owned()), "{found:?}");
+}
+
+#[test]
+fn a_line_names_the_keys_around_its_field() {
+    let diff = |args: &[&str]| {
+        kafscope(&[&["diff", "samples/cluster.pcap.zst", "--wide"], args].concat(), "").stdout
+    };
+    let shown = diff(&["4", "6"]);
+    for line in [r#"- Topics[0]  Name "orders"  ["#, r#"+ Topics[0]  Name "refunds"  ["#] {
+        assert!(shown.contains(line), "{shown}");
     }
+    assert!(!shown.contains("~ Topics"), "{shown}");
+    let key = r#"topic "orders", Index 1"#;
+    let shown = diff(&["18", "43"]);
+    assert!(shown.contains(&format!("  for {key}  [")), "{shown}");
+    let shown = diff(&["18", "43", "--json"]);
+    assert!(shown.contains(&format!(r#""key":{}"#, json!(key))), "{shown}");
 }

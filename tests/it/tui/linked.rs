@@ -157,11 +157,11 @@ fn error_names_are_whole_before_times_have_microseconds() {
 #[test]
 fn a_wide_comparison_moves_both_trees_and_follows_the_cursor() {
     let mut tui = cluster(200, 50);
-    tui.run("diff 18 20").find("12 differences");
-    assert!(tui.line("exchange 18: ").contains("exchange 20: "));
+    tui.run("diff 18 43").find("13 differences");
+    assert!(tui.line("exchange 18: ").contains("exchange 43: "));
     tui.session.enter("/", "value.item");
     assert!(tui.line("= \"webcam\"").contains("≠-- item"));
-    tui.press("<tab>").run("path records_count").find("row 7 of 12");
+    tui.press("<tab>").run("path records_count").find("row 8 of 13");
     tui.run("diff 18 99").find("there is no exchange 99");
 }
 

@@ -22,7 +22,7 @@ use crate::cli::{
 };
 use crate::message::compare::differences;
 use crate::message::tree::{NodeId, Secrecy, Tree};
-use crate::output::render::{ExchangeRow, differences_text, reflowed};
+use crate::output::render::{ExchangeRow, differences_text, enclosing_keys, reflowed};
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::source::session::{Exchange, Session};
 use crate::text::paste::{ItemKind, PasteOptions, flags::DecodeFlags};
@@ -183,6 +183,7 @@ fn compare(
             "type": "difference",
             "messages": [from.name, to.name],
             "path": path,
+            "key": enclosing_keys([&from.tree, &to.tree], &difference, Truncation::Wide),
             "from": side(&from.tree, difference.from),
             "to": side(&to.tree, difference.to),
         }))?;

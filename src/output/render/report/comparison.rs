@@ -2,8 +2,10 @@
 
 use std::fmt::{self, Write};
 
-use crate::analysis::model::{NodeText, Truncation, Wording, node_text};
-use crate::message::compare::{Change, Difference, Encoding, FieldLocation, LocationPair};
+use crate::analysis::model::{NodeText, Truncation, Wording, named_value, node_text};
+use crate::message::compare::{
+    Change, Difference, Encoding, FieldLocation, LocationPair, key_fields,
+};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::text::{Palette, cut_to_width, wrap};
 use crate::protocol::event::Section;
@@ -192,7 +194,7 @@ pub fn differences_text(
     palette: Palette,
 ) -> fmt::Result {
     for difference in list {
-        let DifferenceText { path, was, is, range } =
+        let DifferenceText { path, key, was, is, range } =
             DifferenceText::new([from, to], difference, truncation);
         let (mark, text) = match (was, is) {
             (Some(was), Some(is)) => ('~', format!("{was} -> {is}")),
@@ -201,7 +203,8 @@ pub fn differences_text(
             (None, None) => continue,
         };
         let (style, dim) = (mark_style(mark, palette), palette.dim());
-        writeln!(out, "{style}{mark} {path}{style:#}  {text}  {dim}{range}{dim:#}")?;
+        let key = key.map(|key| format!("  for {key}")).unwrap_or_default();
+        writeln!(out, "{style}{mark} {path}{style:#}  {text}{key}  {dim}{range}{dim:#}")?;
     }
     Ok(())
 }
@@ -209,6 +212,8 @@ pub fn differences_text(
 /// The display text of a [`Difference`].
 pub(crate) struct DifferenceText {
     pub path: String,
+    /// The keys of the array elements that contain the field.
+    pub key: Option<String>,
     /// The value in the first message; `None` if that lacks the field.
     pub was: Option<String>,
     pub is: Option<String>,
@@ -232,20 +237,42 @@ impl DifferenceText {
             (None, None) => Default::default(),
         };
         let [was, is] = [was, is].map(|it| it.map(|(_, text)| value(text.value)));
-        DifferenceText { path, was, is, range }
+        let key = enclosing_keys([from, to], difference, truncation);
+        DifferenceText { path, key, was, is, range }
     }
+}
+
+/// The keys of the array elements around a difference, from the outermost.
+pub(crate) fn enclosing_keys(
+    [from, to]: [&Tree; 2],
+    difference: &Difference,
+    truncation: Truncation,
+) -> Option<String> {
+    let (tree, id) = difference.from.map(|id| (from, id)).or(difference.to.map(|id| (to, id)))?;
+    let elements = Vec::from_iter(tree.ancestors(id));
+    let fields = elements.into_iter().rev().flat_map(|element| key_fields(tree, element));
+    named_values(tree, fields, truncation)
+}
+
+fn named_values(
+    tree: &Tree,
+    fields: impl IntoIterator<Item = NodeId>,
+    truncation: Truncation,
+) -> Option<String> {
+    let texts =
+        Vec::from_iter(fields.into_iter().filter_map(|it| named_value(tree, it, truncation)));
+    (!texts.is_empty()).then(|| texts.join(", "))
 }
 
 /// The path and display text of a node.
 fn described(tree: &Tree, id: NodeId, truncation: Truncation) -> Option<(String, NodeText)> {
     let mut described = node_text(tree, id, Wording::Counted, truncation)?;
     if tree.node(id)?.index.is_some() && tree.value(id).is_none() {
-        // Identify an array element by its first value.
+        // An array element is identified by its key, or else by its first value.
         let first = tree.children(id).find(|&child| tree.value(child).is_some());
-        let first = first.and_then(|child| node_text(tree, child, Wording::Counted, truncation));
-        if let Some(first) = first {
-            described.value = Some(format!("{} {}", first.name, first.value.unwrap_or_default()));
-        }
+        described.value = named_values(tree, key_fields(tree, id), truncation)
+            .or_else(|| named_values(tree, first, truncation))
+            .or(described.value);
     }
     let path = match tree.path(id) {
         path if path.is_empty() => described.name.clone(),

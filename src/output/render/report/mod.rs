@@ -6,7 +6,7 @@ mod findings;
 mod incidents;
 pub(crate) mod stats;
 
-pub(crate) use comparison::DifferenceText;
+pub(crate) use comparison::{DifferenceText, enclosing_keys};
 pub use comparison::{
     changes_text, differences_text, encoding_changes, encoding_text, facts_text, side_by_side_text,
 };

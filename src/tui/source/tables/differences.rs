@@ -25,9 +25,11 @@ pub(crate) fn differences_table(
         let values = [was, is].map(|value| value.as_deref().unwrap_or("absent"));
         let [first, second] = values.map(Text::value);
         let (parent, name) = it.path.rsplit_once('.').unwrap_or(("", &it.path));
+        let key = it.key.as_deref().unwrap_or_default();
+        let cells = [name.into(), first, second, key.into(), parent.into(), (&it.range).into()];
         TableRow {
-            cells: [name.into(), first, second, parent.into(), (&it.range).into()].map(text).into(),
-            details: details([("", it.path.clone()), ("", values.join(" -> "))]),
+            cells: cells.map(text).into(),
+            details: details([("", it.path.as_str()), ("", &values.join(" -> ")), ("for", key)]),
             id: it.path.clone(),
             ..TableRow::default()
         }
@@ -38,8 +40,9 @@ pub(crate) fn differences_table(
             text_column("field", 20, 0),
             text_column("first", 12, 0),
             text_column("second", 12, 0),
-            text_column("in", 24, 2),
-            text_column("location", 12, 1),
+            text_column("for", 24, 1),
+            text_column("in", 24, 3),
+            text_column("location", 12, 2),
         ],
         rows: rows.collect(),
         note: (differences.len() > MAX_DIFFERENCES)
