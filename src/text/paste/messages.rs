@@ -429,7 +429,8 @@ fn add_verdict(
 }
 
 /// Whether `item` is valid in a layout that its header or its request names, so that no other
-/// type could outscore it. The zeros that name Produce are not enough without a size prefix.
+/// type could outscore it. Produce also needs a size prefix: its API key is 0, and many other bytes
+/// start with zeros.
 fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
     let is_named = match frame.known {
         Identification::Paired => true,

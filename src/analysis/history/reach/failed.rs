@@ -76,44 +76,29 @@ pub(super) fn find<'a>(
     misses
 }
 
+/// The Metadata response that sent a host to an address.
+struct Advertisement<'s> {
+    snapshot: &'s MetadataSnapshot,
+    /// Its brokers that may be at the address.
+    listeners: Vec<&'s Listener>,
+    /// When the host was last given the address before its attempts.
+    since: i64,
+}
+
 impl<'a> Attempts<'_, 'a> {
     /// `snapshots` are the Metadata responses to the host.
     fn into_miss(mut self, snapshots: &[&MetadataSnapshot]) -> Option<Miss<'a>> {
-        let server = self.server;
-        let first_attempt = self.failed.first()?.tcp.start;
-        let names_server = |snapshot: &&MetadataSnapshot| !snapshot.listeners_at(server).is_empty();
-        let first = snapshots.iter().copied().find(names_server)?;
-        self.failed.retain(|connection| connection.tcp.start >= first.time);
-        let start = self.failed.first()?.tcp.start;
-        let earlier = snapshots.iter().copied().take_while(|snapshot| snapshot.time <= start);
-        let mut snapshot = earlier.filter(names_server).last()?;
-        let mut listeners = snapshot.listeners_at(server);
-        let mut since = snapshot.time;
-        if let Some(node) = self.history.topology.broker_at(server, start) {
-            // The broker may have been missing from the last response.
-            snapshot = snapshots.iter().copied().rfind(|snapshot| {
-                snapshot.time <= start
-                    && snapshot.listeners_at(server).iter().any(|listener| listener.node == node)
-            })?;
-            listeners = snapshot.listener(node).into_iter().collect();
-            since = snapshot.time;
-        } else if self.was_reached {
-            // The address may belong to a broker that returns to Metadata during the attempts.
-            let end = self.failed.last()?.tcp.start;
-            let mut later = snapshots.iter().filter(|later| (start..=end).contains(&later.time));
-            if let Some(fuller) =
-                later.find(|later| later.listeners_at(server).len() > listeners.len())
-            {
-                snapshot = fuller;
-                listeners = snapshot.listeners_at(server);
-            }
-        }
+        // Only the attempts after the host was given the address are due to Metadata.
+        let first_listing = snapshots.iter().find(|snapshot| self.is_listed_in(snapshot))?.time;
+        let was_tried_before = self.failed.first()?.tcp.start < first_listing;
+        self.failed.retain(|connection| connection.tcp.start >= first_listing);
+        let Advertisement { snapshot, mut listeners, since } = self.advertisement(snapshots)?;
         if listeners.iter().any(|listener| listener.address.is_none()) {
-            listeners = self.unreached(listeners, start)?;
+            listeners = self.unreached(listeners, self.failed.first()?.tcp.start)?;
             // An address that the host tried before it had Metadata is a bootstrap address, and
             // need not belong to any advertised host name. This does not apply to a client that
             // had Metadata before the capture began.
-            if first_attempt < first.time
+            if was_tried_before
                 && !self.was_reached
                 && !self.has_running_client(snapshot, &listeners)
             {
@@ -127,6 +112,37 @@ impl<'a> Attempts<'_, 'a> {
             listing: snapshot.exchange,
             kind: MissKind::Failed { elsewhere: self.elsewhere(&listeners), attempts: self.failed },
             listeners: listeners.into_iter().cloned().collect(),
+        })
+    }
+
+    fn is_listed_in(&self, snapshot: &MetadataSnapshot) -> bool {
+        !snapshot.listeners_at(self.server).is_empty()
+    }
+
+    /// The response among `snapshots` that the attempts followed.
+    fn advertisement<'s>(&self, snapshots: &[&'s MetadataSnapshot]) -> Option<Advertisement<'s>> {
+        let server = self.server;
+        let (start, end) = (self.failed.first()?.tcp.start, self.failed.last()?.tcp.start);
+        let earlier = snapshots.iter().copied().take_while(|snapshot| snapshot.time <= start);
+        let latest = earlier.filter(|snapshot| self.is_listed_in(snapshot)).last()?;
+        if let Some(node) = self.history.topology.broker_at(server, start) {
+            // The broker may have been missing from the latest response.
+            let snapshot = snapshots.iter().copied().rfind(|snapshot| {
+                snapshot.time <= start
+                    && snapshot.listeners_at(server).iter().any(|listener| listener.node == node)
+            })?;
+            let listeners = snapshot.listener(node).into_iter().collect();
+            return Some(Advertisement { snapshot, listeners, since: snapshot.time });
+        }
+        // The address may belong to a broker that returns to Metadata during the attempts.
+        let n_listeners = latest.listeners_at(server).len();
+        let mut during = snapshots.iter().copied().filter(|it| (start..=end).contains(&it.time));
+        let fuller = during.find(|later| later.listeners_at(server).len() > n_listeners);
+        let snapshot = fuller.filter(|_| self.was_reached).unwrap_or(latest);
+        Some(Advertisement {
+            snapshot,
+            listeners: snapshot.listeners_at(server),
+            since: latest.time,
         })
     }
 

@@ -50,17 +50,8 @@ pub(crate) fn find_verbatim(raw: &Scan, found: &mut Findings) {
     let code = &raw.code;
     let (mut parts, mut completed, mut comments) = (Vec::new(), Vec::new(), Vec::new());
     for value in with_spaces(code) {
-        let Some((first, last)) = value.first().zip(value.last()) else { return };
-        if b"'\"`".contains(&byte(code, first.start.saturating_sub(1))) {
-            return;
-        }
-        let mut part = RawPart::default();
-        let mut append = |range| unescape::append(raw, range, EscapeRules::Common, &mut part);
-        if value.iter().any(|range| append(range.clone()).is_err()) {
-            return;
-        }
-        mark_ellipsis(code, last, &mut part);
-        let (longer, comment) = with_following_words(raw, last.end, &part).unzip();
+        let Some((part, end)) = verbatim_part(raw, &value) else { return };
+        let (longer, comment) = with_following_words(raw, end, &part).unzip();
         completed.push(longer.unwrap_or_else(|| part.clone()));
         comments.extend(comment.filter(|it| !slice(code, it.clone()).trim_ascii().is_empty()));
         parts.push(part);
@@ -83,7 +74,9 @@ pub(crate) fn find_verbatim(raw: &Scan, found: &mut Findings) {
         comments,
         ..verbatim.clone()
     };
-    if has_escaped_text && !are_frames && completed.len() == verbatim.len() {
+    // A program that escapes letters leaves nothing verbatim, so only a frame can show otherwise.
+    let has_frame = are_frames || completed.len() != verbatim.len();
+    if has_escaped_text && !has_frame {
         return;
     }
     for candidate in [verbatim, completed] {
@@ -91,6 +84,21 @@ pub(crate) fn find_verbatim(raw: &Scan, found: &mut Findings) {
             found.add(candidate);
         }
     }
+}
+
+/// The bytes of a value if every character in it is data, and where its text ends. `None` if the
+/// value is in quotes, or has an invalid escape.
+fn verbatim_part(raw: &Scan, value: &[Range<usize>]) -> Option<(RawPart, usize)> {
+    let (first, last) = value.first().zip(value.last())?;
+    if b"'\"`".contains(&byte(&raw.code, first.start.saturating_sub(1))) {
+        return None;
+    }
+    let mut part = RawPart::default();
+    for range in value {
+        unescape::append(raw, range.clone(), EscapeRules::Common, &mut part).ok()?;
+    }
+    mark_ellipsis(&raw.code, last, &mut part);
+    Some((part, last.end))
 }
 
 /// Ends `part` with a gap, if its `last` word ends in an ellipsis or one follows.

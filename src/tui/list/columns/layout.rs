@@ -175,30 +175,50 @@ fn beside_info(
     let needed: usize = essential.map(|it| it.min + GAP).sum();
     let is_narrow = needed > available + GAP;
     let gap = GAP - usize::from(is_narrow);
-    let roomy = Vec::from_iter(widths.iter().enumerate().map(|(idx, &it)| {
-        let wanted = if idx == info_idx { AMPLE_INFO_WIDTH } else { SHORT_CELL_WIDTH };
-        ColumnWidth { preferred: it.full.min(it.preferred.max(wanted)), ..it }
-    }));
-    // The columns of the highest rank repeat `info` or are empty, so they need more room to stay.
-    let [if_usual, if_roomy] = [widths, &roomy].map(|it| fit_columns(it, gap, available));
-    let kept = Vec::from_iter((0..widths.len()).filter(|&idx| {
-        let is_dispensable = widths.get(idx).is_some_and(|it| it.hide_rank == u8::MAX);
-        let shown = if is_dispensable { &if_roomy } else { &if_usual };
-        shown.iter().any(|&(other, _)| other == idx)
-    }));
+    let roomy = roomy_widths(widths, info_idx);
+    let kept = kept_columns(widths, &roomy, gap, available);
+
+    // `info` prefers what the other columns leave when their short cells are whole.
     let others = kept.iter().filter(|&&idx| idx != info_idx).filter_map(|&idx| roomy.get(idx));
     let spare = available.saturating_sub(others.map(|it| it.preferred + gap).sum());
-    let unhidable = kept.iter().filter_map(|&idx| {
+    let wanted = kept.iter().filter_map(|&idx| {
         let it = *widths.get(idx)?;
-        let preferred = match idx == info_idx {
-            true => spare.clamp(it.preferred, AMPLE_INFO_WIDTH),
-            false if is_narrow => it.min,
-            false => it.preferred,
+        let preferred = if idx == info_idx {
+            spare.clamp(it.preferred, AMPLE_INFO_WIDTH)
+        } else if is_narrow {
+            it.min
+        } else {
+            it.preferred
         };
         Some(ColumnWidth { preferred, hide_rank: 0, ..it })
     });
-    let fitted = fit_columns(&Vec::from_iter(unhidable), gap, available);
+    let fitted = fit_columns(&Vec::from_iter(wanted), gap, available);
     (kept.into_iter().zip(fitted).map(|(idx, (_, width))| (idx, width)).collect(), gap)
+}
+
+/// The widths at which `info` is ample and every short cell is whole.
+fn roomy_widths(widths: &[ColumnWidth], info_idx: usize) -> Vec<ColumnWidth> {
+    let roomy = widths.iter().enumerate().map(|(idx, &it)| {
+        let wanted = if idx == info_idx { AMPLE_INFO_WIDTH } else { SHORT_CELL_WIDTH };
+        ColumnWidth { preferred: it.full.min(it.preferred.max(wanted)), ..it }
+    });
+    roomy.collect()
+}
+
+/// The indexes of the columns that fit. One that repeats `info` or is empty stays only if it also
+/// fits at the `roomy` widths.
+fn kept_columns(
+    widths: &[ColumnWidth],
+    roomy: &[ColumnWidth],
+    gap: usize,
+    available: usize,
+) -> Vec<usize> {
+    let [if_usual, if_roomy] = [widths, roomy].map(|it| fit_columns(it, gap, available));
+    let kept = widths.iter().enumerate().filter(|&(idx, width)| {
+        let shown = if width.hide_rank == u8::MAX { &if_roomy } else { &if_usual };
+        shown.iter().any(|&(other, _)| other == idx)
+    });
+    kept.map(|(idx, _)| idx).collect()
 }
 
 /// The first column, then as many as fit of those after the next `skipped`.

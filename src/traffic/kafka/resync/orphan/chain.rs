@@ -381,51 +381,52 @@ fn are_responses(
     is_broker_tail: bool,
     is_final: bool,
 ) -> bool {
-    let from_beginning = context == ChainContext::StreamStart;
-    let all_fit = tally.n_invalid() == 0;
-    let is_entire_stream =
-        is_final && (from_beginning && tally.n_distinctive > 0 || tally.n_conclusive > 0);
     let (n_frames, n_distinctive) = (tally.n_frames, tally.n_distinctive);
-    match n_frames {
-        0 => false,
-        // A consumer polling for records.
-        _ if tally.n_idle >= MAX_CHAIN_LEN
-            && all_fit
-            && tally.n_repeated_ids == 0
-            && !tally.has_id_jump =>
-        {
-            true
-        }
-        // The peer may be the broker, unless this side is known to be one.
-        _ if context == ChainContext::PeerUnrecognised
-            && !(is_broker_tail && n_distinctive > 0) =>
-        {
-            n_frames >= 4
-                && n_distinctive >= 2
-                && all_fit
-                && !tally.has_id_jump
-                && tally.n_repeated_ids == 0
-        }
-        _ if tally.may_be_requests() && !is_broker_tail => false,
-        // Constant ids are rare and zeros are common, so they need a conclusive frame.
-        2 | 3
-            if tally.n_repeated_ids > 0
-                && all_fit
-                && n_distinctive > 1
-                && tally.n_conclusive > 0 =>
-        {
-            true
-        }
-        _ if tally.n_repeated_ids > 0 && (n_frames < 4 || !all_fit || n_distinctive == 0) => false,
-        _ if tally.has_id_jump => all_fit && n_distinctive >= if is_broker_tail { 2 } else { 4 },
-        // One frame is enough from a known broker.
-        _ if is_broker_tail => all_fit,
-        // The only frame of the stream.
-        1 => is_entire_stream && all_fit,
+    let all_fit = tally.n_invalid() == 0;
+    let is_regular = all_fit && tally.n_repeated_ids == 0 && !tally.has_id_jump;
+    if n_frames == 0 {
+        return false;
+    }
+    // A consumer polling for records.
+    if is_regular && tally.n_idle >= MAX_CHAIN_LEN {
+        return true;
+    }
+    // The peer may be the broker, unless this side is known to be one.
+    if context == ChainContext::PeerUnrecognised && !(is_broker_tail && n_distinctive > 0) {
+        return is_regular && n_frames >= 4 && n_distinctive >= 2;
+    }
+    if tally.may_be_requests() && !is_broker_tail {
+        return false;
+    }
+    // Constant ids are rare and zeros are common, so a short chain of them needs a conclusive frame.
+    if tally.n_repeated_ids > 0 && n_frames < 4 {
+        return all_fit && n_distinctive > 1 && tally.n_conclusive > 0;
+    }
+    if tally.n_repeated_ids > 0 && (!all_fit || n_distinctive == 0) {
+        return false;
+    }
+    if tally.has_id_jump {
+        return all_fit && n_distinctive >= if is_broker_tail { 2 } else { 4 };
+    }
+    // One frame is enough from a known broker.
+    if is_broker_tail {
+        return all_fit;
+    }
+    has_enough_distinctive_frames(tally, context == ChainContext::StreamStart, is_final)
+}
+
+/// Whether a chain with ids in sequence is unlikely to fit by chance, if nothing is known about its
+/// sender. Small integers and zeros occur in many protocols.
+fn has_enough_distinctive_frames(tally: &Tally, is_stream_start: bool, is_final: bool) -> bool {
+    let (all_fit, n_distinctive) = (tally.n_invalid() == 0, tally.n_distinctive);
+    let is_entire_stream =
+        is_final && (is_stream_start && n_distinctive > 0 || tally.n_conclusive > 0);
+    match tally.n_frames {
+        1 => all_fit && is_entire_stream,
         2 | 3 => {
-            all_fit && (n_distinctive > if from_beginning { 0 } else { 1 } || is_entire_stream)
+            let min_distinctive = if is_stream_start { 1 } else { 2 };
+            all_fit && (n_distinctive >= min_distinctive || is_entire_stream)
         }
-        // Small integers and zeros occur in many protocols.
         MAX_WEAK_CHAIN_LEN if all_fit => n_distinctive > 0,
         // Allow one malformed response.
         _ => tally.n_invalid() <= 1 && (n_distinctive > 1 || is_entire_stream),
