@@ -38,6 +38,29 @@ fn config(name: &str) -> Json {
     json!({"Resources": [{"Configs": [{"Name": name, "Value": MARKER}]}]})
 }
 
+/// A request whose token is the marker, and is said to have `length` bytes.
+fn sasl_authenticate(version: u8, length: u8) -> Vec<u8> {
+    let start = [0, 36, 0, version, 0, 0, 0, 2, 0, 3, b'a', b'p', b'p', 0, 0, 0, length];
+    framed(&[&start, MARKER.as_bytes()])
+}
+
+fn metadata_batch() -> Batch {
+    let bytes = hex(MARKER.as_bytes());
+    let config = encoded("ConfigRecord", 0, &json!({"Name": "sasl.jaas.config", "Value": MARKER}));
+    let scram = encoded(
+        "UserScramCredentialRecord",
+        0,
+        &json!({"Salt": bytes, "StoredKey": bytes, "ServerKey": bytes}),
+    );
+    Batch::new(0, 1_700_000_000_000)
+        .record(0, None, Some(&[&[1, 4, 0], &config[..]].concat()), &[])
+        .record(0, None, Some(&[&[1, 11, 0], &scram[..]].concat()), &[])
+}
+
+fn fetched(records: &[u8]) -> Json {
+    json!({"Responses": [{"Topic": "__cluster_metadata", "Partitions": [{"Records": hex(records)}]}]})
+}
+
 #[test]
 #[ignore = "slow"]
 fn secret_fields_are_masked_in_every_output() {
@@ -73,6 +96,18 @@ fn secret_fields_are_masked_in_every_output() {
         traffic.exchange(1, "app", api, request, response);
         assert_masked(api.0, &traffic);
     }
+}
+
+/// One case of each slow test: a secret field, a malformed token, a malformed message and a record.
+#[test]
+fn a_sample_of_secrets_is_masked() {
+    let mut traffic = connected();
+    traffic.ask(1, "app", ("AlterConfigs", 1), &config("ssl.keystore.password"));
+    let token = hex(format!("\0alice{MARKER}").as_bytes());
+    traffic.ask(1, "app", ("SaslAuthenticate", 1), &json!({"AuthBytes": token}));
+    traffic.exchange(1, "app", ("Fetch", 12), &json!({}), &fetched(&metadata_batch().bytes()));
+    traffic.send(2, Direction::Request, &sasl_authenticate(1, 99));
+    assert_masked("sample", &traffic);
 }
 
 #[test]
@@ -124,8 +159,7 @@ fn unrecognised_and_malformed_sasl_tokens_are_masked() {
 fn secrets_in_malformed_messages_and_unknown_versions_are_masked() {
     for (case, version, length) in [("too long", 1, 99), ("too short", 1, 0), ("newer", 3, 16)] {
         let mut traffic = connected();
-        let start = [0, 36, 0, version, 0, 0, 0, 2, 0, 3, b'a', b'p', b'p', 0, 0, 0, length];
-        traffic.send(1, Direction::Request, &framed(&[&start, MARKER.as_bytes()]));
+        traffic.send(1, Direction::Request, &sasl_authenticate(version, length));
         assert_masked(case, &traffic);
     }
 }
@@ -133,16 +167,7 @@ fn secrets_in_malformed_messages_and_unknown_versions_are_masked() {
 #[test]
 #[ignore = "slow"]
 fn metadata_records_are_masked_in_fetches_and_segments() {
-    let bytes = hex(MARKER.as_bytes());
-    let config = encoded("ConfigRecord", 0, &json!({"Name": "sasl.jaas.config", "Value": MARKER}));
-    let scram = encoded(
-        "UserScramCredentialRecord",
-        0,
-        &json!({"Salt": bytes, "StoredKey": bytes, "ServerKey": bytes}),
-    );
-    let batch = Batch::new(0, 1_700_000_000_000)
-        .record(0, None, Some(&[&[1, 4, 0], &config[..]].concat()), &[])
-        .record(0, None, Some(&[&[1, 11, 0], &scram[..]].concat()), &[]);
+    let batch = metadata_batch();
     let plain = batch.bytes();
     for (case, records) in [
         ("plain", &plain[..]),
@@ -150,8 +175,7 @@ fn metadata_records_are_masked_in_fetches_and_segments() {
         ("partial", &plain[..plain.len() - 3]),
     ] {
         let mut traffic = connected();
-        let response = json!({"Responses": [{"Topic": "__cluster_metadata", "Partitions": [{"Records": hex(records)}]}]});
-        traffic.exchange(1, "app", ("Fetch", 12), &json!({}), &response);
+        traffic.exchange(1, "app", ("Fetch", 12), &json!({}), &fetched(records));
         assert_masked(case, &traffic);
     }
     let dir = tempfile::tempdir().unwrap();

@@ -120,7 +120,8 @@ fn the_narrow_list_says_who_is_talking() {
     tui.enter("f", r#"api == "JoinGroup""#);
     let [header, row] = header_and_row(&tui.screen(80, 24), "latency│");
     assert_eq!(header, "n time API v client id latency info");
-    assert!(row.contains(" billi") && row.contains("a-3 "), "{row}");
+    // The column has ten cells, and the label keeps the end in which the clients differ.
+    assert!(row.contains(" billi…a-3 "), "{row}");
     tui.enter(":", "columns client_id,api,n,time");
     let [header, _] = header_and_row(&tui.screen(80, 24), "API");
     assert_eq!(header, "client id API n time");

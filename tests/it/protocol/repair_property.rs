@@ -44,6 +44,17 @@ impl Score {
     }
 }
 
+/// A sample of the slow tests.
+#[test]
+fn a_repair_of_each_mistake_keeps_the_values() {
+    let (messages, mut random, mut score) = (real_messages(), Random(4), Score::default());
+    for (mistake, rewrite, _) in MISTAKES {
+        let planted = plant(&messages, &mut random, &[rewrite]).unwrap();
+        score.add_repair(&planted.broken, &planted.sent, mistake);
+    }
+    assert!(score.n_harmful == 0 && score.n_repaired * 2 >= MISTAKES.len(), "{score:?}");
+}
+
 #[test]
 #[ignore = "slow"]
 fn a_mistake_in_every_element_is_named() {

@@ -446,11 +446,14 @@ fn search_matches_are_counted_and_marked_across_the_capture() {
     let (here, all) = (number(" of ", " here"), number(" here, ", " in the capture"));
     assert!(here >= 1 && all > here, "{status}");
     insta::assert_snapshot!("hits_140x40", tui.screen(140, 40));
-    // The scrollbar marks the matches that are out of view.
-    tui.enter(":", "1");
-    let screen = tui.screen(140, 40);
-    let mut list = screen.lines().take_while(|line| !line.contains("request: "));
-    assert!(list.any(|line| line.contains('╪')), "{screen}");
+    // The scrollbar marks only the matches that are out of view, as they are from either end.
+    for end in ["g", "G"] {
+        tui.enter(":", "1");
+        tui.press(end);
+        let screen = tui.screen(140, 40);
+        let mut list = screen.lines().take_while(|line| !line.contains("request: "));
+        assert!(list.any(|line| line.contains('╪')), "{screen}");
+    }
     // A new pattern resets the marks.
     tui.enter("/", "nowhere to be found");
     assert!(!tui.shows("╪"), "{}", tui.screen(140, 40));
