@@ -34,6 +34,18 @@ jobs:
           rustup toolchain install "$rust" --profile minimal
           cargo "+$rust" check --locked --all-targets
 
+  # A release fails on any advisory, so pushes report them earlier.
+  advisories:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: |
+          cargo install --locked --debug cargo-deny@0.19.0
+          cargo deny --locked check --config .ci/deny.toml advisories
+
   build:
     if: startsWith(github.ref, 'refs/tags/v') || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
@@ -55,7 +67,9 @@ jobs:
         env:
           # The runner of a private repository has 8 GB of memory.
           JOBS: ${{ github.event.repository.private && 1 || 2 }}
-      - uses: actions/upload-artifact@v7
+      # The script checks the artifacts last, and a failure there is easier to examine with them.
+      - if: always()
+        uses: actions/upload-artifact@v7
         with:
           name: release
           path: target/release-artifacts
@@ -64,6 +78,7 @@ jobs:
   start:
     needs: build
     strategy:
+      fail-fast: false
       matrix:
         include:
           - os: windows-latest
