@@ -25,13 +25,15 @@ pub(super) const DETECTORS: &[Detector] = &[detect];
 /// Runs the network detectors, which share one index of the connections by server.
 fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let connections = Connections::of(traffic);
+    // The longest step runs while other threads build the history that the rest waits for.
+    let delays = delays::find(traffic, &connections);
     let blocked = blocked_paths::find(&connections);
     let mut incidents = security_mismatch::detect(traffic, &connections);
     incidents.extend(advertised_listener::detect(traffic, &blocked));
     incidents.extend(blocked_paths::detect(traffic, &blocked, &incidents));
     incidents.extend(offline_partition::detect(traffic));
     incidents.extend(broker_unavailable::detect(traffic, &connections, &blocked));
-    slow_brokers::detect(traffic, &connections, &mut incidents);
+    slow_brokers::detect(traffic, &connections, delays, &mut incidents);
     network_stall::detect(traffic, &connections, &mut incidents);
     incidents.extend(connection_churn::detect(traffic, &connections));
     incidents.extend(no_progress::detect(traffic));

@@ -12,7 +12,7 @@ use super::{
     broker_unavailable::{failover_errors, is_affected},
     connections::{Connections, broker_names, path_name, sole},
     delay_causes::{BrokerActivity, Episode, LONG_DELAY, MIN_FAILOVER, episodes, total_length},
-    delays::{self, Delay, MIN_DELAY},
+    delays::{Delay, MIN_DELAY},
     network_stall::stalled_connections,
     other_hosts::OtherHosts,
     outages::unanswered,
@@ -39,9 +39,9 @@ const LONG_WAIT: i64 = OFFSETS_COMMIT_TIMEOUT;
 pub(super) fn detect(
     traffic: &Traffic<'_>,
     connections: &Connections<'_>,
+    mut delays: Vec<Delay>,
     incidents: &mut Vec<Incident>,
 ) {
-    let mut delays = delays::find(traffic, connections);
     let blocked = stalled_connections(incidents);
     delays.retain(|delay| !blocked.contains(&delay.exchange.connection));
     delays.sort_by_key(|delay| (delay.period.start, delay.exchange.n));
