@@ -1,5 +1,7 @@
 //! Compares two messages. Their differences are a table, which is linked to both trees and grids.
 
+use std::collections::HashSet;
+
 use super::{
     DecodedMessage, Side,
     message::{Highlights, MessageId, MessagePanes, OpenMessage},
@@ -10,7 +12,7 @@ use super::{
     },
     tables::OpenTable,
 };
-use crate::message::compare::{Difference, differences};
+use crate::message::compare::{Difference, differences, key_fields};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::wire::Span;
 
@@ -210,15 +212,21 @@ fn node_on(side: Side, difference: &Difference) -> Option<NodeId> {
 }
 
 /// Marks the first node of each pair in `tree`. Of a field that has the same size in `other`, only
-/// the bytes that differ are marked.
+/// the bytes that differ are marked, and of an element that contains differences, only its key.
 fn highlights(
     tree: &Tree,
     other: &Tree,
     pairs: impl Iterator<Item = (Option<NodeId>, Option<NodeId>)>,
 ) -> Highlights {
+    let pairs = Vec::from_iter(pairs.filter_map(|(id, other_id)| Some((id?, other_id))));
+    let containers: HashSet<_> = pairs.iter().flat_map(|&(id, _)| tree.ancestors(id)).collect();
     let (mut nodes, mut spans) = (Vec::new(), Vec::<Span>::new());
-    for (id, other_id) in pairs.filter_map(|(id, other_id)| Some((id?, other_id))) {
+    for (id, other_id) in pairs {
         nodes.push(id);
+        if containers.contains(&id) {
+            spans.extend(key_fields(tree, id).into_iter().map(|field| tree.span(field)));
+            continue;
+        }
         let span = tree.span(id);
         let other_bytes = other_id.map(|id| other.bytes(other.span(id)));
         let Some(other_bytes) =

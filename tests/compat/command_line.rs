@@ -11,6 +11,21 @@ const PROSE: &[&str] = &[
     "reason", "summary", "text",
 ];
 
+/// The `path` of the lines of `diff --json` that 0.10.0 corrected. A partition with another index
+/// was a changed `Index`, and is now removed and added.
+const CORRECTED_PATHS: &[&str] = &[
+    "TopicData[0].PartitionData[0].Index",
+    "TopicData[0].PartitionData[0]",
+    "Responses[0].PartitionResponses[0].Index",
+    "Responses[0].PartitionResponses[0]",
+];
+
+fn is_corrected(line: &str) -> bool {
+    serde_json::from_str::<Value>(line).is_ok_and(|line| {
+        line["type"] == "difference" && CORRECTED_PATHS.iter().any(|path| line["path"] == *path)
+    })
+}
+
 fn kafscope<'a>(args: impl IntoIterator<Item = &'a str>) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_kafscope"));
     command.args(args).output().unwrap()
@@ -103,8 +118,10 @@ fn released_output_is_unchanged_apart_from_prose() {
         let code = output.status.code().unwrap();
         assert_eq!(*status, format!("? {code}"), "{command}");
         let stdout = String::from_utf8(output.stdout).unwrap();
-        assert_eq!(released.len(), stdout.lines().count(), "{command}");
-        for (released, current) in released.iter().zip(stdout.lines()) {
+        let released = Vec::from_iter(released.iter().filter(|line| !is_corrected(line)));
+        let current = Vec::from_iter(stdout.lines().filter(|line| !is_corrected(line)));
+        assert_eq!(released.len(), current.len(), "{command}");
+        for (released, current) in released.into_iter().zip(current) {
             if released.starts_with('{') {
                 let parse = |line| serde_json::from_str(line).unwrap();
                 assert_covers(&parse(released), &parse(current), &format!("{command}: "));

@@ -78,6 +78,28 @@ impl Comparison<'_> {
                 _ => {}
             }
         }
+        if let (Some(from), Some(to)) = (sole_element(self.from, from), sole_element(self.to, to))
+            && are_keys_comparable
+            && key(self.from, from) != key(self.to, to)
+        {
+            self.sole_elements(from, to);
+        }
+    }
+
+    /// Compares the only elements of two arrays apart from their keys, which differ. This tells,
+    /// for example, why one topic was created and another refused.
+    fn sole_elements(&mut self, from: NodeId, to: NodeId) {
+        let keys = [key_fields(self.from, from), key_fields(self.to, to)];
+        if keys.iter().any(Vec::is_empty) {
+            return;
+        }
+        let mut inner = Comparison { list: Vec::new(), ..*self };
+        inner.nodes(from, to);
+        let is_key = |it: &Difference| {
+            let mut sides = [it.from, it.to].into_iter().zip(&keys);
+            sides.any(|(field, key)| field.is_some_and(|field| key.contains(&field)))
+        };
+        self.list.extend(inner.list.into_iter().filter(|it| !is_key(it)));
     }
 
     fn nodes(&mut self, from: NodeId, to: NodeId) {
@@ -158,6 +180,12 @@ fn integer(value: Value<'_>) -> Option<i64> {
 
 fn has_index(tree: &Tree, id: NodeId) -> bool {
     tree.node(id).is_some_and(|node| node.index.is_some())
+}
+
+/// The element of an array that has exactly one.
+fn sole_element(tree: &Tree, array: NodeId) -> Option<NodeId> {
+    let mut elements = tree.children(array).filter(|&child| has_index(tree, child));
+    elements.next().filter(|_| elements.next().is_none())
 }
 
 /// Whether every element of an array is known by a topic id alone.

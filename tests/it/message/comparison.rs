@@ -67,6 +67,24 @@ fn an_element_with_a_key_is_never_changed_into_another() {
 }
 
 #[test]
+fn sole_elements_are_also_compared_apart_from_their_keys() {
+    let topics = |list: &[(&str, i32)]| {
+        let topics = list.iter().map(|(name, n)| json!({"Name": name, "NumPartitions": n}));
+        tree("CreateTopics", 7, &json!({"Topics": Vec::from_iter(topics)}))
+    };
+    assert_eq!(
+        changes(&topics(&[("a", 1)]), &topics(&[("b", 2)])),
+        ["+Topics[0]", "-Topics[0]", "~Topics[0].NumPartitions"]
+    );
+    assert_eq!(changes(&topics(&[("a", 1)]), &topics(&[("a", 2)])), ["~Topics[0].NumPartitions"]);
+    // Among several elements, nothing says that the two without a partner belong together.
+    assert_eq!(
+        changes(&topics(&[("a", 1), ("c", 1)]), &topics(&[("b", 2), ("c", 1)])),
+        ["+Topics[0]", "-Topics[0]"]
+    );
+}
+
+#[test]
 fn elements_without_comparable_keys_are_paired_in_order() {
     let [from, to] =
         ["Empty", "Stable"].map(|it| tree("ListGroups", 4, &json!({"StatesFilter": [it]})));
@@ -91,6 +109,9 @@ fn a_line_names_the_keys_around_its_field() {
         assert!(shown.contains(line), "{shown}");
     }
     assert!(!shown.contains("~ Topics"), "{shown}");
+    let shown = diff(&["18", "20"]);
+    assert!(shown.contains(r#"1 -> 3  for topic "orders", Index 1 vs Index 0  ["#), "{shown}");
+    assert!(!shown.contains(".Index"), "{shown}");
     let key = r#"topic "orders", Index 1"#;
     let shown = diff(&["18", "43"]);
     assert!(shown.contains(&format!("  for {key}  [")), "{shown}");

@@ -24,10 +24,10 @@ fn paste(tui: &mut Tui, hex: &str) {
     tui.session.send(Msg::Paste(hex.to_owned()));
 }
 
-/// The bytes of the first grid row that are bold and not selected, as they are without colour.
-fn marked_bytes(tui: &Tui) -> Vec<u16> {
+/// The bytes of a grid row that are bold and not selected, as they are without colour.
+fn marked_bytes(tui: &Tui, row: u16) -> Vec<u16> {
     let ((_, y), buffer) = (tui.find("\u{20}0  1  2  3  4"), tui.buffer());
-    let is_marked = |&n: &u16| buffer[(6 + 3 * n, y + 1)].modifier.contains(Modifier::BOLD);
+    let is_marked = |&n: &u16| buffer[(6 + 3 * n, y + 1 + row)].modifier.contains(Modifier::BOLD);
     (0..16).filter(is_marked).collect()
 }
 
@@ -111,7 +111,7 @@ fn two_keys_find_the_retransmitted_packet() {
 fn a_segment_marks_its_bytes_and_a_byte_selects_its_segment() {
     let mut tui = cluster(80, 24);
     tui.press("7 K k k k").assert_selected("234 13:07");
-    assert_eq!(marked_bytes(&tui).len(), 16);
+    assert_eq!(marked_bytes(&tui, 0).len(), 16);
     tui.press("<tab>").run("offset 0x50");
     tui.press("<esc> <esc>").assert_selected("235 13:07");
     tui.press("<enter>").find("response: FetchResponse");
@@ -131,7 +131,7 @@ fn three_keys_compare_two_exchanges() {
     tui.press("X j j").find("compares it with exchange 1");
     tui.press("X").find("exchange 1 -> exchange 3: 1 difference");
     assert!(tui.line("≠-- correlation_id").contains("= 0"));
-    assert_eq!(marked_bytes(&tui), [11]);
+    assert_eq!(marked_bytes(&tui, 0), [11]);
     assert!(tui.press("X").line("≠-- correlation_id").contains("= 2"));
     tui.press("r").find("exchange 1: ApiVersionsResponse");
     tui.press("q").find("exchange 3 of 74");
@@ -157,12 +157,24 @@ fn error_names_are_whole_before_times_have_microseconds() {
 #[test]
 fn a_wide_comparison_moves_both_trees_and_follows_the_cursor() {
     let mut tui = cluster(200, 50);
-    tui.run("diff 18 43").find("13 differences");
-    assert!(tui.line("exchange 18: ").contains("exchange 43: "));
+    tui.run("diff 18 20").find("13 differences");
+    assert!(tui.line("exchange 18: ").contains("exchange 20: "));
     tui.session.enter("/", "value.item");
     assert!(tui.line("= \"webcam\"").contains("≠-- item"));
     tui.press("<tab>").run("path records_count").find("row 8 of 13");
     tui.run("diff 18 99").find("there is no exchange 99");
+}
+
+#[test]
+fn a_compared_element_with_another_key_marks_only_the_bytes_that_tell() {
+    let mut tui = cluster(200, 50);
+    // CreateTopics requests for one partition of `a`, and for two of `b`.
+    for topic in ["0001 61 00000001", "0001 62 00000002"] {
+        let header = "00000023 0013 0000 00000001 0000";
+        paste(&mut tui, &format!("{header} 00000001 {topic} 0001 00000000 00000000 00000064"));
+    }
+    tui.run("diff 1 2").find("paste 1 -> paste 2: 3 differences");
+    assert_eq!(marked_bytes(&tui, 1), [2, 3, 4, 8]);
 }
 
 #[test]

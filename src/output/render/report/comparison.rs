@@ -242,16 +242,25 @@ impl DifferenceText {
     }
 }
 
-/// The keys of the array elements around a difference, from the outermost.
+/// The keys of the array elements around a difference, from the outermost. Where the two messages
+/// have different keys, it gives both.
 pub(crate) fn enclosing_keys(
     [from, to]: [&Tree; 2],
     difference: &Difference,
     truncation: Truncation,
 ) -> Option<String> {
-    let (tree, id) = difference.from.map(|id| (from, id)).or(difference.to.map(|id| (to, id)))?;
-    let elements = Vec::from_iter(tree.ancestors(id));
-    let fields = elements.into_iter().rev().flat_map(|element| key_fields(tree, element));
-    named_values(tree, fields, truncation)
+    let [first, second] = [(from, difference.from), (to, difference.to)].map(|(tree, id)| {
+        let elements = id.into_iter().flat_map(|id| tree.ancestors(id));
+        Vec::from_iter(elements.map(|it| named_values(tree, key_fields(tree, it), truncation)))
+    });
+    let keys = (0..first.len().max(second.len())).rev().filter_map(|level| {
+        match [&first, &second].map(|keys| keys.get(level).cloned().flatten()) {
+            [Some(was), Some(is)] if was != is => Some(format!("{was} vs {is}")),
+            [was, is] => was.or(is),
+        }
+    });
+    let keys = Vec::from_iter(keys);
+    (!keys.is_empty()).then(|| keys.join(", "))
 }
 
 fn named_values(
