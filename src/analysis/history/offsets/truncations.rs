@@ -395,8 +395,10 @@ impl TruncationSearch<'_, '_> {
         request.get(&partition).copied()
     }
 
+    /// Inlined, because the loops over a window of reports read only one or two of its fields.
+    #[inline(always)]
     fn exchange(&self, at: Position) -> Option<Exchange> {
-        self.index.exchange(at.n as usize)
+        self.index.exchange_inlined(at.n as usize)
     }
 }
 

@@ -13,6 +13,9 @@ use crate::traffic::tls::{DecryptionFailure, Suite, Version};
 pub(crate) struct ApiSet([u32; 4]);
 
 impl ApiSet {
+    /// Unlike `default`, this costs no call when an exchange is unpacked.
+    pub(super) const EMPTY: ApiSet = ApiSet([0; 4]);
+
     pub(super) fn insert(&mut self, key: i16) {
         if let Some(word) = self.0.get_mut(key as usize / 32) {
             *word |= 1 << (key % 32);

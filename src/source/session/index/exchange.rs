@@ -1,11 +1,10 @@
 //! The public view of an exchange and its messages.
 
-use super::connection::{Connection, Termination};
+use super::connection::{ApiSet, Connection, Termination};
 use super::extent::Extent;
 use super::names::{ListId, NameId};
 use crate::protocol::decode::{Candidate, Framing, response_candidates};
-use crate::protocol::schema::Catalogue;
-use crate::protocol::schema::{ApiKey, Direction};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::traffic::capture::FileOffset;
 use crate::traffic::flow::Endpoint;
 
@@ -207,7 +206,7 @@ pub struct Message {
     /// Whether it is an unmatched response that arrived while a request for a secret was pending.
     pub(crate) may_be_secret: bool,
     /// For a response without its request, the APIs of the other requests on its connection.
-    pub(crate) likely_apis: super::connection::ApiSet,
+    pub(crate) likely_apis: ApiSet,
 }
 
 impl Message {
@@ -239,7 +238,7 @@ impl Message {
             last: extent.last,
             seq: extent.seq,
             may_be_secret: false,
-            likely_apis: Default::default(),
+            likely_apis: ApiSet::EMPTY,
         })
     }
 
