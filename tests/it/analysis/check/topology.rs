@@ -117,6 +117,27 @@ fn the_running_broker_of_an_offline_partition_need_not_be_started() {
 }
 
 #[test]
+fn the_offline_topics_of_one_response_have_their_own_reasons() {
+    let mut net = Network::new();
+    let mut socket = net.connect(1, 9092);
+    let mut offline = layout(&[1], &[2], 1);
+    let mut unreachable = offline["Topics"][0].clone();
+    unreachable["Name"] = json!("refunds");
+    unreachable["Partitions"][0]["ErrorCode"] = json!(72);
+    offline["Topics"].as_array_mut().unwrap().push(unreachable);
+    for _ in 0..11 {
+        net.exchange(&mut socket, METADATA, &offline);
+        net.wait(1_000);
+    }
+    let found = net.findings().into_iter().filter(|it| it["kind"] == "offline-partition");
+    let messages = Vec::from_iter(found.map(|it| it["message"].as_str().unwrap().to_owned()));
+    assert_eq!(messages.len(), 2, "{messages:?}");
+    for message in messages {
+        assert_eq!(message.contains("lacks the listener"), message.contains("refunds"));
+    }
+}
+
+#[test]
 fn a_shared_address_is_a_fault_only_if_requests_go_astray() {
     for error in [0, 6] {
         let mut net = Network::new();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use crate::analysis::check::{
     evidence::FieldRef,
@@ -38,6 +38,9 @@ struct Offline<'t> {
     is_over: bool,
 }
 
+/// The results of [`without_listener`] by exchange. One response may have thousands of offline topics.
+type WithoutListener = HashMap<u32, HashSet<(String, i64)>>;
+
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut topics: BTreeMap<&Topic, Vec<Offline<'_>>> = BTreeMap::new();
     for (partition, states) in &traffic.history.topology.partitions {
@@ -55,12 +58,13 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             }
         }
     }
+    let mut decoded = WithoutListener::default();
     let incidents = topics.into_iter().filter_map(|(topic, periods)| {
         Some(Incident {
             explained_exchanges: failed
                 .remove(&(&*topic.name, topic.instance.cluster))
                 .unwrap_or_default(),
-            ..incident(traffic, topic, periods)?
+            ..incident(traffic, topic, periods, &mut decoded)?
         })
     });
     incidents.collect()
@@ -89,6 +93,7 @@ fn incident(
     traffic: &Traffic<'_>,
     topic: &Topic,
     mut periods: Vec<Offline<'_>>,
+    decoded: &mut WithoutListener,
 ) -> Option<Incident> {
     periods.sort_by_key(|offline| (offline.partition, offline.first.time));
     let cite = |Offline { partition, .. }: &Offline<'_>, n| {
@@ -104,7 +109,7 @@ fn incident(
         Period::new(offline.first.time, offline.first.time.saturating_add(offline.nanos))
     };
     let longest = periods.iter().max_by_key(|offline| offline.nanos)?;
-    let (reason, advice) = explain_listener(traffic, longest)
+    let (reason, advice) = explain_listener(traffic, longest, decoded)
         .or_else(|| explain_running(traffic, longest))
         .unwrap_or(explain(longest.first));
     let mut partitions: Vec<_> = periods.iter().map(|offline| offline.partition).collect();
@@ -138,16 +143,26 @@ fn incident(
 fn explain_listener(
     traffic: &Traffic<'_>,
     offline: &Offline<'_>,
+    decoded: &mut WithoutListener,
 ) -> Option<(String, &'static str)> {
-    let exchange = traffic.index.exchange(offline.first.n as usize)?;
-    let response = traffic.response(&exchange)?;
+    let n = offline.first.n;
+    let partitions =
+        decoded.entry(n).or_insert_with(|| without_listener(traffic, n).unwrap_or_default());
     let (name, index) = offline.partition.name_and_index();
-    let topic = response.rows("Topics").find(|topic| topic.text("Name") == Some(name))?;
-    let row =
-        topic.rows("Partitions").find(|row| row.int("PartitionIndex") == Some(index.into()))?;
     let reason = "the leader lacks the listener that the client connected to (LISTENER_NOT_FOUND)";
     let advice = "give every broker a listener of that name, in listeners and advertised.listeners";
-    (row.int("ErrorCode") == Some(LISTENER_NOT_FOUND.into())).then(|| (reason.to_owned(), advice))
+    partitions.contains(&(name.to_owned(), index.into())).then(|| (reason.to_owned(), advice))
+}
+
+/// The partitions that have `LISTENER_NOT_FOUND` in the response of exchange `n`.
+fn without_listener(traffic: &Traffic<'_>, n: u32) -> Option<HashSet<(String, i64)>> {
+    let response = traffic.response(&traffic.index.exchange(n as usize)?)?;
+    let partitions = response.rows("Topics").flat_map(|topic| {
+        let rows = topic.rows("Partitions");
+        rows.filter(|row| row.int("ErrorCode") == Some(LISTENER_NOT_FOUND.into()))
+            .filter_map(|row| Some((topic.text("Name")?.to_owned(), row.int("PartitionIndex")?)))
+    });
+    Some(partitions.collect())
 }
 
 /// The reason and the advice if Metadata lists all the replicas' brokers throughout the period, so
