@@ -160,7 +160,7 @@ fn the_tui_reapplies_a_topic_filter_when_the_name_arrives() {
     let before_name = traffic.file();
     file.write_all(&before_name).unwrap();
     let mut terminal = Terminal::start(&["--follow", file.path().to_str().unwrap()], 200, 50);
-    terminal.wait_for("6 exchanges, 1 note");
+    terminal.wait_for("6 exchanges, 1 remark");
     terminal.wait_for(ORDERS_ID);
     terminal.send("f'orders' in topics\r");
     terminal.wait_for("shows all; 1 topic id is unresolved");
