@@ -25,17 +25,18 @@ fn open(width: u16, height: u16) -> Tui {
 fn screens(width: u16, height: u16) -> Vec<String> {
     let mut terminal = Terminal::start(&[SAMPLE], width, height);
     terminal.wait_for("got stuck");
+    // Labels arrive after the rows, so a step also waits for a shortened name.
     let steps: [(&str, &[&str]); 9] = [
-        ("4\t\t", &["row 1 of 9", "captures.v2?"]),
+        ("4\t\t", &["row 1 of 9", "captures.v2?", "…m8trv,"]),
         ("\x1b[Z", &["row 1 of 12", "…fraud-scoring"]),
-        ("5", &["5 groups", "lag at end"]),
-        ("6", &["3 transactions"]),
-        ("7", &["56 connections"]),
-        ("3", &["findings: 1 warning, ", "loses that record"]),
+        ("5", &["5 groups", "lag at end", "…notification"]),
+        ("6", &["3 transactions", "…v2? 0-6"]),
+        ("7", &["56 connections", "…retry-scheduler"]),
+        ("3", &["findings: 1 warning, ", "loses that record", "group …ledger-writer"]),
         // An OffsetCommit for 20 partitions.
-        ("1:643\r", &["exchange 643 of 863", "request: OffsetCommit", "packet 3713"]),
+        ("1:643\r", &["exchange 643 of 863", "request: OffsetCommit", "packet 3713", "v2?: 5 rec"]),
         ("\tz", &["▌request", "39 at 4170451924"]),
-        ("z2", &["record 1392 of 1910", "key: merchant", "644 23:11:17.600"]),
+        ("z2", &["record 1392 of 1910", "key: merchant", "644 23:11:17.600", "…authorizati…v2?"]),
     ];
     let screens = steps.map(|(keys, texts)| {
         terminal.send(keys);
