@@ -236,6 +236,8 @@ impl RecordList {
         if let Some(row) = row {
             self.table.select(row);
         }
+        // Otherwise its place on the screen would depend on where the parts of the scan end.
+        self.is_centring |= matches!(self.anchor, Anchor::Record(_));
         if let Some(state) = part.state {
             self.scan = Scan::Idle(state);
             (self.has_caught_up, self.are_rows_outdated) = (true, true);

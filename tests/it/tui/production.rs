@@ -38,9 +38,15 @@ fn screens(width: u16, height: u16) -> Vec<String> {
         ("\tz", &["▌request", "39 at 4170451924"]),
         ("z2", &["record 1392 of 1910", "key: merchant", "644 23:11:17.600", "…authorizati…v2?"]),
     ];
+    let grid_row = Regex::new(r"(?m)^[0-9a-f]{4}  [0-9a-f]{2} ").unwrap();
     let screens = steps.map(|(keys, texts)| {
         terminal.send(keys);
-        let text = terminal.wait(keys, |it| texts.iter().all(|text| it.contents().contains(text)));
+        let text = terminal.wait(keys, |screen| {
+            let contents = screen.contents();
+            // The tree has its texts before it is zoomed, too.
+            let awaits_zoom = keys.ends_with('z') && grid_row.is_match(&contents);
+            !awaits_zoom && texts.iter().all(|text| contents.contains(text))
+        });
         Vec::from_iter(text.lines().map(str::trim_end)).join("\n")
     });
     screens.into()
