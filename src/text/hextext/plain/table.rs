@@ -45,6 +45,8 @@ struct Column {
     inner_text: Option<usize>,
     /// Whether another column may be bytes too.
     has_rival: bool,
+    /// Whether it is not the first column, unlike the bytes of a dump without offsets.
+    follows_cell: bool,
     is_framed: bool,
 }
 
@@ -57,6 +59,8 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     };
     let (extent, has_rival) = (column.extent.clone(), column.has_rival);
     let has_messages = column.has_message_rows();
+    // Only the notation of a table keeps a short row that starts with a name from being text.
+    let needs_notation = column.follows_cell && !has_messages;
     let candidate = column.into_candidate(scan);
     let best = found.confidence();
     let is_known = |other: &RawCandidate| {
@@ -65,6 +69,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
             && (has_messages && other.parts.len() >= candidate.parts.len()
                 || other.parts.len() == 1 && !has_messages)
             && candidate.warnings.is_empty()
+            && (other.notation == NOTATION || !needs_notation)
     };
     if found.candidates.iter().any(is_known) {
         return;
@@ -153,6 +158,7 @@ impl Column {
             }
             column.extent.end = end;
             column.inner_text = text_at;
+            column.follows_cell |= cell.start > start;
             column.has_rival |= row.iter().any(|other| *other != cell && is_hex(code, other));
             column.comments.extend(Some(cell.end + 1..end).filter(|it| !it.is_empty()));
             column.cells.push(part);
