@@ -11,8 +11,8 @@ use std::cell::Cell;
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
     DecodeAs, Decoded, Edit, Fix, Framing, Premises, Repair, StructurePrefix, Subject,
-    diagnose_given, diagnose_records, group_type_of, request, request_as, response, response_given,
-    split_messages, structure, structure_from, topic_log,
+    diagnose_given, diagnose_records, group_type_of, of_doubtful_text, request, request_as,
+    response, response_given, split_messages, structure, structure_from, topic_log,
 };
 use crate::protocol::event::{Context, Shape};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
@@ -126,7 +126,10 @@ pub(crate) fn decode_message_given(
 /// [`Subject`] cannot describe; for the others, call [`add_diagnosis`].
 pub(crate) fn decode_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u8]) -> Tree {
     let mut tree = strict_plan(plan, lead, bytes);
-    diagnose_prefixed(plan, lead, bytes, &mut tree);
+    if let Some(premises) = prefix_premises(lead, bytes, &tree) {
+        let subject = Subject::Structure(plan);
+        add_diagnosis_given(Catalogue::current(), subject, premises, bytes, &mut tree);
+    }
     tree
 }
 
@@ -135,25 +138,22 @@ pub(crate) fn strict_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u
     Builder::build(bytes.to_vec(), |bytes, sink| structure(plan, lead, bytes, sink)).0
 }
 
-/// Diagnoses the `tree` of a malformed structure, if it has a prefix.
-pub(crate) fn diagnose_prefixed(
-    plan: &'static Plan,
+/// What the diagnosis of a structure with a prefix starts from, if its `tree` is malformed.
+pub(crate) fn prefix_premises<'a>(
     lead: StructurePrefix,
     bytes: &[u8],
-    tree: &mut Tree,
-) {
-    if lead != StructurePrefix::None
-        && tree.has_errors()
-        && let Some(premises) = Premises::with_prefix(lead, bytes)
-    {
-        let subject = Subject::Structure(plan);
-        add_diagnosis_given(Catalogue::current(), subject, premises, bytes, tree);
+    tree: &Tree,
+) -> Option<Premises<'a>> {
+    if lead == StructurePrefix::None || !tree.has_errors() {
+        return None;
     }
+    Premises::with_prefix(lead, bytes)
 }
 
 /// Decodes and diagnoses standalone records, with the key and value formats of `topic`.
-pub(crate) fn records_tree(topic: Option<&str>, bytes: Vec<u8>) -> Tree {
+pub(crate) fn records_tree(topic: Option<&str>, bytes: Vec<u8>, is_text_doubtful: bool) -> Tree {
     let (mut tree, repairs) = examine_records(topic, bytes);
+    let repairs = if is_text_doubtful { of_doubtful_text(repairs) } else { repairs };
     if !tree.problems().is_empty() {
         guess::apply(&mut tree, repairs, || {
             Box::new(|_, bytes| {

@@ -1,6 +1,7 @@
 //! Decodes one frame as a given type.
 
 use super::{
+    content::decode_content,
     identify::{
         confidence::rivals,
         evidence::POSSIBLE,
@@ -10,18 +11,17 @@ use super::{
     },
     item::{ItemKind, PasteItem, SourceMap},
     standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
-    structure::{decode_content, decode_records},
 };
 use crate::message::annotate::{
-    apply_diagnosis, decode_message_given, diagnose_prefixed, strict_plan,
+    apply_diagnosis, decode_message_given, prefix_premises, strict_plan,
 };
 use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree};
 use crate::protocol::decode::{
-    DecodeAs, Framing, Premises, Subject, diagnose_given, of_doubtful_text, of_guessed_type,
-    sasl_token,
+    DecodeAs, Framing, Premises, StructurePrefix, Subject, diagnose_given, of_doubtful_text,
+    of_guessed_type, sasl_token,
 };
 use crate::protocol::event::{Context, Role};
-use crate::protocol::schema::Catalogue;
+use crate::protocol::schema::{Catalogue, Plan};
 use crate::protocol::wire::BufferId;
 
 /// The closest types of unrecognised bytes that are searched for secrets.
@@ -33,6 +33,7 @@ const EMPTY_FRAME: &str = "empty frame";
 /// The type and framing of a request or response.
 pub(super) type Message = (DecodeAs, Framing<'static>);
 
+#[derive(Clone, Copy)]
 pub(super) struct FrameDecoder {
     pub catalogue: &'static Catalogue,
     /// Whether the paste has characters that may or may not be bytes.
@@ -54,7 +55,9 @@ impl FrameDecoder {
                 PasteItem::new(tree, ItemKind::Structure(plan), source.clone())
             }
             FrameType::Content(name) => content(name),
-            FrameType::Records => decode_records(bytes.to_vec(), source.clone()),
+            FrameType::Records => {
+                PasteItem::records(bytes.to_vec(), source.clone(), self.is_text_doubtful)
+            }
             FrameType::SaslToken(Framing::Bare) => content("SaslToken"),
             FrameType::SaslToken(framing) => {
                 let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
@@ -120,21 +123,33 @@ impl FrameDecoder {
         offsets.map(|span| span.at).chain(first_credential(bytes)).min()
     }
 
-    /// Adds the diagnosis to the `tree` of a message. With a guessed type, it is a guess too.
+    /// Adds the diagnosis to `tree`. With a guessed type or doubtful text, it is a guess too.
     pub(super) fn diagnose(
         &self,
-        (claim, framing): Message,
+        subject: Subject,
         premises: Premises<'_>,
         bytes: &[u8],
         tree: &mut Tree,
     ) {
-        let subject = Subject::Message(claim, framing);
         let repairs = match diagnose_given(self.catalogue, subject, premises, bytes) {
             repairs if tree.is_type_guessed() => of_guessed_type(repairs),
             repairs if self.is_text_doubtful => of_doubtful_text(repairs),
             repairs => repairs,
         };
         apply_diagnosis(self.catalogue, subject, premises, repairs, tree);
+    }
+
+    /// Diagnoses the `tree` of a malformed structure, if it has a prefix.
+    pub(super) fn diagnose_prefixed(
+        &self,
+        plan: &'static Plan,
+        lead: StructurePrefix,
+        bytes: &[u8],
+        tree: &mut Tree,
+    ) {
+        if let Some(premises) = prefix_premises(lead, bytes, tree) {
+            self.diagnose(Subject::Structure(plan), premises, bytes, tree);
+        }
     }
 
     /// Diagnoses `tree`, which has type `ty`. No other type is considered for one that is a guess.
@@ -148,8 +163,12 @@ impl FrameDecoder {
         premises.is_api_confirmed |= tree.is_type_guessed();
         premises.is_direction_known |= tree.is_type_guessed();
         match (ty, ty.message()) {
-            (FrameType::Structure(plan, lead), _) => diagnose_prefixed(plan, lead, bytes, tree),
-            (_, Some(message)) => self.diagnose(message, premises, bytes, tree),
+            (FrameType::Structure(plan, lead), _) => {
+                self.diagnose_prefixed(plan, lead, bytes, tree)
+            }
+            (_, Some((claim, framing))) => {
+                self.diagnose(Subject::Message(claim, framing), premises, bytes, tree)
+            }
             _ => {}
         }
     }

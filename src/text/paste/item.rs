@@ -58,6 +58,8 @@ pub(crate) struct PasteItem {
     /// the valid response to one.
     pub verdict: Option<Verdict>,
     pub(super) source: SourceMap,
+    /// Whether the diagnosis of records stays a guess when they are decoded again.
+    pub(super) is_text_doubtful: bool,
 }
 
 /// What an item was decoded as.
@@ -86,7 +88,21 @@ impl From<&ReadingType> for ItemKind {
 
 impl PasteItem {
     pub(super) fn new(tree: Tree, kind: ItemKind, source: SourceMap) -> PasteItem {
-        PasteItem { tree, kind, is_decoded: true, is_inferred: false, verdict: None, source }
+        PasteItem {
+            tree,
+            kind,
+            is_decoded: true,
+            is_inferred: false,
+            verdict: None,
+            source,
+            is_text_doubtful: false,
+        }
+    }
+
+    /// Decodes `bytes` as record batches or message set entries, and diagnoses any problem.
+    pub(super) fn records(bytes: Vec<u8>, source: SourceMap, is_text_doubtful: bool) -> PasteItem {
+        let tree = records_tree(None, bytes, is_text_doubtful);
+        PasteItem { is_text_doubtful, ..PasteItem::new(tree, ItemKind::Records, source) }
     }
 
     /// An item that displays `bytes` under `label` without decoding them.
@@ -106,7 +122,7 @@ impl PasteItem {
         if matches!(self.kind, ItemKind::Records) {
             let bytes = self.tree.buffers().first().map(|frame| frame.bytes.to_vec());
             let secrecy = self.tree.secrecy();
-            self.tree = records_tree(Some(topic), bytes.unwrap_or_default());
+            self.tree = records_tree(Some(topic), bytes.unwrap_or_default(), self.is_text_doubtful);
             self.tree.set_secrecy(secrecy);
             self.tree.set_topic(Some(topic));
         }

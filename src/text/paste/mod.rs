@@ -8,6 +8,7 @@
 //! may quote the input, so escape it before display.
 
 mod compat;
+mod content;
 mod dump_capture;
 mod earlier;
 mod error;

@@ -1,6 +1,7 @@
 //! Decodes the parts of one interpretation: splits them at gaps and dispatches on the mode.
 
 use super::{
+    content::decode_content,
     earlier::EarlierRequest,
     error::PasteError,
     frame,
@@ -11,7 +12,7 @@ use super::{
     pairing::LookAhead,
     salvage::salvage_batches,
     stated_request::decode_stated_requests,
-    structure::{decode_content, decode_records, decode_structure},
+    structure::decode_structure,
 };
 use crate::message::tree::Secrecy;
 use crate::protocol::decode::Requests;
@@ -23,7 +24,6 @@ const AFTER_GAP: &str = "bytes behind a gap";
 
 /// Decodes parts in order, so that a response is matched with a request from an earlier part.
 pub(super) struct PartDecoder<'v, V> {
-    catalogue: &'static Catalogue,
     mode: DecodeMode,
     messages: MessageDecoder<'v>,
     visitor: WithSecrecy<'v, V>,
@@ -36,7 +36,6 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         visitor: &'v mut V,
     ) -> Self {
         PartDecoder {
-            catalogue,
             mode: options.mode,
             messages: MessageDecoder::new(catalogue, options.mode),
             visitor: WithSecrecy {
@@ -136,7 +135,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     /// Decodes contiguous bytes.
     fn decode_chunk(&mut self, mut chunk: Part) -> Result<(), V::Error> {
         let source = SourceMap::new(std::mem::take(&mut chunk.places));
-        let mode = self.mode;
+        let (mode, frames) = (self.mode, self.messages.frames);
         // A gap at the end already explains the errors, so they need no diagnosis.
         let purpose = if chunk.holes.is_empty() { self.visitor.purpose() } else { Purpose::Trial };
         let item = match mode {
@@ -150,14 +149,13 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             }
             DecodeMode::Request { api, version } => {
                 let stated = (api, version);
-                let items =
-                    decode_stated_requests(self.catalogue, stated, purpose, &chunk.bytes, &source);
+                let items = decode_stated_requests(frames, stated, purpose, &chunk.bytes, &source);
                 return items.into_iter().try_for_each(|item| self.visitor.item(item));
             }
-            DecodeMode::Records => decode_records(chunk.bytes, source),
+            DecodeMode::Records => PasteItem::records(chunk.bytes, source, frames.is_text_doubtful),
             DecodeMode::Content(name) => decode_content(name, chunk.bytes, source),
             DecodeMode::Structure { plan, lead, is_version_fixed } => decode_structure(
-                self.catalogue,
+                &frames,
                 plan,
                 lead,
                 is_version_fixed,

@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 
 use super::{
     error::PasteError,
+    frame::FrameDecoder,
     identify::raw_evidence::is_size_prefixed,
     item::{ItemKind, NoteKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
     messages::AROUND_BATCHES,
@@ -235,8 +236,9 @@ fn trial_decode(catalogue: &'static Catalogue, mode: DecodeMode, bytes: &[u8]) -
         DecodeMode::Messages(claim) => first_message_error(catalogue, claim, bytes),
         DecodeMode::Request { api, version } => {
             let source = SourceMap::default();
+            let frames = FrameDecoder { catalogue, is_text_doubtful: false };
             let items =
-                decode_stated_requests(catalogue, (api, version), Purpose::Trial, bytes, &source);
+                decode_stated_requests(frames, (api, version), Purpose::Trial, bytes, &source);
             items.iter().find_map(|item| first_error(&item.tree))
         }
         DecodeMode::Records => first_error(&Builder::build(bytes.to_vec(), log).0),

@@ -10,7 +10,6 @@ use super::{
         verdict::Verdict,
     },
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
-    structure::decode_records,
 };
 use crate::protocol::decode::{Coverage, Framing};
 use crate::protocol::event::{Code, Problem, Role, Severity};
@@ -32,7 +31,7 @@ pub(super) fn salvage_batches<V: PasteVisitor>(
         }
         let source = source.skip(run.start);
         let batches = bytes.get(run.clone()).unwrap_or_default();
-        let mut item = decode_records(batches.to_vec(), source.clone());
+        let mut item = PasteItem::records(batches.to_vec(), source.clone(), false);
         item.verdict = Some(Verdict::new(&[Scored {
             ty: FrameType::Records,
             score: Score::of(SIGNATURE, "a valid checksum"),

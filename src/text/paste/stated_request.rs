@@ -2,17 +2,18 @@
 //! say. The size prefix, or both it and the header, may be absent.
 
 use super::{
+    frame::FrameDecoder,
     identify::raw_evidence::header_offset,
     item::{ItemKind, PasteItem, SourceMap},
     options::Purpose,
 };
-use crate::message::annotate::{add_diagnosis, decode_plan};
+use crate::message::annotate::decode_plan;
 use crate::message::tree::Builder;
 use crate::protocol::decode::{
-    DecodeAs, Framing, StructurePrefix, Subject, request_as, split_messages,
+    DecodeAs, Framing, Premises, StructurePrefix, Subject, request_as, split_messages,
 };
 use crate::protocol::event::{Code, FieldRef, Problem, Severity};
-use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::protocol::schema::{ApiKey, Direction};
 use crate::protocol::wire::{BufferId, Span};
 
 /// Length of the API key, version and correlation id that start every request header.
@@ -23,14 +24,14 @@ const MAX_DIAGNOSED: usize = 100;
 
 /// The requests in `bytes`. A header that names another API or version gets a warning.
 pub(super) fn decode_stated_requests(
-    catalogue: &'static Catalogue,
+    decoder: FrameDecoder,
     (api, version): (ApiKey, i16),
     purpose: Purpose,
     bytes: &[u8],
     source: &SourceMap,
 ) -> Vec<PasteItem> {
-    let stated = StatedRequest { catalogue, api, version, purpose };
-    let frames = split_messages(catalogue, DecodeAs::Requests, bytes);
+    let stated = StatedRequest { decoder, api, version, purpose };
+    let frames = split_messages(decoder.catalogue, DecodeAs::Requests, bytes);
     let has_sizes = frames
         .first()
         .and_then(|first| bytes.get(first.range.clone()))
@@ -67,7 +68,7 @@ fn is_sized_request(frame: &[u8]) -> bool {
 }
 
 struct StatedRequest {
-    catalogue: &'static Catalogue,
+    decoder: FrameDecoder,
     api: ApiKey,
     version: i16,
     purpose: Purpose,
@@ -99,7 +100,7 @@ impl StatedRequest {
         } else if let Some(mut body) = body.filter(|_| !names_api(Framing::Bare)) {
             if let (ItemKind::Structure(plan), Purpose::Display) = (&body.kind, self.purpose) {
                 let subject = Subject::Structure(plan);
-                add_diagnosis(self.catalogue, subject, bytes, &mut body.tree);
+                self.decoder.diagnose(subject, Premises::default(), bytes, &mut body.tree);
             }
             return body;
         } else {
@@ -113,7 +114,7 @@ impl StatedRequest {
     fn message(&self, framing: Framing<'static>, bytes: &[u8], source: &SourceMap) -> PasteItem {
         let (api, version) = (self.api, self.version);
         let (mut tree, decoded) = Builder::build(bytes.to_vec(), |bytes, sink| {
-            request_as(self.catalogue, framing, bytes, api, version, sink)
+            request_as(self.decoder.catalogue, framing, bytes, api, version, sink)
         });
         if let Some(found) = header(framing, bytes).filter(|&found| found != (api, version)) {
             let at = header_offset(framing);
@@ -132,7 +133,7 @@ impl StatedRequest {
     }
 
     fn body(&self, bytes: &[u8], source: &SourceMap) -> Option<PasteItem> {
-        let plan = self.catalogue.api_plan(self.api, Direction::Request, self.version)?;
+        let plan = self.decoder.catalogue.api_plan(self.api, Direction::Request, self.version)?;
         let tree = decode_plan(plan, StructurePrefix::None, bytes);
         Some(PasteItem::new(tree, ItemKind::Structure(plan), source.clone()))
     }
@@ -144,7 +145,7 @@ impl StatedRequest {
             && header(framing, bytes) == Some((self.api, self.version))
         {
             let subject = Subject::Message(DecodeAs::Requests, framing);
-            add_diagnosis(self.catalogue, subject, bytes, &mut item.tree);
+            self.decoder.diagnose(subject, Premises::default(), bytes, &mut item.tree);
         }
     }
 }

@@ -1,22 +1,16 @@
-//! Decodes bytes as a structure or bytes-field content that the caller named.
+//! Decodes bytes as a structure that the caller named.
 
 use super::{
+    content::content_item,
     error::PasteError,
+    frame::FrameDecoder,
     item::{ItemKind, PasteItem, SourceMap},
     options::Purpose,
-    signatures,
-    standalone::{
-        COMPRESSED_BLOCK, RECORD_VALUE, REGISTRY_VALUE, compressed_block, record_value,
-        registry_value,
-    },
 };
-use crate::message::annotate::{add_diagnosis, diagnose_prefixed, records_tree, strict_plan};
-use crate::message::tree::Builder;
-use crate::protocol::decode::{StructurePrefix, Subject, content};
+use crate::message::annotate::strict_plan;
+use crate::protocol::decode::{Premises, StructurePrefix, Subject};
 use crate::protocol::payload::{ContentFormat, named_content};
-use crate::protocol::records::Codec;
 use crate::protocol::schema::{Catalogue, Kind, Plan};
-use crate::source::log_segment::index::{IndexFile, IndexKind, to_tree};
 
 /// Structures whose first field is their int16 version.
 const SELF_VERSIONED: [&str; 5] = [
@@ -30,7 +24,7 @@ const SELF_VERSIONED: [&str; 5] = [
 /// Decodes `bytes` as the structure of `plan`. Unless `is_version_fixed`, a version in the bytes
 /// overrides that of `plan`.
 pub(super) fn decode_structure(
-    catalogue: &'static Catalogue,
+    frames: &FrameDecoder,
     plan: &'static Plan,
     lead: StructurePrefix,
     is_version_fixed: bool,
@@ -46,6 +40,7 @@ pub(super) fn decode_structure(
         let format = ContentFormat::Structure(found);
         return Ok(content_item(plan.name, format, bytes.to_vec(), source));
     }
+    let catalogue = frames.catalogue;
     let plan = match lead {
         StructurePrefix::None if is_version_fixed => plan,
         StructurePrefix::None => {
@@ -57,48 +52,12 @@ pub(super) fn decode_structure(
     if purpose == Purpose::Display && tree.has_errors() {
         match lead {
             StructurePrefix::None => {
-                _ = add_diagnosis(catalogue, Subject::Structure(plan), bytes, &mut tree)
+                frames.diagnose(Subject::Structure(plan), Premises::default(), bytes, &mut tree)
             }
-            _ => diagnose_prefixed(plan, lead, bytes, &mut tree),
+            _ => frames.diagnose_prefixed(plan, lead, bytes, &mut tree),
         }
     }
     Ok(PasteItem::new(tree, ItemKind::Structure(plan), source))
-}
-
-/// Decodes `bytes` as record batches or message set entries, and diagnoses any problem.
-pub(super) fn decode_records(bytes: Vec<u8>, source: SourceMap) -> PasteItem {
-    PasteItem::new(records_tree(None, bytes), ItemKind::Records, source)
-}
-
-/// Decodes `bytes` as the named content of a bytes field or of an index file.
-pub(super) fn decode_content(name: &'static str, bytes: Vec<u8>, source: SourceMap) -> PasteItem {
-    let tree = match name {
-        COMPRESSED_BLOCK => {
-            // Only raw Snappy has no signature.
-            let codec = signatures::codec(&bytes).unwrap_or(Codec::Snappy);
-            Some(compressed_block(codec, &bytes))
-        }
-        REGISTRY_VALUE => registry_value(&bytes),
-        RECORD_VALUE => Some(record_value(&bytes)),
-        _ => IndexKind::named(name)
-            .map(|kind| to_tree(&IndexFile::unnamed(kind, bytes.clone()), None)),
-    };
-    if let Some(tree) = tree {
-        return PasteItem::new(tree, ItemKind::Content(name), source);
-    }
-    let format = named_content(name, &bytes).unwrap_or(ContentFormat::Opaque);
-    content_item(name, format, bytes, source)
-}
-
-fn content_item(
-    name: &'static str,
-    format: ContentFormat,
-    bytes: Vec<u8>,
-    source: SourceMap,
-) -> PasteItem {
-    let is_decoded = !matches!(format, ContentFormat::Opaque | ContentFormat::Doubtful(_));
-    let (tree, ()) = Builder::build(bytes, |bytes, sink| content(name, format, bytes, sink));
-    PasteItem { is_decoded, ..PasteItem::new(tree, ItemKind::Content(name), source) }
 }
 
 /// The plan for the version in the structure's first field, if it has such a field.

@@ -162,8 +162,11 @@ fn assert_text_changes_no_bytes(n_messages: usize) {
                 let is_member_id = is_heartbeat
                     && found.len() > bytes.len()
                     && text.as_bytes().ends_with(&found[bytes.len()..]);
+                // A Produce request can be cut in or after the words of its record.
+                let ends_in_words =
+                    is_heartbeat || bytes.ends_with(b"a b") || bytes.ends_with(b"a ");
                 let may_be_guess =
-                    is_heartbeat && text.contains("\\x") || text.contains("is wrong");
+                    ends_in_words && text.contains("\\x") || text.contains("is wrong");
                 if found != bytes && !is_member_id && !(may_be_guess && is_guess(&text)) {
                     failures.push(text);
                 }
@@ -224,6 +227,56 @@ fn each_row_of_a_table_may_be_a_request() {
         let ids = Vec::from_iter(found.iter().map(|it| it["correlation_id"].as_i64().unwrap()));
         assert_eq!(ids, [7, 8, 9], "{text}");
         assert!(found.iter().all(|it| it["problems"] == json!([])), "{text}");
+    }
+}
+
+#[test]
+fn a_table_keeps_a_last_row_of_one_byte() {
+    let valid = heartbeat("member one");
+    let with_wrong_size = [&[0, 0, 0, valid[3] + 1], &valid[4..]].concat();
+    for bytes in [&valid[..], &valid[..valid.len() - 2], &with_wrong_size] {
+        let (fields, last) = bytes.split_at(bytes.len() - 1);
+        for form in ["NAME | HEX | ok", "| NAME | HEX |", "HEX | NAME", "NAME\tHEX", "NAME,HEX,ok"]
+        {
+            let row = |(cell, name)| {
+                form.replace("HEX", &pairs(cell)).replace("NAME", &format!("row {name}"))
+            };
+            let rows = Vec::from_iter(fields.chunks(6).chain([last]).zip('g'..).map(row));
+            let text = format!("{form}\n{}", rows.join("\n"));
+            assert_eq!(decoded_bytes(&text), bytes, "{text}");
+        }
+    }
+}
+
+#[test]
+fn doubtful_text_makes_a_guess_of_the_diagnosis_of_any_type() {
+    let mut wrong_batch =
+        Batch::new(0, 1_700_000_000_000).record(0, None, Some(b"a b"), &[]).bytes();
+    wrong_batch[11] += 12;
+    let mut wrong_request = heartbeat("member one");
+    wrong_request[3] += 4;
+    let mut body = encoded("MetadataRequest", 4, &json!({"Topics": [{"Name": "invoices.retry"}]}));
+    body[3] += 1;
+    let cases: [(&[&str], &[u8]); 6] = [
+        (&[], &wrong_batch),
+        (&["--topic", "invoices"], &wrong_batch),
+        (&["--as", "RecordBatch"], &wrong_batch),
+        (&[], &wrong_request),
+        (&["--request", "--api", "Heartbeat", "--version", "1"], &wrong_request),
+        (&["--as", "MetadataRequest:4"], &body),
+    ];
+    for (flags, bytes) in cases {
+        for (extra_row, confidence) in [("", "high"), ("z,00 01 is wrong\n", "low")] {
+            let rows =
+                bytes.chunks(4).zip('g'..).map(|(row, name)| format!("{name},{}\n", pairs(row)));
+            let mut rows = Vec::from_iter(rows);
+            rows.insert(2, extra_row.to_owned());
+            let found =
+                lines(&kafscope(&[&["decode", "--json", "-"], flags].concat(), rows.concat()));
+            let mut problems = found[0]["problems"].as_array().unwrap().iter();
+            let diagnosis = problems.find(|problem| problem["code"] == "diagnosis");
+            assert_eq!(diagnosis.unwrap()["confidence"], confidence, "{flags:?}: {found:?}");
+        }
     }
 }
 
