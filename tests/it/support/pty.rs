@@ -187,6 +187,16 @@ impl Terminal {
         self.send(&format!("\x1b[<0;{column};{row}M\x1b[<0;{column};{row}m"));
     }
 
+    /// Changes a byte of `samples/topics.pcap`. Only a message that has been loaded can be edited.
+    pub(crate) fn edit_third_request(&mut self) {
+        for title in ["request: MetadataRequest", "request: ApiVersionsRequest"] {
+            self.send("j");
+            self.wait_for(title);
+        }
+        self.send("\t\tc7f");
+        self.wait_for("6e 00 7f");
+    }
+
     /// The process id of the program.
     pub(crate) fn pid(&self) -> u32 {
         self.child.process_id().expect("a process")

@@ -143,8 +143,7 @@ fn a_failure_names_the_file_and_leaves_the_open_capture() {
 #[ignore = "slow"]
 fn edits_wait_below_an_opened_capture() {
     let mut terminal = open_topics();
-    terminal.send("jj\t\tc7f");
-    terminal.wait_for("6e 00 7f");
+    terminal.edit_third_request();
     paste(&mut terminal, CLUSTER);
     terminal.wait_for("exchange 1 of 74");
     terminal.send("q");

@@ -58,8 +58,7 @@ fn a_dump_file_opens_as_a_capture() {
 #[ignore = "slow"]
 fn a_pasted_conversation_is_stacked_on_the_open_capture() {
     let mut terminal = open_capture();
-    terminal.send("jj\t\tc7f");
-    terminal.wait_for("6e 00 7f");
+    terminal.edit_third_request();
     paste(&mut terminal, &sample("tcpdump.txt"));
     terminal.wait_for("pasted capture");
     terminal.wait_for("0.163 ms");
