@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use unicode_width::UnicodeWidthStr;
 
+use super::key_cut::KeyCut;
 use crate::analysis::history::{SharedIds, offsets::ClientKey};
 use crate::analysis::model::timestamp;
 use crate::output::render::{ColumnContent, latency_text};
@@ -62,6 +63,7 @@ pub(super) struct Presentation {
     /// In a trace, the time of the first occurrence.
     pub origin: Option<i64>,
     pub shared_ids: Arc<SharedIds>,
+    pub key_cut: KeyCut,
 }
 
 impl Presentation {
@@ -76,6 +78,7 @@ impl Presentation {
         use RecordColumn::{Client, Direction, Key, Outcome, Topic, Value};
         let mut columns = columns(unit);
         self.hides_microseconds = false;
+        self.key_cut = KeyCut::default();
         let cells = self.widest_cells(overview);
         let filled = cells.iter().zip(&columns).filter(|(cell, _)| !cell.text.is_empty());
         let widths = filled.map(|(cell, column)| cell.text.width().max(column.title.width()) + GAP);
@@ -183,6 +186,7 @@ fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Tabl
         Some(content) => TableCell::text(Text::data(content)),
         None => TableCell::text("null").toned(Tone::Dim),
     };
+    let key = row.key.as_deref().map(|key| presentation.key_cut.apply(key));
     let offset = row.offset.map(|offset| TableCell::text(offset.to_string()));
     let age = row.age_ms.filter(|_| presentation.shows_age);
     let outcome = if row.is_failed { Tone::Error } else { Tone::Normal };
@@ -194,7 +198,7 @@ fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Tabl
         TableCell::text(row.topic.clone().unwrap_or_default()),
         TableCell::text(row.partition.map(|index| index.to_string()).unwrap_or_default()),
         offset.unwrap_or_else(|| TableCell::text("-").toned(Tone::Dim)),
-        data(row.key.as_deref()),
+        data(key.as_deref()),
         data(row.value.as_deref()),
         data(Some(&row.headers)),
         TableCell::text(&row.outcome).toned(outcome),

@@ -4,7 +4,10 @@ use std::{collections::HashMap, sync::Arc};
 
 use ratatui::{buffer::Buffer, layout::Rect};
 
-use super::columns::{Presentation, columns};
+use super::{
+    columns::{Presentation, columns},
+    key_cut::KeyCut,
+};
 use crate::analysis::history::SharedIds;
 use crate::protocol::event::Text;
 use crate::tui::{
@@ -41,6 +44,8 @@ pub(super) struct RecordList {
     presentation: Presentation,
     /// The width of the screen.
     available: usize,
+    /// The width of the key column; 0 while it is hidden.
+    key_width: usize,
     /// Number of exchanges that `overview` covers.
     n_summarised: usize,
     scan: Scan,
@@ -95,6 +100,7 @@ impl RecordList {
             unit,
             presentation: Presentation::default(),
             available: 0,
+            key_width: 0,
             n_summarised: 0,
             is_centring: false,
             index: Arc::default(),
@@ -146,6 +152,10 @@ impl RecordList {
         if std::mem::replace(&mut self.available, width) != width
             || !Arc::ptr_eq(&old_ids, shared_ids)
         {
+            self.format_rows();
+        }
+        let key_width = self.table.column_width(RecordColumn::Key as usize, area);
+        if std::mem::replace(&mut self.key_width, key_width) != key_width {
             self.format_rows();
         }
         if std::mem::take(&mut self.is_centring) {
@@ -296,6 +306,7 @@ impl RecordList {
         let (columns, widest) = presentation.fit(self.unit, &self.overview, self.available);
         self.table.set_columns(&columns);
         self.table.measure(&widest);
+        presentation.key_cut = KeyCut::new(&self.overview.keys, self.key_width);
         for (&id, (row, cells)) in &mut self.rows {
             *cells = presentation.cells(id, row);
             // The longest delay need not have the widest text.

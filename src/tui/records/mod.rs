@@ -2,6 +2,7 @@
 //! covers that table with another, of every Produce and Fetch that carries the record.
 
 mod columns;
+mod key_cut;
 mod list;
 mod search;
 mod sort;

@@ -98,6 +98,12 @@ impl Table {
         self.layout(self.width_for_columns(area)).len() < candidates.count()
     }
 
+    /// The width of a column; 0 if it is hidden.
+    pub(crate) fn column_width(&self, idx: usize, area: Rect) -> usize {
+        let mut columns = self.layout(self.width_for_columns(area)).into_iter();
+        columns.find(|it| it.slot.idx == idx).map_or(0, |it| it.slot.room.width)
+    }
+
     /// The column whose header is at this screen position.
     pub(crate) fn header_at(&self, at: Position, area: Rect) -> Option<usize> {
         let mut columns = self.layout(self.width_for_columns(area)).into_iter();

@@ -131,6 +131,22 @@ fn record_keys_are_whole_before_the_client_is() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn record_keys_differ_at_every_width() {
+    let key = Regex::new(r" (merchant\S*|…[^ @]*\d{8}) ").unwrap();
+    let mut tui = open(80, 30);
+    for keys in ["2", "l l l"] {
+        tui.press(keys);
+        for width in (60..=200).step_by(7) {
+            let text = tui.resize(width, 30).text();
+            let rows = text.lines().skip(4).take(20);
+            let cells = BTreeSet::from_iter(rows.filter_map(|row| Some(key.find(row)?.as_str())));
+            assert!(cells.len() > 1, "{text}");
+        }
+    }
+}
+
+#[test]
 fn the_tree_has_a_topic_before_its_flags_and_no_label_in_quotes() {
     let topic = "us-east-1.prod.checkout.merchant-settlement-events.v3";
     let response = json!({"Topics": [{"Name": topic, "Partitions": [{"LeaderId": 1}]}]});

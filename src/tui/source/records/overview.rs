@@ -1,5 +1,7 @@
 //! What the records of a list have in common, and how wide their cells are.
 
+use std::collections::BTreeSet;
+
 use unicode_width::UnicodeWidthStr;
 
 use super::{
@@ -30,6 +32,8 @@ pub(crate) struct Overview {
     pub last: RecordId,
     /// The widest cell of each column.
     pub widest: RecordRow,
+    /// The first distinct keys among the measured records.
+    pub keys: BTreeSet<String>,
     sampler: Sampler<10>,
     first: Option<Provenance>,
 }
@@ -92,6 +96,9 @@ impl Overview {
             (&mut widest.value, row.value.as_deref().unwrap_or("null")),
         ] {
             widen(widest.get_or_insert_default(), text);
+        }
+        if self.keys.len() < MEASURED_RECORDS {
+            self.keys.extend(row.key);
         }
         let topics = [widest.topic.take(), row.topic];
         widest.topic = topics.into_iter().flatten().max_by_key(|topic| topic.width());
