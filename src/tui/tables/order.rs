@@ -11,7 +11,7 @@ pub(super) fn sorted(rows: &[TableRow], sort: Option<SortOrder>) -> Vec<usize> {
     };
     let cells = rows.iter().map(|row| {
         let cell = row.cells.get(sort.column);
-        cell.filter(|cell| cell.key != SortKey::Missing)
+        cell.filter(|cell| cell.has_value())
     });
     let mut cells: Vec<(usize, Option<&TableCell>)> = cells.enumerate().collect();
     cells.sort_by(|(_, a), (_, b)| match (a, b) {

@@ -99,6 +99,26 @@ fn a_filter_changes_no_label_and_the_details_have_the_whole_name() {
     tui.find("group    prod.payments.fraud-scoring.authorizations");
 }
 
+#[test]
+#[ignore = "slow"]
+fn an_idempotent_producer_does_not_shorten_the_transactional_ids() {
+    let mut tui = open(80, 24);
+    tui.press("6").find("settlement-builder…0 ");
+    assert!(tui.line("x2k4q) ").starts_with("(client pay"), "{}", tui.text());
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_details_of_a_connection_name_its_client_once() {
+    let mut tui = open(120, 40);
+    tui.press("7 g");
+    // The sixth and seventh share their client id with another host.
+    for _ in 0..8 {
+        let text = tui.press("j").text();
+        assert_eq!(text.lines().filter(|line| line.starts_with("client id")).count(), 1, "{text}");
+    }
+}
+
 fn commit_rows(n_partitions: usize, width: u16) -> Vec<String> {
     let partition = |n| json!({"PartitionIndex": 30 + n, "CommittedOffset": 4_185_219_830 + n});
     let partitions = Vec::from_iter((0..n_partitions).map(partition));

@@ -55,6 +55,7 @@ pub(crate) struct ColumnContent {
     pub(crate) widest: usize,
     /// Those of the cells that have names.
     shapes: BTreeSet<Shape>,
+    has_names: bool,
     has_hosts: bool,
 }
 
@@ -65,14 +66,22 @@ impl ColumnContent {
     }
 
     pub(crate) fn add(&mut self, text: &Text) {
-        self.widest = self.widest.max(text.width());
-        self.has_hosts |= text.pieces().any(|(piece, _)| matches!(piece, Piece::Host(_)));
+        self.widen(text);
         let shape = Shape::of(text);
         self.shapes.extend((!shape.names.is_empty()).then_some(shape));
     }
 
+    /// Makes room for `text`, without letting it decide how wide the labels are.
+    pub(crate) fn widen(&mut self, text: &Text) {
+        self.widest = self.widest.max(text.width());
+        for (piece, _) in text.pieces() {
+            self.has_names |= piece.is_name() || piece == Piece::Value;
+            self.has_hosts |= matches!(piece, Piece::Host(_));
+        }
+    }
+
     pub(crate) fn has_long_names(&self) -> bool {
-        self.has_hosts || !self.shapes.is_empty() && self.widest > MAX_SHORT_NAME_WIDTH
+        self.has_hosts || self.has_names && self.widest > MAX_SHORT_NAME_WIDTH
     }
 
     /// The cells of a line of `available` that long names get before other columns grow; 0 if the

@@ -90,9 +90,8 @@ fn row(connection: &TcpConnection<'_>, traffic: &Traffic, shared: &SharedIds) ->
     let ids = BTreeSet::from_iter(traffic.client_ids.iter().map(|&id| index.name(id)));
     let address = index.client_address(n);
     let clients = list(ids.iter().map(|id| shared.text(ClientKey { id, address })));
-    let client_ids = list(ids.into_iter().map(Text::name));
     let client = match (&info.protocol, info.tls) {
-        _ if info.n_exchanges > 0 => text(clients),
+        _ if info.n_exchanges > 0 => text(&clients),
         (Some(protocol), _) => text(format!("({protocol})")).toned(Tone::Dim),
         (None, Some(_)) => text("(TLS)").toned(Tone::Dim),
         (None, None) => TableCell::missing(),
@@ -146,7 +145,7 @@ fn row(connection: &TcpConnection<'_>, traffic: &Traffic, shared: &SharedIds) ->
             ("ended", ending_text(connection)),
             ("TCP", tcp),
             ("from", ends),
-            ("client id", client_ids.into()),
+            ("client id", clients.into()),
             ("protocol", protocol(info)),
             ("traffic", lifetime.unwrap_or_default()),
         ]),

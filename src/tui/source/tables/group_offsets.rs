@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{
     cells::{number_column, text_column},
-    model::{Detail, SortKey, TableCell, TableColumn, Tone},
+    model::{Detail, TableCell, TableColumn, Tone},
 };
 use crate::analysis::history::OwnershipState;
 use crate::analysis::model::escape_unquoted;
@@ -28,7 +28,7 @@ pub(super) fn lag_cell(offsets: Option<&GroupOffsets>) -> TableCell {
     match offsets.and_then(GroupOffsets::lag) {
         Some((lag, true)) => TableCell::number(lag.to_string(), lag),
         Some((lag, false)) => TableCell::number(format!("≥{lag}"), lag),
-        None => TableCell { key: SortKey::Missing, ..TableCell::text(UNKNOWN).toned(Tone::Dim) },
+        None => TableCell::placeholder(UNKNOWN),
     }
 }
 

@@ -314,7 +314,7 @@ fn producer_row(index: &Index, idx: usize, producer: &Producer) -> (bool, TableR
     let row = TableRow {
         id: format!("{idx} {}", producer.producer_id),
         cells: vec![
-            text("(client " + clients + ")").toned(Tone::Dim),
+            TableCell::placeholder("(client " + clients + ")"),
             TableCell::missing(),
             number(producer.producer_id),
             epoch.map_or_else(TableCell::missing, number),

@@ -88,6 +88,15 @@ impl TableCell {
         TableCell { key: SortKey::Missing, ..TableCell::default() }
     }
 
+    /// Text in place of a missing value. It is fitted by itself, and so narrows no label in its column.
+    pub(crate) fn placeholder(text: impl Into<Text>) -> TableCell {
+        TableCell { text: text.into(), tone: Tone::Dim, key: SortKey::Missing }
+    }
+
+    pub(crate) fn has_value(&self) -> bool {
+        self.key != SortKey::Missing
+    }
+
     pub(crate) fn toned(self, tone: Tone) -> TableCell {
         TableCell { tone, ..self }
     }

@@ -109,7 +109,13 @@ impl TextTable {
 
     /// Widens the columns for a row.
     pub(crate) fn measure(&mut self, row: &[TableCell]) {
-        self.0.iter_mut().zip(row).for_each(|((_, content), cell)| content.add(&cell.text));
+        for ((_, content), cell) in self.0.iter_mut().zip(row) {
+            if cell.has_value() {
+                content.add(&cell.text);
+            } else {
+                content.widen(&cell.text);
+            }
+        }
     }
 
     pub(crate) fn titles(&self) -> Vec<TableCell> {
@@ -173,7 +179,11 @@ impl TextTable {
 
 impl Slot {
     pub(crate) fn text(&self, cell: &TableCell, names: &Names) -> String {
-        names.cell(std::slice::from_ref(&cell.text), self.room)
+        if cell.has_value() {
+            names.cell(std::slice::from_ref(&cell.text), self.room)
+        } else {
+            names.fit(&cell.text, self.room.width)
+        }
     }
 
     /// The blank cells before `text`. Numbers are right-aligned.
