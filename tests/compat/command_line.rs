@@ -11,19 +11,24 @@ const PROSE: &[&str] = &[
     "reason", "summary", "text",
 ];
 
-/// The `path` of the lines of `diff --json` that 0.10.0 corrected. A partition with another index
-/// was a changed `Index`, and is now removed and added.
-const CORRECTED_PATHS: &[&str] = &[
-    "TopicData[0].PartitionData[0].Index",
-    "TopicData[0].PartitionData[0]",
-    "Responses[0].PartitionResponses[0].Index",
-    "Responses[0].PartitionResponses[0]",
-];
+/// The paths of the partitions in `diff --json` that 0.10.0 corrected. One with another index was a
+/// changed `Index`, and is now removed and added.
+const CORRECTED_PATHS: [&str; 2] =
+    ["TopicData[0].PartitionData[0]", "Responses[0].PartitionResponses[0]"];
 
-fn is_corrected(line: &str) -> bool {
-    serde_json::from_str::<Value>(line).is_ok_and(|line| {
-        line["type"] == "difference" && CORRECTED_PATHS.iter().any(|path| line["path"] == *path)
-    })
+/// The lines that stand for the released `line` today. Corrected ones are those of 0.10.0.
+fn corrected(line: &str) -> Vec<&str> {
+    let has_path = |line: &str, path: &str| {
+        serde_json::from_str::<Value>(line)
+            .is_ok_and(|line| line["type"] == "difference" && line["path"] == path)
+    };
+    match CORRECTED_PATHS.iter().find(|path| has_path(line, &format!("{path}.Index"))) {
+        Some(path) => {
+            let pinned = include_str!("fixtures/e04f99c9/output.txt").lines();
+            pinned.filter(|line| has_path(line, path)).collect()
+        }
+        None => vec![line],
+    }
 }
 
 fn kafscope<'a>(args: impl IntoIterator<Item = &'a str>) -> Output {
@@ -50,7 +55,8 @@ fn released_commands_and_flags_are_accepted() {
         include_str!("fixtures/fd521c98/flags.txt"),
         include_str!("fixtures/d0e166e7/flags.txt"),
         include_str!("fixtures/ed731b91/flags.txt"),
-        include_str!("fixtures/d92e9c1a/flags.txt")
+        include_str!("fixtures/d92e9c1a/flags.txt"),
+        include_str!("fixtures/e04f99c9/flags.txt")
     );
     // Each release repeats most flags of the one before.
     let mut distinct = BTreeSet::new();
@@ -108,7 +114,8 @@ fn released_output_is_unchanged_apart_from_prose() {
         include_str!("fixtures/ed731b91/output.txt"),
         include_str!("fixtures/d92e9c1a/output.txt"),
         include_str!("fixtures/fcd2ec30/output.txt"),
-        include_str!("fixtures/a4ff0680/output.txt")
+        include_str!("fixtures/a4ff0680/output.txt"),
+        include_str!("fixtures/e04f99c9/output.txt")
     );
     for case in transcript.split("\n$ ").skip(1) {
         let [command, status, released @ ..] = &case.lines().collect::<Vec<_>>()[..] else {
@@ -118,15 +125,15 @@ fn released_output_is_unchanged_apart_from_prose() {
         let code = output.status.code().unwrap();
         assert_eq!(*status, format!("? {code}"), "{command}");
         let stdout = String::from_utf8(output.stdout).unwrap();
-        let released = Vec::from_iter(released.iter().filter(|line| !is_corrected(line)));
-        let current = Vec::from_iter(stdout.lines().filter(|line| !is_corrected(line)));
+        let released = Vec::from_iter(released.iter().flat_map(|line| corrected(line)));
+        let current = Vec::from_iter(stdout.lines());
         assert_eq!(released.len(), current.len(), "{command}");
         for (released, current) in released.into_iter().zip(current) {
             if released.starts_with('{') {
                 let parse = |line| serde_json::from_str(line).unwrap();
                 assert_covers(&parse(released), &parse(current), &format!("{command}: "));
             } else {
-                assert_eq!(*released, current, "{command}");
+                assert_eq!(released, current, "{command}");
             }
         }
     }
