@@ -7,6 +7,21 @@ use crate::protocol::event::{Role, Value};
 const KEY_STRINGS: [&str; 8] =
     ["Name", "ResourceName", "MemberId", "Key", "Feature", "EntityType", "LogDir", "Path"];
 
+/// The arrays whose definitions give their order a meaning: a preference, as among assignors and
+/// replicas, or a precedence, as among the synonyms of a config. `Directories` follows `Replicas`.
+const ORDERED_ARRAYS: [&str; 10] = [
+    "Protocols",
+    "SupportedProtocols",
+    "Replicas",
+    "ReplicaNodes",
+    "BrokerIds",
+    "Directories",
+    "PreferredSuccessors",
+    "PreferredCandidates",
+    "AcceptedCompressionTypes",
+    "Synonyms",
+];
+
 /// The fields that form the key of an array element, in wire order. An element of a list of
 /// partitions, for example, is its own key. Other nodes have none.
 pub(crate) fn key_fields(tree: &Tree, element: NodeId) -> Vec<NodeId> {
@@ -24,6 +39,11 @@ pub(crate) fn key_fields(tree: &Tree, element: NodeId) -> Vec<NodeId> {
     };
     let fields = tree.children(element);
     fields.filter(|&field| field == main || completes_key(tree, main, field)).collect()
+}
+
+/// Whether the same elements in another order make `array` a different value.
+pub(super) fn is_ordered(tree: &Tree, array: NodeId) -> bool {
+    tree.node(array).is_some_and(|node| ORDERED_ARRAYS.contains(&node.name))
 }
 
 pub(super) fn is_topic_id(tree: &Tree, field: NodeId) -> bool {

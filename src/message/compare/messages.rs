@@ -1,11 +1,12 @@
 //! Compares the field values of two messages.
 //!
 //! Fields are paired by name. Array elements are paired by their key, and those without one by their
-//! order. Sizes and counts are derived from other fields and not compared.
+//! order. If elements have changed places in an array whose order has a meaning, all are paired by
+//! their order. Sizes and counts are derived from other fields and not compared.
 
 use super::{
     align::{Side, align, pair_leftovers},
-    keys::{is_topic_id, key_fields},
+    keys::{is_ordered, is_topic_id, key_fields},
 };
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Role, Shape, Value};
@@ -66,7 +67,14 @@ impl Comparison<'_> {
             SideNode::From(id) => pairs_in_order(self.from, id),
             SideNode::To(id) => pairs_in_order(self.to, id),
         };
-        for side in pair_leftovers(align(&first, &second, by_key), can_pair) {
+        let mut sides = pair_leftovers(align(&first, &second, by_key), can_pair);
+        if is_ordered(self.from, from) && self.has_moves(&sides) {
+            sides = align(&first, &second, |at| match at {
+                SideNode::From(id) => position(self.from, id),
+                SideNode::To(id) => position(self.to, id),
+            });
+        }
+        for side in sides {
             match side {
                 Side::First(SideNode::From(id)) if carries_data(self.from, id) => {
                     self.list.push(Difference { from: Some(id), to: None })
@@ -84,6 +92,15 @@ impl Comparison<'_> {
         {
             self.sole_elements(from, to);
         }
+    }
+
+    /// Whether the elements that both arrays have are in another order. `sides` has that of the second.
+    fn has_moves(&self, sides: &[Side<SideNode>]) -> bool {
+        let indexes = sides.iter().filter_map(|side| match *side {
+            Side::Both(SideNode::From(id), _) => self.from.node(id)?.index,
+            _ => None,
+        });
+        !indexes.is_sorted()
     }
 
     /// Compares the only elements of two arrays apart from their keys, which differ. This tells,

@@ -67,6 +67,48 @@ fn an_element_with_a_key_is_never_changed_into_another() {
 }
 
 #[test]
+fn a_move_is_a_difference_only_where_the_order_is_a_preference() {
+    type Message = (&'static str, i16, bool, fn(&[usize]) -> Json);
+    fn named(keys: &[usize]) -> Json {
+        keys.iter().map(|key| json!({"Name": key.to_string()})).collect()
+    }
+    let messages: [Message; 6] = [
+        ("JoinGroup", 5, true, |keys| json!({"Protocols": named(keys)})),
+        ("CreateTopics", 7, true, |ids| json!({"Topics": [{"Assignments": [{"BrokerIds": ids}]}]})),
+        (
+            "AlterPartitionReassignments",
+            0,
+            true,
+            |ids| json!({"Topics": [{"Partitions": [{"Replicas": ids}]}]}),
+        ),
+        (
+            "EndQuorumEpoch",
+            0,
+            true,
+            |ids| json!({"Topics": [{"Partitions": [{"PreferredSuccessors": ids}]}]}),
+        ),
+        ("AlterPartition", 2, false, |ids| json!({"Topics": [{"Partitions": [{"NewIsr": ids}]}]})),
+        ("Metadata", 9, false, |keys| json!({"Topics": named(keys)})),
+    ];
+    let mut random = Random(5);
+    for (api, version, is_ordered, message) in messages.into_iter().cycle().take(120) {
+        let mut unused = vec![0, 1, 2, 3];
+        let shuffled = [(); 4].map(|()| unused.swap_remove(random.below(unused.len())));
+        let [from, to] = [[0, 1, 2, 3], shuffled].map(|keys| tree(api, version, &message(&keys)));
+        let n_moved = (0..4).filter(|&idx| shuffled[idx] != idx).count();
+        let found = changes(&from, &to);
+        assert_eq!(
+            found.len(),
+            if is_ordered { n_moved } else { 0 },
+            "{api} {shuffled:?} {found:?}"
+        );
+        // An insertion shifts the other elements, but does not change their order.
+        let longer = tree(api, version, &message(&[9, 0, 1, 2, 3]));
+        assert_eq!(changes(&from, &longer).len(), 1, "{api}");
+    }
+}
+
+#[test]
 fn sole_elements_are_also_compared_apart_from_their_keys() {
     let topics = |list: &[(&str, i32)]| {
         let topics = list.iter().map(|(name, n)| json!({"Name": name, "NumPartitions": n}));
