@@ -22,7 +22,10 @@ use crate::analysis::history::{
     defaults::{AUTO_COMMIT_INTERVAL, REQUEST_TIMEOUT, RETRY_BACKOFF_MAX},
     periods::{Period, Periods},
 };
-use crate::protocol::{event::Severity, explain::ErrorCode};
+use crate::protocol::{
+    event::{MILLISECOND, Severity},
+    explain::ErrorCode,
+};
 
 /// How far outside the period of its cause a symptom may lie. Clients notice a recovery only at
 /// their next retry, at most `retry.backoff.max.ms` or `reconnect.backoff.max.ms` later.
@@ -81,7 +84,11 @@ impl Incident {
     fn active_periods(&self) -> Vec<Period> {
         use IncidentKind::{BrokerUnavailable, ConsumerLag, HotPartition};
         if !self.periods.is_empty() {
-            return self.periods();
+            // A poll timeout shows when the member drops out, but it has not read since its last poll.
+            let interval_ms = self.figure("max_poll_interval_ms").unwrap_or(0).max(0);
+            let lead = interval_ms.saturating_mul(MILLISECOND);
+            let extended = |it: Period| Period::new(it.start.saturating_sub(lead), it.end);
+            return self.periods().into_iter().map(extended).collect();
         }
         let is_continuous = self.kind.has(Property::Lasting)
             || self.kind.has(Property::Discontinuity)

@@ -252,3 +252,46 @@ fn recordings_get_no_cause_that_they_contradict() {
         assert!(!report.contains(claim), "{name}: {report}");
     }
 }
+
+/// Each record takes 3 s longer than the poll interval, so the member drops out every time.
+fn slow_handler(interval: u64) -> Traffic {
+    let mut traffic = Traffic::new();
+    let mut call = |api, request: Json, response: Json, seconds: u64| {
+        traffic.exchange(1, "app", api, &request, &response);
+        traffic.wait(seconds * SECOND);
+    };
+    for offset in 0..6 {
+        let id = format!("m{offset}");
+        let member = json!({"GroupId": "g", "MemberId": id, "GenerationId": 1 + 2 * offset});
+        let request = json!({"GroupId": "g", "ProtocolType": "consumer", "SessionTimeoutMs": 45_000,
+            "RebalanceTimeoutMs": 1_000 * interval});
+        let response = json!({"GenerationId": 1 + 2 * offset, "MemberId": id, "Leader": id});
+        call(("JoinGroup", 3), request, response, 0);
+        call(("SyncGroup", 3), member.clone(), json!({}), 0);
+        let end = 1 + offset * (interval + 3);
+        let request = json!({"ReplicaId": -1, "Topics": [
+            {"Topic": "orders", "Partitions": [{"FetchOffset": offset}]}]});
+        let response = json!({"Responses": [{"Topic": "orders", "Partitions": [{"HighWatermark": end,
+            "LastStableOffset": end, "Records": [{"base_offset": offset, "records": [{}]}]}]}]});
+        call(("Fetch", 4), request, response, 0);
+        let request = json!({"GroupId": "g", "MemberId": id, "Topics": [
+            {"Name": "orders", "Partitions": [{"CommittedOffset": offset + 1}]}]});
+        call(("OffsetCommit", 8), request, json!({}), 0);
+        for _ in 0..interval {
+            call(("Heartbeat", 3), member.clone(), json!({}), 1);
+        }
+        call(("LeaveGroup", 1), json!({"GroupId": "g", "MemberId": id}), json!({}), 3);
+    }
+    traffic
+}
+
+#[test]
+fn lag_is_a_symptom_of_poll_timeouts_whatever_the_interval() {
+    let mut random = Random(1);
+    for interval in [6, 10, 11 + random.below(20) as u64, 31 + random.below(60) as u64] {
+        let found = incidents(&["-"], slow_handler(interval).file());
+        assert_eq!((found.len(), &found[0]["kind"]), (1, &json!("poll-timeout")), "{found:#?}");
+        let mut symptoms = found[0]["symptoms"].as_array().unwrap().iter();
+        assert!(symptoms.any(|it| it["kind"] == "consumer-lag"), "{interval}: {found:#?}");
+    }
+}
