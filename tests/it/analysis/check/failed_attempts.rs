@@ -188,3 +188,25 @@ fn only_a_prompt_connection_of_the_same_host_and_server_replaces_an_attempt() {
         assert!(report.starts_with(&verdict), "{host}, {broker}, {delay_ms}: {report}");
     }
 }
+
+#[test]
+fn a_connection_of_another_client_at_the_same_address_replaces_no_attempt() {
+    let mut net = Network::new();
+    for _ in 0..12 {
+        let mut socket = net.connect(1, 9092);
+        net.ask(&mut socket, ("ApiVersions", 0), &json!({}));
+        net.packet(&mut socket, SERVER, ".", &[]);
+        net.wait(800);
+        net.close(&mut socket, CLIENT);
+        net.wait(200);
+        let mut socket = net.connect(1, 9092);
+        let [mut request, response] = net.frames(METADATA, &metadata(&[1], 1));
+        // The client id follows the size, the API key and version, the correlation id and its length.
+        request[14..17].copy_from_slice(b"web");
+        net.packet(&mut socket, CLIENT, ".", &request);
+        net.packet(&mut socket, SERVER, ".", &response);
+        net.wait(4_000);
+    }
+    let report = report(&net);
+    assert!(report.starts_with("warning [no-progress] client app got nothing done"), "{report}");
+}

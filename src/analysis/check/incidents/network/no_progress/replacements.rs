@@ -47,7 +47,7 @@ impl<'c> ServedConnections<'c> {
 
     fn are_retried(&self, failed: &[&TcpConnection<'_>]) -> bool {
         failed.iter().all(|attempt| {
-            self.following(attempt.tcp.close.map_or(attempt.tcp.end, |(time, ..)| time))
+            self.following(attempt, attempt.tcp.close.map_or(attempt.tcp.end, |(time, ..)| time))
                 .any(|next| (next.host(), next.server()) == (attempt.host(), attempt.server()))
         })
     }
@@ -57,7 +57,7 @@ impl<'c> ServedConnections<'c> {
     fn fall_back(&self, failed: &[&TcpConnection<'_>]) -> bool {
         let fallbacks = |attempt: &TcpConnection<'_>| {
             let (start, port) = (attempt.tcp.start, attempt.server().port);
-            let following = self.following(start);
+            let following = self.following(attempt, start);
             let ipv4 = following.filter(move |it| it.host().is_ipv4() && it.server().port == port);
             ipv4.map(move |it| (it.host(), it.tcp.start - start))
         };
@@ -75,10 +75,21 @@ impl<'c> ServedConnections<'c> {
         })
     }
 
-    /// The connections that were opened within the longest reconnect backoff after `time`.
-    fn following(&self, time: i64) -> impl Iterator<Item = &'c TcpConnection<'c>> {
+    /// The connections that the client of `attempt` may have opened within the longest reconnect
+    /// backoff after `time`. They have its client id and its PROXY address, if it got to send those.
+    fn following(
+        &self,
+        attempt: &TcpConnection<'_>,
+        time: i64,
+    ) -> impl Iterator<Item = &'c TcpConnection<'c>> + use<'_, 'c> {
+        let id_of = |it: &TcpConnection<'_>| it.exchanges().find_map(|exchange| exchange.client_id);
+        let origin_of = |it: &TcpConnection<'_>| Some(it.index.proxied_client(it.n)?.ip());
+        let (id, origin) = (id_of(attempt), origin_of(attempt));
         let n_earlier = self.all.partition_point(|it| it.tcp.start < time);
         let later = self.all.iter().copied().skip(n_earlier);
-        later.take_while(move |it| it.tcp.start - time <= RECONNECT_BACKOFF_MAX)
+        later
+            .take_while(move |it| it.tcp.start - time <= RECONNECT_BACKOFF_MAX)
+            .filter(move |it| id.is_none() || id_of(it) == id)
+            .filter(move |it| origin.is_none() || origin_of(it) == origin)
     }
 }
