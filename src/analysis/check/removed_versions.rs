@@ -130,11 +130,10 @@ fn usage_by_client(
         let Some(removal) = Removal::of(key, version) else {
             continue;
         };
-        let connection = index.connection(exchange.connection);
         let client = Client {
             client_id: exchange.client_id.map(|id| index.name(id).to_owned()),
             software: software.get(&exchange.connection).cloned(),
-            address: connection.map(|connection| connection.client.addr),
+            address: index.client_address(exchange.connection),
         };
         let detail = format!("{client} uses {} {version}", ApiKey(key));
         let evidence =

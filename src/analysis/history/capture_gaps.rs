@@ -24,7 +24,7 @@ use crate::source::session::{Endpoint, Exchange, Handshake, Index, Session};
 pub(crate) struct Absence {
     /// When the traffic was absent. Any part after the end of the capture is ignored.
     pub(crate) period: Period,
-    /// The client host of the absent traffic; `None` for any captured host.
+    /// The client host of the absent traffic, or its proxy; `None` for any captured host.
     pub(crate) client: Option<IpAddr>,
     /// The server of the absent traffic; `None` for any captured server.
     pub(crate) server: Option<Endpoint>,
@@ -38,6 +38,8 @@ pub(crate) struct CaptureGaps {
     by_parties: HashMap<Parties, Visibility>,
     /// When the capture covers each host.
     hosts: HashMap<IpAddr, Period>,
+    /// The proxy of each client that only PROXY headers name. The capture has the proxy's packets.
+    proxies: HashMap<IpAddr, IpAddr>,
     /// The hosts that take part in every connection. The capture was probably taken on one of them.
     vantage_points: Vec<IpAddr>,
 }
@@ -78,6 +80,11 @@ impl CaptureGaps {
                 }
             }
         }
+        let proxies = connections.iter().filter_map(|connection| {
+            let client = canonical(index.proxied_client(connection.n)?.ip());
+            (!by_parties.contains_key(&(Some(client), None))).then(|| (client, connection.host()))
+        });
+        let proxies = proxies.collect();
         let visibilities = by_parties.into_iter().map(|(parties, (unseen, verified))| {
             let unseen = Periods::from_iter(unseen);
             (parties, Visibility { unseen, verified })
@@ -91,6 +98,7 @@ impl CaptureGaps {
             drops: drops(index, &endings.connections),
             by_parties: visibilities.collect(),
             hosts,
+            proxies,
             vantage_points,
         }
     }
@@ -140,6 +148,7 @@ impl CaptureGaps {
     pub(crate) fn hidden(&self, absence: &Absence) -> impl Iterator<Item = Period> {
         let period = self.period(absence);
         let client = absence.client.map(canonical);
+        let client = client.map(|client| self.proxies.get(&client).copied().unwrap_or(client));
         let server =
             absence.server.map(|server| Endpoint { addr: canonical(server.addr), ..server });
         let visibility = self.by_parties.get(&(client, server));

@@ -75,8 +75,7 @@ impl Shorthand {
         if let Some(address) =
             address.filter(|_| rows == Rows::Exchanges || observed.of("client").is_some())
         {
-            let is_proxied = rows == Rows::Exchanges && observed.of("proxied_client").is_some();
-            conditions.push(client_condition(address, is_proxied));
+            conditions.push(client_condition(address, observed.of("proxied_client").is_some()));
             conditions.push(address_condition("server", address));
         }
         conditions.extend(observed.fetches_of(word).map(str::to_owned));
@@ -147,7 +146,8 @@ impl Rows {
     }
 }
 
-/// Selects the exchanges of the client at `address`, which a PROXY header may name if `is_proxied`.
+/// Selects the exchanges or records of the client at `address`, which a PROXY header may name if
+/// `is_proxied`.
 pub(crate) fn client_condition(address: IpAddr, is_proxied: bool) -> String {
     let direct = address_condition("client", address);
     if is_proxied {

@@ -244,9 +244,7 @@ impl TableBuilder<'_> {
             let key = (exchange.client_id, software.get(&exchange.connection));
             let (tally, hosts) = by_key.entry(key).or_default();
             self.count(tally, &exchange);
-            if let Some(connection) = self.index.connection(exchange.connection) {
-                hosts.insert(connection.client.addr);
-            }
+            hosts.extend(self.index.client_address(exchange.connection));
         }
         by_key
             .into_iter()

@@ -55,7 +55,7 @@ pub(in crate::cli) struct RecordsArgs {
     /// Columns to show, e.g. offset,key,value; +NAME adds to the default columns, -NAME removes one
     ///
     /// Origin: type, direction, exchange, time, api, connection, client, server, client_id,
-    /// group, transactional_id, replica_id, file, batch, topic, partition.
+    /// proxied_client, group, transactional_id, replica_id, file, batch, topic, partition.
     ///
     /// Record: offset, timestamp, record_time, age_ms, log_append_time, key, value, headers, key_size,
     /// value_size, key_hex, value_hex, producer_id, producer_epoch, sequence, transactional,

@@ -153,9 +153,9 @@ fn affected<'e>(entry: &'e Entry, index: &'e Index) -> Vec<ClientKey<'e>> {
         }
     };
     clients.retain(|client| !client.id.is_empty());
-    let cited = entry.evidence().iter().filter_map(|it| index.connection(it.connection?));
-    let unused = cited.filter(|connection| connection.n_exchanges == 0);
-    clients.extend(unused.map(|it| ClientKey { id: "", address: Some(it.client.addr) }));
+    let cited = entry.evidence().iter().filter_map(|it| it.connection);
+    let unused = cited.filter(|&n| index.connection(n).is_some_and(|it| it.n_exchanges == 0));
+    clients.extend(unused.map(|n| ClientKey { id: "", address: index.client_address(n) }));
     clients
 }
 

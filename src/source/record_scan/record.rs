@@ -1,6 +1,11 @@
 //! A record with its provenance, outcome and marks.
 
-use std::{hash::BuildHasher, net::IpAddr, ops::Range, sync::Arc};
+use std::{
+    hash::BuildHasher,
+    net::{IpAddr, SocketAddr},
+    ops::Range,
+    sync::Arc,
+};
 
 use foldhash::fast::FixedState;
 
@@ -66,8 +71,8 @@ pub(crate) struct Provenance {
     pub(crate) time: Option<i64>,
     pub(crate) connection: Option<u32>,
     pub(crate) client: Option<Endpoint>,
-    /// The address of the client, which through a proxy is not that of `client`.
-    pub(crate) host: Option<IpAddr>,
+    /// The client that a PROXY header names, in which case `client` is the proxy.
+    pub(crate) proxied_client: Option<SocketAddr>,
     pub(crate) server: Option<Endpoint>,
     pub(crate) client_id: Option<Arc<str>>,
     /// The share group that fetched the records. A Fetch request names no group.
@@ -95,6 +100,11 @@ impl Provenance {
             partition,
             ..Provenance::default()
         }
+    }
+
+    /// The address of the client, also through a proxy.
+    pub(crate) fn host(&self) -> Option<IpAddr> {
+        self.proxied_client.map(|client| client.ip()).or(self.client.map(|client| client.addr))
     }
 
     /// The topic's known or inferred name, or else its id.

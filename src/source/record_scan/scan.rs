@@ -83,7 +83,7 @@ impl Scan<'_> {
             time: Some(message.time),
             connection: Some(exchange.connection),
             client: connection.map(|connection| connection.client),
-            host: index.client_address(exchange.connection),
+            proxied_client: index.proxied_client(exchange.connection),
             server: connection.map(|connection| connection.server),
             client_id: exchange.client_id.map(|id| index.name(id).into()),
             group: group.as_deref().map(Arc::from),

@@ -12,6 +12,7 @@ mod incidents_requests;
 mod members;
 mod no_progress;
 mod partial;
+mod proxied;
 mod reach;
 mod reactions;
 mod reads;

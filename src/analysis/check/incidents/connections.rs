@@ -26,7 +26,7 @@ pub(super) fn scope_of(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]
 impl TcpConnection<'_> {
     pub(super) fn client<'t>(&self, traffic: &Traffic<'t>) -> ClientKey<'t> {
         let named = self.exchanges().find(|exchange| exchange.request.is_some());
-        let unnamed = ClientKey { id: "", address: Some(self.info.client.addr) };
+        let unnamed = ClientKey { id: "", address: self.index.client_address(self.n) };
         named.map_or(unnamed, |exchange| traffic.client(&exchange))
     }
 

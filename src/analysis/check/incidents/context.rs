@@ -67,11 +67,7 @@ pub(super) fn clients_in_scope(incident: &Incident, traffic: &Traffic<'_>) -> Wh
     });
     let cited = cited.filter(|&client| scope.clients.is_empty() || scope.has_client(client));
     let others = scope.clients.iter().map(|(id, address)| ClientKey { id, address: *address });
-    // Through a proxy, the host of a member is the proxy's, which the evidence does not have.
-    let is_proxied =
-        |piece: &Evidence| piece.connection.and_then(|n| traffic.index.proxied_client(n));
-    let has_proxy = incident.evidence.iter().any(|piece| is_proxied(piece).is_some());
-    Who::of(cited.chain(others.filter(|_| !has_proxy)))
+    Who::of(cited.chain(others))
 }
 
 /// Lets each incident also explain a relay's copies of its exchanges.

@@ -122,7 +122,7 @@ impl<'s> GroupsBuilder<'s> {
         if let Some(client_id) = exchange.client_id {
             member.client_id = Some(index.name(client_id).into());
         }
-        member.host = connection.map(|connection| connection.client.addr);
+        member.host = index.client_address(exchange.connection);
         let is_eviction = |code: &i16| matches!(*code, UNKNOWN_MEMBER_ID | FENCED_MEMBER_EPOCH);
         if member.silence_before_eviction.is_none()
             && !member.has_gaps

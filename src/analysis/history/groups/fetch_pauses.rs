@@ -109,7 +109,7 @@ impl FetchPauses {
 }
 
 fn client(index: &Index, exchange: &Exchange) -> Option<Client> {
-    let address = index.connection(exchange.connection)?.client.addr;
+    let address = index.client_address(exchange.connection)?;
     Some((exchange.client_id.map(|id| id.idx()), address))
 }
 

@@ -107,8 +107,8 @@ pub struct Member {
     pub client_id: Option<Box<str>>,
     /// The group instance id of a static member (KIP-345).
     pub instance_id: Option<Box<str>>,
-    /// The source address of the member's last request; `None` if none of its requests was
-    /// captured.
+    /// The client address of the member's last request, which a PROXY header may give; `None` if none
+    /// of its requests was captured.
     pub host: Option<IpAddr>,
     pub session_timeout_ms: Option<i64>,
     /// The topic names in the member's latest subscription.

@@ -134,6 +134,7 @@ fields! {
     Connection "connection" Int, Sometimes, Provenance: int(from.connection);
     Client "client" Text, Sometimes, Provenance: text(from.client.map(|end| end.to_string()));
     Server "server" Text, Sometimes, Provenance: text(from.server.map(|end| end.to_string()));
+    ProxiedClient "proxied_client" Text, Asked, Provenance: text(from.proxied_client.map(|end| end.to_string()));
     ClientId "client_id" Text, Line, Provenance: text(from.client_id.as_deref());
     Group "group" Text, Asked, Provenance: text(from.group.as_deref());
     TransactionalId "transactional_id" Text, Asked, Provenance: text(from.transactional_id.as_deref());

@@ -50,7 +50,7 @@ impl Overview {
         self.constant.retain(|column| match column {
             RecordColumn::Direction => first.direction == other.direction,
             RecordColumn::Client => {
-                (&first.client_id, first.host) == (&other.client_id, other.host)
+                (&first.client_id, first.host()) == (&other.client_id, other.host())
             }
             RecordColumn::Topic => first.topic == other.topic,
             _ => first.partition == other.partition,

@@ -85,7 +85,7 @@ impl RecordRow {
             time: shown_time(record),
             direction: provenance.direction.name(),
             client_id: provenance.client_id.as_deref().map(escape_unquoted),
-            host: provenance.host,
+            host: provenance.host(),
             topic: fields.topic_text().map(|topic| topic.escaped(escape_unquoted)),
             partition: provenance.partition,
             offset: record.offset,

@@ -74,14 +74,9 @@ pub(super) fn scope<'m>(group: &Group, members: impl IntoIterator<Item = &'m Mem
     scope
 }
 
-/// A member as the sender of its requests, which through a proxy is not at the member's `host`.
-pub(super) fn sender<'m>(traffic: &Traffic<'_>, member: &'m Member) -> ClientKey<'m> {
-    let address =
-        member.last_request.and_then(|(connection, _)| traffic.index.client_address(connection));
-    ClientKey {
-        id: member.client_id.as_deref().unwrap_or_default(),
-        address: address.or(member.host),
-    }
+/// A member as the sender of its requests.
+pub(super) fn sender(member: &Member) -> ClientKey<'_> {
+    ClientKey { id: member.client_id.as_deref().unwrap_or_default(), address: member.host }
 }
 
 /// A member's client id and host.

@@ -62,7 +62,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         summary,
         advice: advice(&rebalances, group.kind, library(traffic, &group.members)),
         scope: scope(group, &group.members),
-        who: Some(most_frequent(triggers.map(|member| sender(traffic, member)))),
+        who: Some(most_frequent(triggers.map(sender))),
         primary: rebalances.iter().position(has_main_cause),
         figures: vec![
             ("rebalances", rebalances.len() as i64),

@@ -67,7 +67,7 @@ pub(super) fn incident(
         summary: summary.into(),
         advice: advice(&longest.holdup, group.kind, library),
         scope: scope(group, &group.members),
-        who: Some(Who::of(awaited.map(|member| sender(traffic, member)))),
+        who: Some(Who::of(awaited.map(sender))),
         figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
         periods: waits.iter().map(|wait| wait.period).collect(),
         absences: absence(traffic, longest, member).into_iter().collect(),

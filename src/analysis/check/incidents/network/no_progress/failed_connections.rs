@@ -7,7 +7,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{MIN_DURATION, Progress, Stage, client_of, replacements::ServedConnections, stage_of};
+use super::{
+    MIN_DURATION, Progress, Stage, client_of, replacements::ServedConnections, source_of, stage_of,
+};
 use crate::analysis::check::{
     evidence::Evidence,
     incidents::{
@@ -99,8 +101,10 @@ fn by_host<'a, 'c>(
     let brokers = Brokers::of(&traffic.history, connections);
     let mut by_path: BTreeMap<_, Failed<'c>> = BTreeMap::new();
     for &connection in connections {
-        let path = (client_of(traffic, connection), connection.server());
-        by_path.entry(path).or_default().push(connection);
+        // A port probe through a proxy has a PROXY header too, so that alone shows no client.
+        let client = client_of(traffic, connection);
+        let client = if client.id.is_empty() { source_of(connection) } else { client };
+        by_path.entry((client, connection.server())).or_default().push(connection);
     }
     let mut by_host: BTreeMap<_, Failed<'c>> = BTreeMap::new();
     for ((client, server), own) in by_path {

@@ -58,8 +58,8 @@ impl<'a> Progress<'a> {
             if stage == Stage::Unanswered || !connection.is_kafka {
                 continue;
             }
-            let host = ClientKey { id: "", address: Some(connection.host()) };
-            for key in [client_of(traffic, connection), host] {
+            let client = client_of(traffic, connection);
+            for key in [client, ClientKey { id: "", ..client }, source_of(connection)] {
                 let furthest = stages.entry(key).or_default();
                 *furthest = stage.max(*furthest);
             }
@@ -79,6 +79,11 @@ impl<'a> Progress<'a> {
 fn client_of<'a>(traffic: &Traffic<'a>, connection: &TcpConnection<'_>) -> ClientKey<'a> {
     let client = connection.client(traffic);
     ClientKey { address: client.address.map(canonical), ..client }
+}
+
+/// Any client at the source address of a connection, which is the proxy's if it has a PROXY header.
+fn source_of(connection: &TcpConnection<'_>) -> ClientKey<'static> {
+    ClientKey { id: "", address: Some(connection.host()) }
 }
 
 fn stage_of(connection: &TcpConnection<'_>) -> Stage {

@@ -398,7 +398,7 @@ impl<'s> UnreadSearch<'s> {
                 if sample.is_some_and(|sample| sample.delay >= AUTO_COMMIT_INTERVAL)
                     && let Some(exchange) = self.index.exchange(commit.n as usize)
                 {
-                    let host = exchange.request.map(|request| request.source.addr);
+                    let host = self.index.client_address(exchange.connection);
                     by_host.entry(host).or_default().push(commit.time);
                 }
             }
