@@ -126,7 +126,7 @@ pub(crate) fn check_beside<'a>(
         messages::check(session, index, keep, &mut findings);
         detection.join().unwrap_or_else(|panic| resume_unwind(panic))
     });
-    let incidents = incidents::rank(detected, session, index, keep, window);
+    let incidents = incidents::rank(detected, &history, keep, window);
     findings.set_incidents(incidents::Causes::of(&incidents));
     findings.set_routine(routine::by_exchange(&history));
     collect(&history, keep, options.slow, &mut findings);

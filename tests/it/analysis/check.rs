@@ -10,6 +10,7 @@ mod incidents_network;
 mod incidents_partitions;
 mod incidents_requests;
 mod members;
+mod namesakes;
 mod no_progress;
 mod partial;
 mod proxied;

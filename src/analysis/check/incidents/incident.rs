@@ -25,6 +25,9 @@ pub(crate) struct Incident {
     pub(crate) summary: String,
     /// The setting or action that usually fixes the incident, as an imperative clause.
     pub(crate) advice: String,
+    /// What the advice applies to, if neither the subject nor the scope settles it: an API, a server
+    /// or a record. Incidents with different targets are never merged.
+    pub(super) targets: BTreeSet<String>,
     pub(crate) scope: Scope,
     /// The clients at fault. A detector sets it only if they are not those of `scope`.
     pub(super) who: Option<Who>,
@@ -105,6 +108,7 @@ impl Incident {
             subject: subject.into(),
             summary: String::new(),
             advice: String::new(),
+            targets: BTreeSet::new(),
             scope: Scope::default(),
             who: None,
             clusters: BTreeSet::new(),

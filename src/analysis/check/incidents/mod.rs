@@ -2,8 +2,9 @@
 //!
 //! A detector is a function from [`Traffic`] to incidents. Families of detectors are independent.
 //! Within a family, `slow_brokers`, `not_forwarded` and `hot_partition` also take the results of
-//! other detectors. Afterwards `causes` lists symptoms under their cause, `namesakes` merges those
-//! of one client id, and `ranking` orders the causes. Each threshold is a constant in its detector.
+//! other detectors. Afterwards `causes` lists symptoms under their cause, `selection` applies the
+//! filter, `namesakes` merges the incidents of one client id, and `ranking` orders the causes. Each
+//! threshold is a constant in its detector.
 //!
 //! Invariant: a packet or message that is absent from the capture is never evidence.
 
@@ -82,8 +83,7 @@ pub(super) fn detect<'a>(
     context::assign_clusters(&mut incidents, &traffic);
     context::mark_inferred_names(&mut incidents, &traffic);
     incidents.iter_mut().for_each(Incident::sort_evidence);
-    let roots = namesakes::merge(causes::fold(incidents), &traffic);
-    (roots, traffic.history)
+    (causes::fold(incidents), traffic.history)
 }
 
 /// Whether the capture may have missed something that an incident assumes did not happen.
@@ -103,15 +103,16 @@ fn rests_on_capture_gap(incident: &Incident, traffic: &Traffic<'_>) -> bool {
     }
 }
 
-/// Returns the root causes that `keep` selects, with their symptoms, worst first.
+/// Returns the root causes that `keep` selects, with their symptoms, worst first. They are merged only
+/// after the selection, so that a host which it leaves out adds no figures and no time.
 pub(super) fn rank(
     mut roots: Vec<Incident>,
-    session: &Session,
-    index: &Index,
+    history: &History<'_>,
     keep: ExchangeFilter<'_>,
     window: Option<Period>,
 ) -> Vec<Incident> {
-    selection::retain(&mut roots, session, index, keep, window);
-    ranking::sort(&mut roots, index);
+    selection::retain(&mut roots, history.session, history.index, keep, window);
+    let mut roots = namesakes::merge(roots, history);
+    ranking::sort(&mut roots, history.index);
     roots
 }

@@ -1,37 +1,72 @@
-//! Merges the incidents that the pods of one application have alike.
+//! Merges the incidents that the pods of one application have alike, so that one fix serves them all.
 //!
 //! Causes are found first, host by host, so that a merge links nothing. Incidents stay apart if they
 //! differ in more than their hosts and numbers, since unrelated applications share a default id.
 
-use std::collections::{BTreeSet, HashMap};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeSet, HashMap},
+};
 
-use super::{incident::Incident, kind::IncidentKind, network::connection_churn, traffic::Traffic};
+use super::{
+    incident::Incident, kind::IncidentKind, network::connection_churn, traffic::ClientKey,
+};
 use crate::analysis::check::Who;
+use crate::analysis::history::History;
 use crate::protocol::event::{Text, counted};
 
-/// The incidents, and their symptoms, with equal ones about one client id as one. Of equal ones, that
-/// with the most evidence must come first.
-pub(super) fn merge(incidents: Vec<Incident>, traffic: &Traffic<'_>) -> Vec<Incident> {
-    let mut sets: Vec<Vec<Incident>> = Vec::new();
+/// The incidents, and their symptoms, with equal ones about one client id as one.
+pub(super) fn merge(incidents: Vec<Incident>, history: &History<'_>) -> Vec<Incident> {
+    let mut groups = SoleGroups::new();
+    for (id, group) in &history.offsets().groups {
+        for &client in group.clients.keys() {
+            groups.entry(client).and_modify(|sole| *sole = None).or_insert(Some(id.as_str()));
+        }
+    }
+    merge_with(incidents, &groups, history)
+}
+
+/// The group of each client that has any; `None` if it has several, such as a new one for each run.
+type SoleGroups<'h> = HashMap<ClientKey<'h>, Option<&'h str>>;
+
+/// Incidents that become one.
+struct Namesakes<'h> {
+    incidents: Vec<Incident>,
+    /// The group of their clients, if that of any is known. A Fetch request does not name it.
+    group: Option<&'h str>,
+}
+
+fn merge_with(
+    incidents: Vec<Incident>,
+    groups: &SoleGroups<'_>,
+    history: &History<'_>,
+) -> Vec<Incident> {
+    let mut sets: Vec<Namesakes<'_>> = Vec::new();
     let mut by_key: HashMap<_, Vec<usize>> = HashMap::new();
     for incident in incidents {
+        let group = incident.who().clients().find_map(|client| *groups.get(&client)?);
         let candidates = by_key.entry(key(&incident)).or_default();
-        let is_alike = |idx: &&usize| {
-            sets.get(**idx).and_then(|set| set.first()).is_some_and(|it| are_alike(it, &incident))
+        let is_alike = |set: &Namesakes<'_>| {
+            set.group.zip(group).is_none_or(|(one, other)| one == other)
+                && set.incidents.first().is_some_and(|first| are_alike(first, &incident))
         };
-        let idx = candidates.iter().take(MAX_COMPARED).find(is_alike).copied();
+        let mut compared = candidates.iter().copied().take(MAX_COMPARED);
+        let idx = compared.find(|&idx| sets.get(idx).is_some_and(is_alike));
         match idx.and_then(|idx| sets.get_mut(idx)) {
-            Some(set) => set.push(incident),
+            Some(set) => {
+                set.incidents.push(incident);
+                set.group = set.group.or(group);
+            }
             None => {
                 candidates.push(sets.len());
-                sets.push(vec![incident]);
+                sets.push(Namesakes { incidents: vec![incident], group });
             }
         }
     }
-    let merged = sets.into_iter().filter_map(|set| combined(set, traffic));
+    let merged = sets.into_iter().filter_map(|set| combined(set.incidents, history));
     Vec::from_iter(merged.map(|mut incident| {
         if incident.worse_symptom_idx.is_none() {
-            incident.symptoms = merge(incident.symptoms, traffic);
+            incident.symptoms = merge_with(incident.symptoms, groups, history);
         }
         incident
     }))
@@ -41,12 +76,12 @@ pub(super) fn merge(incidents: Vec<Incident>, traffic: &Traffic<'_>) -> Vec<Inci
 const MAX_COMPARED: usize = 64;
 
 fn key(incident: &Incident) -> impl std::hash::Hash + Eq + use<> {
-    let Incident { kind, subject, advice, clusters, scope, figures, .. } = incident;
+    let Incident { kind, subject, advice, targets, clusters, scope, figures, .. } = incident;
     // The figures of a kind tell its variants apart, but those of churn are computed again.
     let figures = figures.iter().filter(|_| *kind != IncidentKind::ConnectionChurn);
     let figures = Vec::from_iter(figures.map(|&(name, _)| name));
     let owners = (scope.groups.clone(), scope.transactional_ids.clone());
-    (*kind, subject.clone(), advice.clone(), clusters.clone(), owners, figures)
+    (*kind, subject.clone(), advice.clone(), targets.clone(), clusters.clone(), owners, figures)
 }
 
 /// Whether two incidents with the same [`key`] are about one client id at different hosts.
@@ -59,20 +94,22 @@ fn are_alike(first: &Incident, other: &Incident) -> bool {
         && have_same_work
         && (first.impact, first.records) == (other.impact, other.records)
         && first.worse_symptom_idx.or(other.worse_symptom_idx).is_none()
+        && !hosts.is_empty()
         && !other.who().0.is_empty()
         && other.who().hosts().iter().all(|host| !hosts.contains(host))
 }
 
-/// The first of `set`, with the evidence, scope and symptoms of all.
-fn combined(set: Vec<Incident>, traffic: &Traffic<'_>) -> Option<Incident> {
-    let has_periods = set.iter().any(|incident| !incident.periods.is_empty());
-    let periods = Vec::from_iter(set.iter().filter(|_| has_periods).flat_map(Incident::periods));
+/// The worst of `set`, with the evidence, periods, scope and symptoms of all.
+fn combined(mut set: Vec<Incident>, history: &History<'_>) -> Option<Incident> {
+    if set.len() == 1 {
+        return set.pop();
+    }
+    set.sort_by_key(|incident| Reverse((harm(incident), incident.evidence.len())));
+    let periods = Vec::from_iter(set.iter().flat_map(Incident::periods));
     let who = Who(Vec::from_iter(set.iter().flat_map(|incident| incident.who().0.clone())));
     let mut others = set.into_iter();
     let mut all = others.next()?;
-    let Some(host) = all.who().hosts().first().copied().filter(|_| others.len() > 0) else {
-        return Some(all);
-    };
+    let host = *who.hosts().first()?;
     let n_others = who.hosts().len() - all.who().hosts().len();
     (all.periods, all.who, all.primary) = (periods, Some(who), Some(all.primary_idx()));
     for other in others {
@@ -88,10 +125,26 @@ fn combined(set: Vec<Incident>, traffic: &Traffic<'_>) -> Option<Incident> {
     }
     all.sort_evidence();
     if all.kind == IncidentKind::ConnectionChurn {
-        connection_churn::describe(&mut all, traffic);
+        connection_churn::describe(&mut all, history);
     } else {
         let others = counted(n_others, "other host");
         all.summary = format!("at {host}, {}; it also happened at {others}", all.summary);
     }
     Some(all)
+}
+
+/// The figures that measure an incident's harm, the decisive one first. Other kinds cite each harmful
+/// event, so their evidence is the measure. That of these may shrink as the harm grows: a slower
+/// consumer fetches less often.
+fn harm(incident: &Incident) -> Vec<Option<i64>> {
+    use IncidentKind::*;
+    let names: &[&str] = match incident.kind {
+        ConsumerLag => &["delay_ms", "peak_lag"],
+        StuckConsumer | NoProgress | StaleLeader => &["duration_ms"],
+        NewGroupSkip => &["skipped_offsets"],
+        AbortedReads => &["records"],
+        MinBytesWait => &["longest_ms"],
+        _ => &[],
+    };
+    names.iter().map(|name| incident.figure(name)).collect()
 }

@@ -21,7 +21,7 @@ use crate::analysis::history::{
 };
 use crate::protocol::event::Text;
 use crate::protocol::schema::{ApiKey, Direction};
-use crate::source::session::{Exchange, Index, Session};
+use crate::source::session::{Entity, Exchange, Index, Session};
 
 /// An indexed capture.
 pub(super) struct Traffic<'a> {
@@ -156,6 +156,14 @@ impl<'a> Traffic<'a> {
             }
         }
         scope
+    }
+
+    /// The ids of the groups that some exchanges name.
+    pub(super) fn groups_in<'e>(
+        &self,
+        exchanges: impl IntoIterator<Item = &'e Exchange>,
+    ) -> BTreeSet<String> {
+        exchanges.into_iter().flat_map(|it| self.session.entity_ids(it, Entity::Group)).collect()
     }
 
     /// Cites a field of exchange `n` as evidence.

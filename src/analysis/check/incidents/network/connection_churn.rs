@@ -12,6 +12,7 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
+use crate::analysis::history::History;
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration};
 use crate::protocol::schema::ApiKey;
 
@@ -121,17 +122,17 @@ fn incident(
         share: n_requests as f64 / n_exchanges.max(1) as f64,
         ..Incident::new(IncidentKind::ConnectionChurn, client.text(), evidence.collect())
     };
-    describe(&mut incident, traffic);
+    describe(&mut incident, &traffic.history);
     incident
 }
 
 /// Sets the summary and figures from the connections in the evidence, which may be of several hosts.
 pub(in crate::analysis::check::incidents) fn describe(
     incident: &mut Incident,
-    traffic: &Traffic<'_>,
+    history: &History<'_>,
 ) {
     let cited = incident.evidence.iter().filter_map(|piece| piece.connection);
-    let connections = Vec::from_iter(cited.filter_map(|n| traffic.endings.connection(n)));
+    let connections = Vec::from_iter(cited.filter_map(|n| history.endings.connection(n)));
     let mut lifetimes = Vec::from_iter(connections.iter().copied().filter_map(lifetime));
     lifetimes.sort_unstable();
     let median = lifetimes.get(lifetimes.len() / 2).copied().unwrap_or_default();
@@ -161,7 +162,7 @@ pub(in crate::analysis::check::incidents) fn describe(
     let bytes: u64 = lookups.filter_map(|it| it.response).map(|it| u64::from(it.size)).sum();
     if bytes >= MIN_METADATA_BYTES.max(connections.len() as u64 * LARGE_METADATA_BYTES) {
         let all =
-            traffic.index.connections().iter().map(|it| it.counts.a.bytes + it.counts.b.bytes);
+            history.index.connections().iter().map(|it| it.counts.a.bytes + it.counts.b.bytes);
         let percent = (100 * bytes / all.sum::<u64>().max(bytes)).to_string();
         incident.summary += &format!(
             "; their Metadata responses have {:.1} MB, {}% of the capture's traffic",

@@ -168,6 +168,13 @@ fn incident(
         Some(Suspicion::Compressed) => "check that the consumer supports this codec, and ",
         _ => "",
     };
+    let targets = stalls.iter().filter_map(|(partition, fetch_runs)| {
+        Some(format!(
+            "offset {} of {}",
+            fetch_runs.first()?.start.offset,
+            offsets.label(*partition)
+        ))
+    });
     let kind = IncidentKind::StuckConsumer;
     let subject = consumer.text();
     let mut incident = Incident {
@@ -177,6 +184,7 @@ fn incident(
              records aside; moving the offset past the record (kafka-consumer-groups.sh \
              --reset-offsets) loses that record"
         ),
+        targets: targets.collect(),
         figures,
         absences: vec![nothing_between(traffic, first, last)],
         ..evidence.incident(traffic, offsets, kind, subject, consumer.group())

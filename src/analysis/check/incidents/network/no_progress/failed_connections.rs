@@ -275,6 +275,7 @@ fn incident<'a>(
     Some(Incident {
         summary,
         advice: advice.to_owned(),
+        targets: servers(failed).iter().map(Endpoint::to_string).collect(),
         scope: scope_of(traffic, failed),
         figures: vec![
             ("connections", failed.len() as i64),

@@ -110,12 +110,13 @@ fn incident(
              joined a group in the capture. An idle client or a health check looks the same",
             times(lookups.len()),
             duration(period.length()),
-            list(addresses),
+            list(&addresses),
         ),
         advice:
             "if it should have been working, read its log, and check that its host can resolve \
                  and reach that address"
                 .to_owned(),
+        targets: traffic.groups_in(lookups).into_iter().chain(addresses).collect(),
         scope,
         figures: vec![
             ("lookups", lookups.len() as i64),

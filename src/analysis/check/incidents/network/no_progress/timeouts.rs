@@ -13,6 +13,7 @@ use crate::analysis::check::{
         incident::Incident,
         kind::IncidentKind,
         network::connections::TcpConnection,
+        requests::wording::named,
         traffic::{ClientKey, Traffic},
     },
 };
@@ -115,8 +116,14 @@ fn incident(
     // A response that came after the close does not shorten what the request allowed.
     let pending = Exchange { response: None, records: 0, ..request };
     let allowed = allowed_wait(traffic.session, traffic.index, &pending);
+    let groups = traffic.groups_in(all.iter().map(|it| &it.request));
+    let operation = if groups.is_empty() {
+        api.to_string()
+    } else {
+        format!("{api} for {}", named("group", groups.iter().map(String::as_str)))
+    };
     let mut summary = format!(
-        "{api} was given up {} in {}: the client's side closed the connection {} after each request",
+        "{operation} was given up {} in {}: the client's side closed the connection {} after each request",
         times(all.len()),
         duration(period.length()),
         duration(timeout),
@@ -148,6 +155,7 @@ fn incident(
     Some(Incident {
         summary,
         advice,
+        targets: groups.into_iter().chain([api.to_string()]).collect(),
         scope: traffic.scope(all.iter().map(|it| &it.request)),
         figures,
         periods: all.iter().map(|it| it.wait).collect(),
