@@ -38,7 +38,7 @@ pub(in crate::cli) struct DecodeArgs {
     /// Decode a body or data structure without a header, e.g. DeleteTopicsRequest:6
     ///
     /// If the version is omitted, it is read from the prefix of stored structures. Also accepts
-    /// RecordBatch, MessageSet, SaslToken, MetadataRecord, RemoteLogMetadataRecord,
+    /// RecordBatch, MessageSet, Record, SaslToken, MetadataRecord, RemoteLogMetadataRecord,
     /// ControlRecordKey, MetricsData, CompressedBlock, SchemaRegistryValue, RecordValue,
     /// OffsetIndex, TimeIndex, TransactionIndex and ProducerSnapshot
     #[arg(long = "as", value_name = "NAME[:VERSION]")]

@@ -36,6 +36,7 @@ pub(crate) use plausible::{
 };
 pub use plausible::{is_plausible_offset, looks_like_records};
 pub(crate) use produce::{ProduceRules, Rejection};
+pub(crate) use reader::unbatched_records;
 pub use reader::{
     ControlType, Extent, Interpreter, Opaque, Part, Payload, PayloadKind, RecordSetReader, Source,
     batch_crc_matches, compressed, decompressed, is_preallocated,

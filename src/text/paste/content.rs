@@ -4,8 +4,8 @@ use super::{
     item::{ItemKind, PasteItem, SourceMap},
     signatures,
     standalone::{
-        COMPRESSED_BLOCK, RECORD_VALUE, REGISTRY_VALUE, compressed_block, record_value,
-        registry_value,
+        COMPRESSED_BLOCK, RECORD, RECORD_VALUE, REGISTRY_VALUE, compressed_block, record_value,
+        records, registry_value,
     },
 };
 use crate::message::tree::Builder;
@@ -22,6 +22,7 @@ pub(super) fn decode_content(name: &'static str, bytes: Vec<u8>, source: SourceM
             let codec = signatures::codec(&bytes).unwrap_or(Codec::Snappy);
             Some(compressed_block(codec, &bytes))
         }
+        RECORD => Some(records(&bytes)),
         REGISTRY_VALUE => registry_value(&bytes),
         RECORD_VALUE => Some(record_value(&bytes)),
         _ => IndexKind::named(name)

@@ -3,7 +3,7 @@
 
 use super::{
     options::DecodeMode,
-    standalone::{COMPRESSED_BLOCK, RECORD_VALUE, REGISTRY_VALUE},
+    standalone::{COMPRESSED_BLOCK, RECORD, RECORD_VALUE, REGISTRY_VALUE},
     structure_spec::{self, FlagError},
 };
 use crate::protocol::decode::DecodeAs;
@@ -12,8 +12,9 @@ use crate::protocol::schema::{ApiKey, Catalogue, Direction, nearest};
 use crate::source::log_segment::index::IndexKind;
 
 /// `--as` names for the contents of bytes fields and records, which have no definition.
-const CONTENT_NAMES: [&str; 7] = [
+const CONTENT_NAMES: [&str; 8] = [
     COMPRESSED_BLOCK,
+    RECORD,
     REGISTRY_VALUE,
     RECORD_VALUE,
     "SaslToken",

@@ -1,17 +1,18 @@
-//! Builds the trees of data that has no Kafka schema: compressed blocks, keys and values, and
-//! unrecognised bytes.
+//! Builds the trees of data that has no Kafka schema: compressed blocks, records without their batch,
+//! keys and values, and unrecognised bytes.
 
-use crate::message::tree::{Builder, Tree};
+use crate::message::tree::{Builder, NodeId, Tree};
 use crate::protocol::event::{Meaning, Node, Prefix, Role, Section, Shape, Stop, Value, Walker};
 use crate::protocol::payload::Token;
 use crate::protocol::records::{
-    Codec, Opaque, RecordSetReader, Source, compressed, looks_like_records,
+    Codec, Opaque, RecordSetReader, Source, compressed, looks_like_records, unbatched_records,
 };
 use crate::protocol::value_format::Sources;
 use crate::protocol::wire::{BufferId, Cursor};
 
 /// Names for `--as`, which also appear as `name` in the JSON output.
 pub(crate) const COMPRESSED_BLOCK: &str = "CompressedBlock";
+pub(crate) const RECORD: &str = "Record";
 pub(crate) const REGISTRY_VALUE: &str = "SchemaRegistryValue";
 pub(crate) const RECORD_VALUE: &str = "RecordValue";
 
@@ -38,6 +39,23 @@ pub(super) fn compressed_block(codec: Codec, bytes: &[u8]) -> Tree {
         });
         Ok(())
     })
+}
+
+/// Records of magic 2 without their batch.
+pub(super) fn records(bytes: &[u8]) -> Tree {
+    build(RECORD, Section::Record, bytes, |walker, cursor| {
+        unbatched_records(walker, cursor);
+        Ok(())
+    })
+}
+
+/// Whether `bytes` are exactly such records, with the zero attributes that every client writes.
+pub(super) fn are_records(bytes: &[u8]) -> bool {
+    let tree = records(bytes);
+    let has_attributes = |record| {
+        tree.field(record, "attributes").and_then(|id| tree.value(id)) != Some(Value::Int8(0))
+    };
+    tree.problems().is_empty() && !tree.children(NodeId::ROOT).any(has_attributes)
 }
 
 /// A key or value that starts with a schema id; `None` if `bytes` do not.

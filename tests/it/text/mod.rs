@@ -12,3 +12,4 @@ mod paste_round_trip;
 mod paste_surroundings;
 mod settled_types;
 mod text_beside_bytes;
+mod unbatched_records;

@@ -95,6 +95,16 @@ pub(super) struct BatchHeader {
     count: (i32, Span),
 }
 
+impl BatchHeader {
+    /// The timestamp of a record with this `timestamp_delta`.
+    pub(super) fn timestamp(&self, delta: i64) -> i64 {
+        match self.attributes.timestamp_type() {
+            TimestampType::LogAppendTime => self.max_timestamp,
+            TimestampType::CreateTime => self.base_timestamp.wrapping_add(delta),
+        }
+    }
+}
+
 /// Totals over the decoded records, for comparison with the header.
 #[derive(Default)]
 struct RecordTotals {
@@ -279,7 +289,7 @@ impl<S: Sink> EntryReader<'_, S> {
                 timestamp: None,
                 is_complete: true,
             };
-            match self.record(walker, batch, (index, previous), cursor) {
+            match self.record(walker, Some(batch), (index, previous), cursor) {
                 Ok(record) => {
                     totals.found += 1;
                     totals.is_in_order = record.is_in_order;

@@ -17,6 +17,7 @@ pub use control::ControlType;
 use field::{FieldSpec, compound};
 use gaps::skip_to_entry;
 use message::Wrapper;
+pub(crate) use record::unbatched_records;
 pub use record::{Interpreter, Opaque, Part, Payload, PayloadKind};
 
 use super::{

@@ -10,7 +10,6 @@ use crate::protocol::event::{
     Code, FieldRef, Meaning, Node, Prefix, Role, Section, Severity, Shape, Sink, Stop, Value,
     Walker, n_bytes, only_n_remain,
 };
-use crate::protocol::records::TimestampType;
 use crate::protocol::wire::{Cursor, Fault, Span};
 
 /// Distinguishes a record's key from its value.
@@ -109,12 +108,34 @@ pub(super) struct Prefixed<'a> {
     pub content: Option<Cursor<'a>>,
 }
 
+/// Decodes the entire window as records of magic 2 without their batch.
+pub(crate) fn unbatched_records<S: Sink>(walker: &mut Walker<'_, S>, cursor: &mut Cursor<'_>) {
+    let reader = EntryReader {
+        source: Source::Log,
+        interpreter: &Opaque,
+        message_len: cursor.end(),
+        depth: 0,
+    };
+    // The records may come from different batches, so their offsets have no order.
+    let previous =
+        Record { offset_delta: None, is_in_order: false, timestamp: None, is_complete: true };
+    for index in 0.. {
+        let record = reader.record(walker, None, (index, previous), cursor);
+        // After a wrong length, the next record starts at an unknown place.
+        if cursor.left() == 0 || !record.is_ok_and(|record| record.is_complete) {
+            break;
+        }
+    }
+    walker.undecoded(cursor, Section::Record);
+}
+
 impl<S: Sink> EntryReader<'_, S> {
-    /// Decodes the record after `previous`. Stops if its length is invalid.
+    /// Decodes the record after `previous`. Stops if its length is invalid. Without a `batch`, its
+    /// offset and timestamp are unknown.
     pub(super) fn record(
         &self,
         walker: &mut Walker<'_, S>,
-        batch: &BatchHeader,
+        batch: Option<&BatchHeader>,
         (index, previous): (u32, Record),
         cursor: &mut Cursor<'_>,
     ) -> Result<Record, Stop> {
@@ -159,26 +180,23 @@ impl<S: Sink> EntryReader<'_, S> {
     fn fields(
         &self,
         walker: &mut Walker<'_, S>,
-        batch: &BatchHeader,
+        batch: Option<&BatchHeader>,
         record: &mut Record,
         window: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
         let from = window.at();
         let bits = window.i8().map_err(|fault| walker.fault(fault, &ATTRIBUTES, "int8", window))?;
         walker.value(&ATTRIBUTES, Value::Int8(bits), window.since(from));
-        let timestamp = |delta| match batch.attributes.timestamp_type() {
-            TimestampType::LogAppendTime => batch.max_timestamp,
-            TimestampType::CreateTime => batch.base_timestamp.wrapping_add(delta),
-        };
+        let timestamp = |delta| batch.map(|batch| batch.timestamp(delta));
         let delta = leaf(walker, TIMESTAMP, window, Cursor::varlong, |delta| {
-            let millis = timestamp(delta);
-            (Role::Timestamp { millis }, Value::Varlong(delta))
+            let role = timestamp(delta).map_or(Role::Plain, |millis| Role::Timestamp { millis });
+            (role, Value::Varlong(delta))
         })?;
-        record.timestamp = Some(timestamp(delta));
+        record.timestamp = timestamp(delta);
         let from = window.at();
         let delta = leaf(walker, OFFSET, window, Cursor::varint, |delta| {
-            let absolute = batch.base_offset.wrapping_add(delta.into());
-            (Role::Offset { absolute }, Value::Varint(delta))
+            let offset = batch.map(|batch| batch.base_offset.wrapping_add(delta.into()));
+            (offset.map_or(Role::Plain, |absolute| Role::Offset { absolute }), Value::Varint(delta))
         })?;
         let previous = record.offset_delta;
         let min_delta = previous.map_or(0, |previous| previous.saturating_add(1));
@@ -196,7 +214,7 @@ impl<S: Sink> EntryReader<'_, S> {
         record.offset_delta = Some(delta);
         let part = Part {
             payload: Payload::Key,
-            is_control: batch.attributes.is_control(),
+            is_control: batch.is_some_and(|batch| batch.attributes.is_control()),
             key: None,
             bytes: &[],
         };

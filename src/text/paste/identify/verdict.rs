@@ -10,7 +10,11 @@ use super::{
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::decode::{Confidence, Coverage};
 use crate::protocol::wire::{BufferId, Cursor};
-use crate::text::paste::{options::Controls, signatures::Printable, standalone::RECORD_VALUE};
+use crate::text::paste::{
+    options::Controls,
+    signatures::Printable,
+    standalone::{RECORD, RECORD_VALUE, are_records},
+};
 use crate::traffic::capture::with_article;
 
 /// How far below the winner an alternative may score and still be named.
@@ -199,7 +203,8 @@ impl Verdict {
             );
             return [hint].into_iter().chain(self.strings_hint()).collect();
         }
-        let printable = Printable::of(tree.bytes(tree.span(NodeId::ROOT)));
+        let all_bytes = tree.bytes(tree.span(NodeId::ROOT));
+        let printable = Printable::of(all_bytes);
         let reason = match printable {
             None => "no message or structure is convincing".to_owned(),
             Some(Printable::Text) => "the bytes are text".to_owned(),
@@ -219,7 +224,15 @@ impl Verdict {
             hint += &format!("; as a number these bytes are {}", numbers.join(" or "));
         }
         let hints = [hint].into_iter().chain(self.strings_hint());
-        let advice = format!("if you know the type, {name_type} to see where decoding fails");
+        let advice = if are_records(all_bytes) {
+            let how = match controls {
+                Controls::Flags => format!("--as {RECORD} decodes"),
+                Controls::Keys => format!("press a and choose {RECORD} to decode"),
+            };
+            format!("the bytes have the exact layout of records without their batch; {how} them")
+        } else {
+            format!("if you know the type, {name_type} to see where decoding fails")
+        };
         hints.chain(printable.is_none().then_some(advice)).collect()
     }
 
