@@ -10,9 +10,9 @@ use std::cell::Cell;
 
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
-    DecodeAs, Decoded, Edit, Fix, Framing, Premises, Repair, StructurePrefix, Subject,
-    diagnose_given, diagnose_records, group_type_of, of_doubtful_text, request, request_as,
-    response, response_given, split_messages, structure, structure_from, topic_log,
+    DecodeAs, Decoded, Doubt, Edit, Fix, Framing, Premises, Repair, StructurePrefix, Subject,
+    as_guesses, diagnose_given, diagnose_records, group_type_of, request, request_as, response,
+    response_given, split_messages, structure, structure_from, topic_log,
 };
 use crate::protocol::event::{Context, Shape};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
@@ -153,7 +153,7 @@ pub(crate) fn prefix_premises<'a>(
 /// Decodes and diagnoses standalone records, with the key and value formats of `topic`.
 pub(crate) fn records_tree(topic: Option<&str>, bytes: Vec<u8>, is_text_doubtful: bool) -> Tree {
     let (mut tree, repairs) = examine_records(topic, bytes);
-    let repairs = if is_text_doubtful { of_doubtful_text(repairs) } else { repairs };
+    let repairs = as_guesses(repairs, is_text_doubtful.then_some(Doubt::DoubtfulText));
     if !tree.problems().is_empty() {
         guess::apply(&mut tree, repairs, || {
             Box::new(|_, bytes| {

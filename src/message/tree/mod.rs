@@ -17,7 +17,7 @@ mod undo;
 
 pub use builder::Builder;
 pub use compat::*;
-pub(crate) use readings::{MAX_READINGS, Reading, ReadingType};
+pub(crate) use readings::{MAX_READINGS, Reading, ReadingType, TypeGuess};
 pub(crate) use recovered::Recovery;
 pub(crate) use repair::{NoRepair, RepairStep, Repaired};
 pub(crate) use row_fault::RowFault;

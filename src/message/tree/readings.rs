@@ -41,7 +41,15 @@ pub(super) struct Choice {
     idx: usize,
     /// Whether outputs show the strict tree in place of the recovered one.
     pub shows_strict: bool,
-    is_type_guessed: bool,
+    type_guess: Option<TypeGuess>,
+}
+
+/// Why the API or structure of a message is a guess.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TypeGuess {
+    WithoutRequest,
+    /// A request has its correlation id, but does not settle its type.
+    DespiteRequest,
 }
 
 impl Reading {
@@ -84,7 +92,11 @@ impl Tree {
 
     /// Whether the API or structure of the message is a guess.
     pub(crate) fn is_type_guessed(&self) -> bool {
-        self.strict().choice.is_type_guessed
+        self.type_guess().is_some()
+    }
+
+    pub(crate) fn type_guess(&self) -> Option<TypeGuess> {
+        self.strict().choice.type_guess
     }
 
     /// The severity whose colour the faulty rows and bytes have.
@@ -118,8 +130,8 @@ impl Tree {
         self.update_other_reading(|_| {});
     }
 
-    pub(crate) fn set_type_guessed(&mut self) {
-        self.choice.is_type_guessed = true;
+    pub(crate) fn set_type_guess(&mut self, guess: TypeGuess) {
+        self.choice.type_guess = Some(guess);
         self.update_other_reading(|_| {});
     }
 

@@ -31,7 +31,7 @@ pub(crate) use diagnosis::{
     diagnosis_note, differences,
 };
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
-pub(crate) use diagnosis::{ResponseGuess, guess_response, of_doubtful_text, of_guessed_type};
+pub(crate) use diagnosis::{ResponseGuess, as_guesses, guess_response};
 pub(crate) use edit::{Edit, EditEffect, EditSite};
 pub(crate) use edit_map::{EditMap, PlacedEdit};
 pub(crate) use form::numbers_in;

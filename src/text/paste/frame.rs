@@ -15,10 +15,10 @@ use super::{
 use crate::message::annotate::{
     apply_diagnosis, decode_message_given, prefix_premises, strict_plan,
 };
-use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree};
+use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree, TypeGuess};
 use crate::protocol::decode::{
-    DecodeAs, Framing, Premises, StructurePrefix, Subject, diagnose_given, of_doubtful_text,
-    of_guessed_type, sasl_token,
+    DecodeAs, Doubt, Framing, Premises, StructurePrefix, Subject, as_guesses, diagnose_given,
+    sasl_token,
 };
 use crate::protocol::event::{Context, Role};
 use crate::protocol::schema::{Catalogue, Plan};
@@ -131,11 +131,12 @@ impl FrameDecoder {
         bytes: &[u8],
         tree: &mut Tree,
     ) {
-        let repairs = match diagnose_given(self.catalogue, subject, premises, bytes) {
-            repairs if tree.is_type_guessed() => of_guessed_type(repairs),
-            repairs if self.is_text_doubtful => of_doubtful_text(repairs),
-            repairs => repairs,
+        let doubt = match tree.type_guess() {
+            Some(TypeGuess::WithoutRequest) => Some(Doubt::GuessedType),
+            Some(TypeGuess::DespiteRequest) => Some(Doubt::Ambiguous),
+            None => self.is_text_doubtful.then_some(Doubt::DoubtfulText),
         };
+        let repairs = as_guesses(diagnose_given(self.catalogue, subject, premises, bytes), doubt);
         apply_diagnosis(self.catalogue, subject, premises, repairs, tree);
     }
 
@@ -192,7 +193,7 @@ impl FrameDecoder {
         };
         let others = rivals(ranking).filter_map(|scored| {
             let mut other = self.item(scored.ty, bytes, &item.source);
-            other.tree.set_type_guessed();
+            other.tree.set_type_guess(item.tree.type_guess()?);
             other.tree.mask_as_guess(awaited);
             if diagnoses && other.tree.needs_diagnosis() {
                 self.diagnose_as(scored.ty, Premises::default(), bytes, &mut other.tree);

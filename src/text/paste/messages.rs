@@ -1,5 +1,7 @@
 //! Splits contiguous bytes into frames, and then identifies, decodes, masks and diagnoses each.
 
+use std::sync::Arc;
+
 use super::{
     earlier::EarlierRequest,
     frame::{FrameDecoder, undecoded},
@@ -18,7 +20,7 @@ use super::{
     salvage::{is_outweighed_by_checksum, salvage_batches},
     signatures::Printable,
 };
-use crate::message::tree::{Awaited, NoRepair};
+use crate::message::tree::{Awaited, NoRepair, TypeGuess};
 use crate::protocol::decode::{
     Confidence, DecodeAs, Endpoints, Framing, Identification, IdentifiedMessage, PasteCorrelator,
     Premises, RequestHeader, RequestState, Requests, split_messages,
@@ -58,6 +60,8 @@ struct Frame<'a> {
     proposal: IdentifiedMessage,
     /// The index of the request that it would answer.
     request: Option<usize>,
+    /// The response that has answered that request already.
+    earlier_response: Option<Arc<Vec<u8>>>,
     lacks_id: bool,
     ends_at_gap: bool,
 }
@@ -144,8 +148,8 @@ impl MessageDecoder<'_> {
     /// message that a gap interrupts matches its length too.
     pub(super) fn is_message(&mut self, chunk: &Part) -> bool {
         is_frame(&chunk.bytes) && {
-            let surroundings =
-                self.surroundings(&self.frame(chunk, unsplit(chunk, Framing::Sized)));
+            let frame = self.frame(chunk, unsplit(chunk, Framing::Sized));
+            let surroundings = self.surroundings(&frame);
             let (bytes, purpose) = (&chunk.bytes, Purpose::Trial);
             let found =
                 self.identifier.identify(self.catalogue, bytes, surroundings, purpose, |_| true);
@@ -178,7 +182,16 @@ impl MessageDecoder<'_> {
             request = self.previous_request;
         }
         let ends_at_gap = chunk.holes.iter().any(|gap| gap.at == proposal.range.end);
-        Frame { chunk, bytes, proposal, request, lacks_id: without_id.is_some(), ends_at_gap }
+        let earlier_response = request.and_then(|idx| requests.get(idx)?.response.clone());
+        Frame {
+            chunk,
+            bytes,
+            proposal,
+            request,
+            earlier_response,
+            lacks_id: without_id.is_some(),
+            ends_at_gap,
+        }
     }
 
     /// The response to the preceding request, if `bytes` are a size prefix and its body, with no
@@ -325,7 +338,7 @@ impl MessageDecoder<'_> {
         requests.first().map_or(proposal.framing, |one| one.framing)
     }
 
-    fn surroundings<'a>(&self, frame: &Frame<'a>) -> Surroundings<'a> {
+    fn surroundings<'a>(&self, frame: &'a Frame<'_>) -> Surroundings<'a> {
         let Frame { chunk, bytes, proposal, .. } = frame;
         let requests = &self.correlator.requests;
         let request = frame.request.and_then(|idx| requests.get(idx));
@@ -343,6 +356,7 @@ impl MessageDecoder<'_> {
             request_framing: self.request_framing(proposal, bytes),
             paired,
             is_awaited: request.is_some_and(|request| request.is_pending()),
+            earlier_response: frame.earlier_response.as_deref().map(Vec::as_slice),
             is_request_guessed: request.is_some_and(|request| request.is_guess),
             lacks_id: frame.lacks_id,
             previous_request: previous.map(|request| (request.api, request.version)),
@@ -422,7 +436,9 @@ fn add_verdict(
     }
     if identity.is_guess {
         verdict.confidence = Confidence::Low.name();
-        item.tree.set_type_guessed();
+        let has_request = matches!(ty, Some(FrameType::Response { is_paired: true, .. }));
+        let guess = if has_request { TypeGuess::DespiteRequest } else { TypeGuess::WithoutRequest };
+        item.tree.set_type_guess(guess);
     }
     item.verdict = Some(verdict.clone());
     verdict.hints(ty, &item.tree, visitor.controls())

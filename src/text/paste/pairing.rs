@@ -51,7 +51,12 @@ pub(super) fn answer(
     };
     let ids = response_ids(framing, item.tree.bytes(item.tree.span(NodeId::ROOT)));
     let found = || ids.into_iter().flatten().find_map(|id| requests.find(id, api, endpoints));
-    if known.or_else(found).is_some_and(|idx| requests.answer(idx)) {
+    if let Some(idx) = known.or_else(found)
+        && requests.answer(idx)
+    {
+        if let Some(frame) = item.tree.buffers().first() {
+            requests.keep_response(idx, &frame.bytes);
+        }
         return;
     }
     let is_never_answered = |idx| look_ahead.is_some_and(|is_answered| !is_answered(idx));

@@ -323,14 +323,46 @@ fn an_answered_request_is_only_a_hint() {
     let third = |bytes: &[u8]| {
         messages(&[&metadata(7), &answer, bytes].map(hex).join("\n\n")).swap_remove(2)
     };
-    let other = third(&response("DeleteGroups", 1, &json!({"Results": [{"GroupId": "potters"}]})));
+    let deleted = response("DeleteGroups", 1, &json!({"Results": [{"GroupId": "potters"}]}));
+    let other = third(&deleted);
     assert_eq!(other["identification"]["confidence"], "low");
     let readings = other["readings"].to_string();
     assert!(readings.contains("DeleteGroups") && readings.contains("Metadata"), "{other}");
 
+    let tree = kafscope(
+        &["decode", "-"],
+        [&metadata(7), &answer, &deleted].map(|it| hex(it)).join("\n\n"),
+    );
+    assert!(tree.stdout.contains("guessed type") && !tree.stdout.contains("paste its request"));
+
     let second_attempt = third(&framed(&[&answer[4..8], &answer[12..]]));
     assert_eq!(second_attempt["api"], "Metadata");
     assert_eq!(second_attempt["identification"]["confidence"], "high");
+}
+
+#[test]
+fn an_actual_response_is_repaired_after_the_expected_one() {
+    let asked = request(
+        "ApiVersions",
+        4,
+        311,
+        &json!({"ClientSoftwareName": "shop", "ClientSoftwareVersion": "1.0"}),
+    );
+    let body = encoded(
+        "ApiVersionsResponse",
+        4,
+        &json!({"ApiKeys": [{"ApiKey": 1, "MaxVersion": 12}], "ThrottleTimeMs": 500}),
+    );
+    let expected = framed(&[&[0, 0, 1, 55], &body]);
+    // Without a tag byte, it is exactly a response of another API.
+    let [weak, convincing] =
+        [expected.len() - 1, 17].map(|at| framed(&[&expected[4..at], &expected[at + 1..]]));
+    for responses in [[&expected, &weak], [&expected, &convincing], [&weak, &expected]] {
+        let text = [&asked, responses[0], responses[1]].map(|it| hex(it)).join("\n\n");
+        let run = kafscope(&["decode", "--repair", "-"], text);
+        assert_eq!(run.status, 0, "{}", run.stderr);
+        assert_eq!(Vec::from_iter(run.stdout.lines().skip(1)), [hex(&expected), hex(&expected)]);
+    }
 }
 
 #[test]

@@ -82,15 +82,13 @@ pub(crate) fn guess_response(
     ranked(types.filter_map(|(api, version)| guess(api, version, FINAL)))
 }
 
-/// The `repairs` of a guessed type. Confidence is low, because what is a fault in this version may be
-/// right in the real one.
-pub(crate) fn of_guessed_type(repairs: Vec<Repair>) -> Vec<Repair> {
-    repairs.into_iter().map(|repair| repair.doubted(Doubt::GuessedType)).collect()
-}
-
-/// The `repairs` of bytes that may not be those which the sender wrote.
-pub(crate) fn of_doubtful_text(repairs: Vec<Repair>) -> Vec<Repair> {
-    repairs.into_iter().map(|repair| repair.doubted(Doubt::DoubtfulText)).collect()
+/// Makes guesses of `repairs` if there is a `doubt` about the bytes or their type. What is a fault in
+/// one version may be right in the real one.
+pub(crate) fn as_guesses(repairs: Vec<Repair>, doubt: Option<Doubt>) -> Vec<Repair> {
+    match doubt {
+        Some(doubt) => repairs.into_iter().map(|repair| repair.doubted(doubt)).collect(),
+        None => repairs,
+    }
 }
 
 /// The gain of reading text as strings. Every protocol has those, so it is not evidence of Kafka.

@@ -22,7 +22,7 @@ mod wording;
 
 use faults::Fault;
 pub(crate) use fix::{Doubt, Fix};
-pub(crate) use guess::{ResponseGuess, guess_response, of_doubtful_text, of_guessed_type};
+pub(crate) use guess::{ResponseGuess, as_guesses, guess_response};
 pub(crate) use repair::{Confidence, DiagnosisNote, diagnosis_note, differences};
 pub use repair::{Repair, repair_notes};
 

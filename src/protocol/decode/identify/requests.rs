@@ -27,6 +27,8 @@ pub(crate) struct SeenRequest {
     pub is_guess: bool,
     /// Its bytes, and the offset of its header in them.
     pub frame: (Arc<Vec<u8>>, usize),
+    /// The bytes of the response that answered it, if that is in the same paste.
+    pub response: Option<Arc<Vec<u8>>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,6 +61,13 @@ impl Requests {
     pub(crate) fn answer(&mut self, idx: usize) -> bool {
         let request = self.0.get_mut(idx).filter(|request| request.is_pending());
         request.map(|request| request.state = RequestState::Answered).is_some()
+    }
+
+    /// Keeps the bytes of the response to request `idx`.
+    pub(crate) fn keep_response(&mut self, idx: usize, bytes: &Arc<Vec<u8>>) {
+        if let Some(request) = self.0.get_mut(idx) {
+            request.response = Some(Arc::clone(bytes));
+        }
     }
 
     /// The requests that await a response from `endpoints` with their indexes, latest first.
@@ -111,6 +120,7 @@ impl SeenRequest {
             state: RequestState::Pending,
             is_guess: false,
             frame: Default::default(),
+            response: None,
         };
         Some((request, at))
     }

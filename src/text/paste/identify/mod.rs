@@ -17,11 +17,11 @@ pub(super) mod verdict;
 
 use super::options::Purpose;
 use crate::message::annotate::{add_diagnosis, decode_message};
-use crate::protocol::decode::{Coverage, DecodeAs, Framing, Repair, Subject, diagnose};
+use crate::protocol::decode::{Coverage, DecodeAs, Edit, Framing, Repair, Subject, diagnose};
 use crate::protocol::schema::{ApiKey, Catalogue};
 use crate::source::log_segment::find_batches;
 use confidence::{is_guess, is_unsupported_produce, rivals};
-use evidence::{Basis, POSSIBLE};
+use evidence::{Basis, CONVINCING};
 use frame_type::{FrameType, Scored};
 use lone_response::{guess_api, guess_version, resembles_response};
 use raw_evidence::{header_offset, int16, is_size_prefixed};
@@ -76,6 +76,7 @@ impl Identifier {
         if !surroundings.is_awaited
             && let Some(bits) = exact_rival(&ranking).map(|rival| rival.score.bits)
             && let Some(best) = ranking.first_mut()
+            && !is_repaired_to(catalogue, best.ty, bytes, surroundings.earlier_response)
         {
             (best.score.basis, best.score.bits) = (Basis::Values, bits);
             return Identity { is_guess: true, ranking };
@@ -113,8 +114,8 @@ impl Identifier {
     }
 }
 
-/// A response of another API that the bytes are exactly, if the winner is a malformed response to
-/// a request.
+/// A response of another API that the bytes are exactly and convincingly, if the winner
+/// is a malformed response to a request.
 fn exact_rival(ranking: &[Scored]) -> Option<&Scored> {
     let best = winner(ranking).filter(|best| {
         matches!(best.ty, FrameType::Response { is_paired: true, .. })
@@ -124,8 +125,23 @@ fn exact_rival(ranking: &[Scored]) -> Option<&Scored> {
         matches!(other.ty, FrameType::Response { .. })
             && !other.ty.is_same_type(best.ty)
             && other.score.fit() == Coverage::Exact
-            && other.score.bits >= POSSIBLE
+            && other.score.bits >= CONVINCING
     })
+}
+
+/// Whether the likeliest repair of `bytes` as `ty` gives `expected`.
+fn is_repaired_to(
+    catalogue: &'static Catalogue,
+    ty: FrameType,
+    bytes: &[u8],
+    expected: Option<&[u8]>,
+) -> bool {
+    let Some(((claim, framing), expected)) = ty.message().zip(expected) else {
+        return false;
+    };
+    let repairs = diagnose(catalogue, Subject::Message(claim, framing), bytes);
+    let fix = repairs.first().and_then(|repair| repair.fix.as_ref());
+    fix.and_then(|fix| Edit::apply(&fix.edits, bytes)).is_some_and(|fixed| fixed == expected)
 }
 
 /// Whether a Produce request that its header alone leaves a guess is confirmed by a right size, a

@@ -30,6 +30,8 @@ pub(crate) struct Surroundings<'a> {
     pub paired: Option<(ApiKey, i16, Framing<'static>)>,
     /// Whether that request has had no response yet.
     pub is_awaited: bool,
+    /// The bytes of the response that it has had.
+    pub earlier_response: Option<&'a [u8]>,
     /// Whether the type of that request is a guess. It then settles nothing.
     pub is_request_guessed: bool,
     /// Whether the bytes are that response without any correlation id.
