@@ -13,7 +13,7 @@ use super::plain::fields::is_empty_field;
 const ESCAPES: [&str; 9] = ["\\x", "\\0", "\\u00", "\\NUL", "^@", "<00>", "%00", "&#0;", "=00="];
 
 /// Punctuation between the elements of a row or list, in addition to white space.
-const SEPARATORS: &str = ",[](){}<>\"'`|=;";
+pub(super) const SEPARATORS: &str = ",[](){}<>\"'`|=;";
 
 /// Bytes in a row that need no zeros to be data. Dates and MAC addresses are shorter.
 const MIN_ROW_BYTES: usize = 8;

@@ -5,7 +5,8 @@
 //!
 //! The text passes through `normalise` and `preprocess`. The parsers in `conversation`, `dump`,
 //! `plain`, `literal` and `tools`, built on `lex`, then each search all of it independently and
-//! report candidates with a confidence, and `rank` selects among them.
+//! report candidates with a confidence, and `rank` selects among them. `skipped` checks
+//! the reading that is finally chosen against the text.
 //!
 //! The only protocol knowledge used is the 4-byte size prefix. It decides whether blank lines
 //! separate messages, whether `cat -v` lines or named fields form one message, and where the
@@ -25,6 +26,7 @@ mod plain;
 mod preprocess;
 mod rank;
 mod size_prefix;
+mod skipped;
 mod tools;
 
 #[cfg(test)]
@@ -37,7 +39,8 @@ pub use outcome::{
     Candidate, Family, Gap, LineColumn, LogNumber, NotText, Note, NumberRole, ParseError,
     ParseOutcome, ParseWarning, Part,
 };
-pub(crate) use plain::table::NOTATION as TABLE_NOTATION;
+pub(crate) use size_prefix::are_frames;
+pub(crate) use skipped::{SkippedKind, SkippedText, skipped_text};
 
 use dump::{od_chars, od_words};
 use findings::Findings;

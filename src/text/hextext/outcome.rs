@@ -78,11 +78,9 @@ pub struct Candidate {
 }
 
 impl Candidate {
-    /// The confidence that marks bytes among which other text may be bytes too.
-    pub(super) const DOUBTFUL: u8 = 81;
-
-    pub(crate) fn is_doubtful(&self) -> bool {
-        self.confidence == Candidate::DOUBTFUL
+    /// Whether the bytes are one column of a table, or named fields.
+    pub(crate) fn is_table(&self) -> bool {
+        self.notation == super::plain::table::NOTATION
     }
 
     /// The bytes of all parts, concatenated.

@@ -6,8 +6,7 @@
 //! Confidence runs from 0 to 100. Structure that confirms itself scores 93 to 98: consecutive
 //! offsets or indexes, packets, and fields that form frames. Syntax that denotes bytes scores 84 to
 //! 96: escapes, typed lists, quoted hex and labelled Base64. Plain hex scores 90, or 80 to 86 within
-//! prose. What may be an accident, such as a few bytes or unlabelled Base64, scores 40 to 70. A table
-//! with a cell that cannot be read scores 81, which marks its bytes as doubtful.
+//! prose. What may be an accident, such as a few bytes or unlabelled Base64, scores 40 to 70.
 
 use super::findings::{Findings, RawCandidate, RawError, RawPart};
 use super::normalise::NormalisedText;

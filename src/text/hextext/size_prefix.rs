@@ -6,6 +6,11 @@ pub(super) const MIN_FRAME_SIZE: usize = 6;
 /// Maximum count of two-digit numbers at the end of a log prefix that may be mistaken for hex pairs.
 pub(super) const MAX_LEADING_NUMBERS: usize = 3;
 
+/// Whether `bytes` are one or more complete frames.
+pub(crate) fn are_frames(bytes: &[u8]) -> bool {
+    frame_starts(bytes).first() == Some(&true)
+}
+
 /// For each index, whether the bytes from there to the end are a sequence of complete frames.
 pub(super) fn frame_starts(bytes: &[u8]) -> Vec<bool> {
     let mut starts = vec![false; bytes.len() + 1];

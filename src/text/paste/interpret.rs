@@ -99,13 +99,14 @@ pub(super) fn parse_outcome(
                 return Err(PasteError::CaptureDump { format });
             }
             let parsed = candidates.into_iter().map(|candidate| ParsedBytes {
-                is_doubtful: candidate.is_doubtful(),
+                is_table: candidate.is_table(),
                 notation: candidate.notation,
                 family: Some(candidate.family),
                 evidence: candidate.why,
                 parts: candidate.parts,
                 warnings: candidate.remarks,
                 has_skipped_bytes: false,
+                doubts: Vec::new(),
             });
             Ok(parsed.collect())
         }
@@ -132,10 +133,11 @@ pub(super) fn raw_bytes(bytes: &[u8]) -> ParsedBytes {
     ParsedBytes {
         notation: "raw bytes",
         family: None,
+        is_table: false,
         evidence: "the input is not text".into(),
         parts: vec![part],
         warnings: Vec::new(),
         has_skipped_bytes: false,
-        is_doubtful: false,
+        doubts: Vec::new(),
     }
 }

@@ -9,6 +9,7 @@ use std::ops::{Range, RangeInclusive};
 use memchr::memmem;
 
 use super::{
+    doubt::TextDoubt,
     error::PasteError,
     identify::raw_evidence::is_size_prefixed,
     interpret::{Interpretations, interpret, parse_outcome},
@@ -64,7 +65,7 @@ impl SkipReason {
 struct Leftover {
     part: Part,
     warnings: Vec<ParseWarning>,
-    is_doubtful: bool,
+    doubts: Vec<TextDoubt>,
     /// False if only decoding can tell it from the numbers in a log line.
     is_written_like_bytes: bool,
 }
@@ -86,7 +87,7 @@ pub(super) fn add_leftovers(
         for leftover in accepted {
             parsed.parts.push(leftover.part);
             parsed.warnings.extend(leftover.warnings);
-            parsed.is_doubtful |= leftover.is_doubtful;
+            parsed.doubts.extend(leftover.doubts);
         }
         parsed.parts.sort_by_key(first_place);
         join_pieces(catalogue, options, parsed);
@@ -251,10 +252,12 @@ fn leftovers_of(
     let leftovers = wanted.take(MAX_LEFTOVERS).map(|part| {
         let lines = line_range(part);
         let warnings = parsed.warnings.iter().filter(|warning| lines.contains(&warning.place.line));
+        let is_about_part =
+            |doubt: &TextDoubt| doubt.place().is_none_or(|place| lines.contains(&place.line));
         Leftover {
             part: part.clone(),
             warnings: warnings.cloned().collect(),
-            is_doubtful: parsed.is_doubtful,
+            doubts: parsed.doubts.iter().copied().filter(is_about_part).collect(),
             is_written_like_bytes,
         }
     });

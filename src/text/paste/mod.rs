@@ -9,6 +9,7 @@
 
 mod compat;
 mod content;
+mod doubt;
 mod dump_capture;
 mod earlier;
 mod error;

@@ -3,6 +3,7 @@
 use std::cell::LazyCell;
 
 use super::{
+    doubt::doubt_skipped_text,
     earlier::EarlierRequest,
     error::PasteError,
     identify::label::label_stated_types,
@@ -39,6 +40,7 @@ impl Paste {
             .and_then(|candidates| interpret(catalogue, candidates, options));
         let mut found = read_by_lines(catalogue, input, options, whole)?;
         label_stated_types(catalogue, input, &mut found.best.parsed.parts);
+        doubt_skipped_text(catalogue, input, options, &mut found.best.parsed);
         Ok(Paste::new(catalogue, options, found))
     }
 
@@ -99,16 +101,19 @@ impl Paste {
         let look_ahead = |idx| at_end.get(idx).is_some_and(|it| it.state == RequestState::Answered);
         let mut decoder = PartDecoder::new(self.catalogue, self.options, visitor)
             .after(&self.earlier)
-            .with_doubt(interpretation.parsed.is_doubtful)
+            .with_doubt(interpretation.parsed.is_doubtful())
             .with_look_ahead(&look_ahead);
         parts.iter().try_for_each(|part| decoder.decode(part))
     }
 }
 
-/// Reports the parser's warnings and every gap.
+/// Reports the parser's warnings, the doubtful text and every gap.
 fn report_source_notes(parsed: &ParsedBytes, visitor: &mut impl PasteVisitor) {
     for warning in &parsed.warnings {
         visitor.note(PasteNote::source(warning.place, warning.text.clone()));
+    }
+    for note in parsed.doubts.iter().filter_map(|doubt| doubt.note()) {
+        visitor.note(note);
     }
     for gap in parsed.parts.iter().flat_map(|part| &part.holes) {
         visitor.note(gap_note(gap));

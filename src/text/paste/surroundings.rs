@@ -13,10 +13,10 @@ use super::{
     trial::{Fit, Trial, try_parts},
 };
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{self, Family, Likeness, Lines, ParseWarning, Part, TABLE_NOTATION};
+use crate::text::hextext::{self, Family, Likeness, Lines, ParseWarning, Part};
 
 /// Larger input is parsed only as a whole, because every excerpt is decoded on trial.
-const MAX_INPUT_BYTES: usize = 1 << 20;
+pub(super) const MAX_INPUT_BYTES: usize = 1 << 20;
 
 /// Corrects `whole`, the result of parsing all of `input`, for the lines that are not bytes and for
 /// those that are bytes in another notation.
@@ -125,12 +125,17 @@ fn mark_message(lines: &mut Lines, part: &Part, parsed: Option<&ParsedBytes>, tr
     let least = match parsed.and_then(|parsed| parsed.family) {
         _ if is_valid => Likeness::Text,
         // Quotes, brackets and the rows of a table show where the bytes end.
-        _ if parsed.is_some_and(|parsed| parsed.notation == TABLE_NOTATION) => Likeness::Text,
+        _ if parsed.is_some_and(|parsed| parsed.is_table) => Likeness::Text,
         Some(Family::List | Family::Escaped | Family::BitSyntax) => Likeness::Text,
         // Any number can be the offset of a distant row.
         Some(Family::Dump) if !part.holes.is_empty() => Likeness::Bytes,
         _ => Likeness::Numbers,
     };
+    // The row of an omission marker belongs to its table.
+    if parsed.is_some_and(|parsed| parsed.is_table) {
+        places.extend(part.holes.iter().map(|gap| gap.place));
+        places.sort();
+    }
     places.retain(|&place| lines.likeness(place) >= least);
     if let (Some(&first), Some(&last)) = (places.first(), places.last()) {
         lines.mark_as_bytes(first, last);
@@ -195,7 +200,7 @@ fn combine(
         let parsed = &mut all.best.parsed;
         parsed.parts.extend(next.best.parsed.parts);
         parsed.warnings.extend(next.best.parsed.warnings);
-        parsed.is_doubtful |= next.best.parsed.is_doubtful;
+        parsed.doubts.extend(next.best.parsed.doubts);
         parsed.notation = notation;
         parsed.evidence.clone_from(&evidence);
         // An alternative for one excerpt is not one for the paste.

@@ -4,6 +4,7 @@
 //! Invariant: such text is data only within the last string of a message that has no problem.
 
 use super::{
+    doubt::TextDoubt,
     error::PasteError,
     item::{PasteItem, PasteNote, PasteVisitor},
     options::{PasteOptions, Purpose},
@@ -15,7 +16,7 @@ use crate::message::tree::NodeId;
 use crate::protocol::event::{Role, Severity};
 use crate::protocol::schema::Catalogue;
 use crate::protocol::wire::BufferId;
-use crate::text::hextext::{Family, LineColumn, ParseWarning, Part};
+use crate::text::hextext::{Family, LineColumn, Part};
 
 /// Merges each candidate that only adds trailing text to another one into that, part by part.
 pub(super) fn settle_trailing_text(
@@ -60,14 +61,11 @@ fn merge(
         let has_more_words = long.notes.iter().any(|note| note.place > place);
         let doubt = match role {
             _ if !short.holes.is_empty() => None,
-            TextRole::LastString if has_more_words => {
-                Some("this text completes the last string, but may not be data")
-            }
-            TextRole::Possible => Some("this text may be data too, but is not read as such"),
+            TextRole::LastString if has_more_words => Some(TextDoubt::CompletesString(place)),
+            TextRole::Possible => Some(TextDoubt::Skipped(place)),
             _ => None,
         };
-        shorter.is_doubtful |= doubt.is_some();
-        shorter.warnings.extend(doubt.map(|text| ParseWarning { place, text: text.into() }));
+        shorter.doubts.extend(doubt);
         if role == TextRole::LastString {
             *short = Part { label: short.label.take(), ..long.clone() };
         }

@@ -11,6 +11,7 @@ use super::{
     parts::PartDecoder,
 };
 use crate::protocol::decode::Requests;
+use crate::protocol::event::{Code, Severity};
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::Part;
 
@@ -57,13 +58,20 @@ pub(super) struct Trial {
     pub score: i32,
     /// Whether every item is a request or response.
     pub are_messages: bool,
+    /// Whether any item has an error, also in its records, or is cut short.
+    pub is_malformed: bool,
     /// Whether the type of any item is inferred from its fit.
     pub has_inferred: bool,
 }
 
 impl Trial {
-    const EMPTY: Trial =
-        Trial { fit: Fit::Sound, score: 0, are_messages: true, has_inferred: false };
+    const EMPTY: Trial = Trial {
+        fit: Fit::Sound,
+        score: 0,
+        are_messages: true,
+        is_malformed: false,
+        has_inferred: false,
+    };
 
     /// Whether any item is recognised.
     pub(super) fn is_recognised(self) -> bool {
@@ -120,6 +128,13 @@ pub(super) fn item_fit(item: &PasteItem) -> (Fit, i32) {
     (fit, score)
 }
 
+fn is_malformed(item: &PasteItem) -> bool {
+    let mut problems = item.tree.problems().iter().map(|found| &found.problem);
+    // A partial batch is only a note where it is legal, at the end of a fetch.
+    let is_cut = problems.any(|it| it.code == Code::PartialBatch && it.severity > Severity::Note);
+    !item.is_decoded || item.tree.needs_diagnosis() || is_cut
+}
+
 struct Tally<'a>(&'a Cell<Trial>);
 
 impl PasteVisitor for Tally<'_> {
@@ -134,6 +149,7 @@ impl PasteVisitor for Tally<'_> {
             fit: before.fit.min(fit),
             score: before.score + if is_recognised { score } else { 0 },
             are_messages: before.are_messages && item.header().is_some(),
+            is_malformed: before.is_malformed || is_malformed(&item),
             has_inferred: before.has_inferred || item.is_inferred,
         });
         Ok(())

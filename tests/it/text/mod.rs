@@ -1,5 +1,6 @@
 //! Pasted text to its messages.
 
+mod annotated_hex;
 mod conversation_dumps;
 mod identification;
 mod identify_once;

@@ -14,7 +14,7 @@ use crate::text::hextext::{
         unescape::{self, EscapeRules},
     },
     outcome::Family,
-    size_prefix::frame_starts,
+    size_prefix,
 };
 
 pub(super) const NOTATION: &str = "escapes without quotes";
@@ -56,7 +56,7 @@ pub(crate) fn find_verbatim(raw: &Scan, found: &mut Findings) {
         comments.extend(comment.filter(|it| !slice(code, it.clone()).trim_ascii().is_empty()));
         parts.push(part);
     }
-    let are_frames = parts.iter().all(|part| frame_starts(&part.bytes).first() == Some(&true));
+    let are_frames = parts.iter().all(|part| size_prefix::are_frames(&part.bytes));
     let has_escaped_text = parts.iter().any(|part| has_escaped_text(code, part));
     let verbatim = RawCandidate {
         family: Family::Escaped,

@@ -13,7 +13,7 @@ use crate::text::hextext::{
         scan::Scan,
     },
     outcome::Family,
-    size_prefix::frame_starts,
+    size_prefix::are_frames,
 };
 
 /// Minimum number of fields, to avoid false positives.
@@ -113,8 +113,7 @@ fn join_fields(code: &[u8], layout: FieldLayout) -> Option<(RawPart, Vec<Range<u
         all.offsets.extend(field.part.offsets);
         names.extend(field.name);
     }
-    let is_framed = frame_starts(&all.bytes).first() == Some(&true);
-    (is_framed && names.len() >= MIN_FIELDS.max(n_words)).then_some((all, names))
+    (are_frames(&all.bytes) && names.len() >= MIN_FIELDS.max(n_words)).then_some((all, names))
 }
 
 fn field(code: &[u8], line: Range<usize>, layout: FieldLayout) -> Option<Field> {

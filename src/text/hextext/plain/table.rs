@@ -1,7 +1,8 @@
 //! A column of hex in a table: the fields of one message, or a message in each row, as
 //! `tshark -T fields` prints them.
 //!
-//! Invariant: all rows of the column are read and no other cell is, or else the result is doubtful.
+//! The column is one more reading of the text. It replaces no other, because only decoding can tell
+//! whether the other cells are data.
 
 use std::{cmp::Reverse, ops::Range};
 
@@ -10,16 +11,35 @@ use crate::text::hextext::{
     findings::{Findings, RawCandidate, RawPart},
     lex::{
         bytes::{byte, line_end, slice},
+        ellipsis,
         scan::Scan,
     },
-    outcome::{Candidate, Family},
-    size_prefix::{MIN_FRAME_SIZE, frame_starts},
+    outcome::Family,
+    size_prefix::{MIN_FRAME_SIZE, are_frames},
 };
 
 pub(crate) const NOTATION: &str = "hex fields";
 
-/// A space separates columns only in a line without words.
-const SEPARATORS: [u8; 5] = *b"|\t,; ";
+/// What delimits the cells of a row.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Separator {
+    Bar,
+    /// A tab, comma or semicolon.
+    Single(u8),
+    /// Any number of tabs, which align the columns.
+    Tabs,
+    /// Any number of spaces, in a line without words.
+    Spaces,
+}
+
+const SEPARATORS: [Separator; 6] = [
+    Separator::Bar,
+    Separator::Single(b'\t'),
+    Separator::Tabs,
+    Separator::Single(b','),
+    Separator::Single(b';'),
+    Separator::Spaces,
+];
 
 /// Maximum number of columns to try from each side.
 const MAX_COLUMNS: isize = 6;
@@ -27,40 +47,48 @@ const MAX_COLUMNS: isize = 6;
 /// The shortest request with a size prefix. A cell of this length is data even in a single row.
 const MIN_MESSAGE_BYTES: usize = 12;
 
-const UNFRAMED_CONFIDENCE: u8 = 87;
+/// The digits of the widest offset or int32.
+const MAX_OFFSET_DIGITS: usize = 8;
 
-/// The cells of one line.
-type Row = Vec<Range<usize>>;
+/// The confidence of a column without frames. It is above that of plain hex if no other column is
+/// written like bytes.
+const SOLE_CONFIDENCE: u8 = 91;
+const RIVALLED_CONFIDENCE: u8 = 87;
 
-#[derive(Default)]
-struct Column {
-    cells: Vec<RawPart>,
-    /// The text after each cell, which describes it.
-    comments: Vec<Range<usize>>,
-    /// From the first row with bytes to the last.
-    extent: Range<usize>,
-    /// Where a cell starts that has bytes and other text.
-    mixed: Option<usize>,
-    /// Where a cell of text starts that is between two with bytes.
-    inner_text: Option<usize>,
-    /// Whether another column may be bytes too.
-    has_rival: bool,
-    /// Whether it is not the first column, unlike the bytes of a dump without offsets.
-    follows_cell: bool,
-    is_framed: bool,
+/// One line of a table.
+struct Row {
+    line_idx: usize,
+    /// A line of hex without a separator has one cell, which is in every column.
+    cells: Vec<Range<usize>>,
+    is_bare: bool,
 }
 
-/// Adds a candidate for the column, in place of those that read its rows in another way.
+/// The bytes of one row.
+struct Cell<'r> {
+    row: &'r Row,
+    range: Range<usize>,
+    part: RawPart,
+}
+
+struct Column<'r> {
+    cells: Vec<Cell<'r>>,
+    is_framed: bool,
+    /// Whether another column may be bytes too.
+    has_rival: bool,
+}
+
+/// Adds a candidate for the column that holds data.
 pub(crate) fn find(scan: &Scan, found: &mut Findings) {
-    let columns = SEPARATORS.into_iter().flat_map(|separator| columns(&scan.code, separator));
+    let code = &scan.code;
+    let tables = SEPARATORS.map(|separator| (separator, rows(code, separator)));
+    let columns = tables.iter().flat_map(|(separator, rows)| columns(code, rows, *separator));
     // The first column that yields frames, or else the widest.
     let Some(column) = columns.min_by_key(|it| (!it.is_framed).then_some(Reverse(it.len()))) else {
         return;
     };
-    let (extent, has_rival) = (column.extent.clone(), column.has_rival);
     let has_messages = column.has_message_rows();
-    // Only the notation of a table keeps a short row that starts with a name from being text.
-    let needs_notation = column.follows_cell && !has_messages;
+    // Only the notation of a table keeps a short row with a name from being text.
+    let needs_notation = !column.resembles_dump() && !has_messages;
     let candidate = column.into_candidate(scan);
     let best = found.confidence();
     let is_known = |other: &RawCandidate| {
@@ -68,161 +96,277 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
             && other.same_bytes(&candidate)
             && (has_messages && other.parts.len() >= candidate.parts.len()
                 || other.parts.len() == 1 && !has_messages)
-            && candidate.warnings.is_empty()
             && (other.notation == NOTATION || !needs_notation)
     };
-    if found.candidates.iter().any(is_known) {
-        return;
+    if !found.candidates.iter().any(is_known) {
+        found.add(candidate);
     }
-    if !has_rival {
-        let is_inside = |part: &RawPart| part.offsets.iter().all(|at| extent.contains(at));
-        found.candidates.retain(|it| it.family != Family::Hex || !it.parts.iter().all(is_inside));
-        found.errors.retain(|error| !extent.contains(&error.at));
-    }
-    found.add(candidate);
 }
 
-/// The columns that hold data, if `separator` delimits cells.
-fn columns(code: &[u8], separator: u8) -> Vec<Column> {
-    let rows = rows(code, separator);
+fn rows(code: &[u8], separator: Separator) -> Vec<Row> {
+    let (delimiter, is_run) = match separator {
+        Separator::Bar => (b'|', false),
+        Separator::Single(delimiter) => (delimiter, false),
+        Separator::Tabs => (b'\t', true),
+        Separator::Spaces => (b' ', true),
+    };
+    let mut rows = Vec::new();
+    if memchr::memchr(delimiter, code).is_none() {
+        return rows;
+    }
+    let mut at = 0;
+    for line_idx in 0.. {
+        if at >= code.len() {
+            break;
+        }
+        let (start, end) = (at, line_end(code, at));
+        at = end + 1;
+        let line = slice(code, start..end).trim_ascii_end();
+        if !line.trim_ascii_start().contains(&delimiter) {
+            let whole = start..start + line.len();
+            rows.push(Row { line_idx, cells: Vec::from([whole]), is_bare: true });
+            continue;
+        }
+        let is_letter = |byte: &u8| byte.is_ascii_alphabetic() && !byte.is_ascii_hexdigit();
+        if separator == Separator::Spaces && line.iter().any(is_letter) {
+            continue;
+        }
+        // The border of a table.
+        let line = line.strip_suffix(b"|").unwrap_or(line);
+        let cells = line.split(|&byte| byte == delimiter).scan(start, |at, cell| {
+            let range = *at..*at + cell.trim_ascii_end().len();
+            *at += cell.len() + 1;
+            Some(range)
+        });
+        let cells = Vec::from_iter(cells.filter(|cell| !is_run || !cell.is_empty()));
+        // More cells are a list of bytes.
+        if separator == Separator::Bar || cells.len() <= 2 * MAX_COLUMNS.unsigned_abs() {
+            rows.push(Row { line_idx, cells, is_bare: false });
+        }
+    }
+    rows
+}
+
+/// The columns that hold data.
+fn columns<'r>(code: &[u8], rows: &'r [Row], separator: Separator) -> Vec<Column<'r>> {
     // Equal first cells of adjacent rows are removed as a shared prefix, so count from the right too.
     let indexes = (0..MAX_COLUMNS).chain((-MAX_COLUMNS..0).rev());
-    let columns = indexes.filter_map(|idx| Column::read(code, &rows, idx));
-    let is_data = |column: &Column| match separator {
-        b'|' => column.is_framed || column.is_wide(),
-        b' ' => !column.has_rival && column.has_message(),
-        _ => {
+    let columns = indexes.filter_map(|idx| Column::read(code, rows, idx));
+    let is_data = |column: &Column<'_>| match separator {
+        Separator::Bar => column.is_framed || column.is_wide() && !column.splits_plain_hex(code),
+        Separator::Spaces => {
+            !column.has_rival
+                && column.has_message()
+                && (column.is_framed || !column.precedes_group(code))
+        }
+        Separator::Single(_) | Separator::Tabs => {
             !column.has_rival && column.starts_with_zero() && (column.is_framed || column.is_wide())
         }
     };
     columns.filter(is_data).collect()
 }
 
-fn rows(code: &[u8], separator: u8) -> Vec<Row> {
-    let mut rows = Vec::new();
-    let mut at = 0;
-    while at < code.len() {
-        let (start, end) = (at, line_end(code, at));
-        at = end + 1;
-        let line = slice(code, start..end).trim_ascii_end();
-        let is_letter = |byte: &u8| byte.is_ascii_alphabetic() && !byte.is_ascii_hexdigit();
-        if !line.trim_ascii_start().contains(&separator)
-            || separator == b' ' && line.iter().any(is_letter)
-        {
-            continue;
-        }
-        // The border of a table.
-        let line = line.strip_suffix(b"|").unwrap_or(line);
-        let cells = line.split(|&byte| byte == separator).scan(start, |at, cell| {
-            let range = *at..*at + cell.trim_ascii_end().len();
-            *at += cell.len() + 1;
-            Some(range)
-        });
-        let row = Vec::from_iter(cells.filter(|cell| separator != b' ' || !cell.is_empty()));
-        // More cells are a list of bytes.
-        if separator == b'|' || row.len() <= 2 * MAX_COLUMNS.unsigned_abs() {
-            rows.push(row);
-        }
-    }
-    rows
-}
-
-impl Column {
+impl<'r> Column<'r> {
     /// Reads cell `idx` of each row. A negative one counts from the right.
-    fn read(code: &[u8], rows: &[Row], idx: isize) -> Option<Column> {
-        let mut column = Column::default();
-        let (mut n_text_rows, mut text_at) = (0, None);
-        for row in rows {
-            let cell_idx = usize::try_from(idx).ok().or_else(|| row.len().checked_add_signed(idx));
-            let cell = cell_idx.and_then(|idx| row.get(idx)).cloned().unwrap_or_default();
-            let (start, end) = (row.first()?.start, row.last()?.end);
-            let part = match bytes(code, cell.clone()) {
-                _ if is_time(slice(code, cell.clone())) => continue,
-                Some((part, rest)) if is_remark(slice(code, rest..cell.end)) => part,
-                partial => {
-                    let has_text = slice(code, cell.clone()).iter().any(u8::is_ascii_alphanumeric);
-                    if has_text && !column.cells.is_empty() {
-                        text_at.get_or_insert(cell.start);
-                    }
-                    if partial.is_some_and(|(part, _)| {
-                        part.bytes.starts_with(&[0]) || part.bytes.len() > 2
-                    }) {
-                        column.mixed.get_or_insert(cell.start);
-                    }
-                    n_text_rows += 1;
-                    continue;
-                }
-            };
-            if column.cells.is_empty() {
-                column.extent.start = start;
+    fn read(code: &[u8], rows: &'r [Row], idx: isize) -> Option<Column<'r>> {
+        let mut cells = Vec::new();
+        let mut n_text_rows = 0;
+        for row in rows.iter().filter(|row| !row.is_bare) {
+            let cell_idx =
+                usize::try_from(idx).ok().or_else(|| row.cells.len().checked_add_signed(idx));
+            let range = cell_idx.and_then(|idx| row.cells.get(idx)).cloned().unwrap_or_default();
+            if is_time(slice(code, range.clone())) {
+                continue;
             }
-            column.extent.end = end;
-            column.inner_text = text_at;
-            column.follows_cell |= cell.start > start;
-            column.has_rival |= row.iter().any(|other| *other != cell && is_hex(code, other));
-            column.comments.extend(Some(cell.end + 1..end).filter(|it| !it.is_empty()));
-            column.cells.push(part);
+            match cell_bytes(code, range.clone()) {
+                Some(part) => cells.push(Cell { row, range, part }),
+                None => n_text_rows += 1,
+            }
         }
-        let all = Vec::from_iter(column.cells.iter().flat_map(|cell| &cell.bytes).copied());
-        column.is_framed = frame_starts(&all).first() == Some(&true);
+        let has_rival = cells.iter().any(|cell| cell.others().any(|other| is_hex(code, other)));
+        let cells = with_bare_rows(code, rows, cells)?;
+        let mut column = Column { is_framed: are_framed(&cells), has_rival, cells };
+        if column.is_framed {
+            // The size prefix shows that nothing is omitted.
+            column.cells.iter_mut().for_each(|cell| cell.part.gaps.clear());
+        }
         let min_rows = if column.has_message() { 1 } else { MIN_FIELDS };
-        (column.cells.len() >= min_rows.max(n_text_rows)).then_some(column)
+        let n_rows = column.cells.iter().filter(|cell| !cell.part.bytes.is_empty()).count();
+        (n_rows >= min_rows.max(n_text_rows)).then_some(column)
     }
 
     fn len(&self) -> usize {
-        self.cells.iter().map(|cell| cell.bytes.len()).sum()
+        self.cells.iter().map(|cell| cell.part.bytes.len()).sum()
     }
 
     /// Columns of offsets, sizes and values have about one byte in each row.
     fn is_wide(&self) -> bool {
-        self.len() >= 2 * self.cells.len()
+        let delimited = || self.cells.iter().filter(|cell| !cell.row.is_bare);
+        delimited().map(|cell| cell.part.bytes.len()).sum::<usize>() >= 2 * delimited().count()
     }
 
     /// Sizes, API keys, versions and offsets all do, unlike ids, dates and counts.
     fn starts_with_zero(&self) -> bool {
-        self.cells.first().is_some_and(|cell| cell.bytes.starts_with(&[0]))
+        self.cells.first().is_some_and(|cell| cell.part.bytes.starts_with(&[0]))
     }
 
     /// Whether the first row is as long as a message, and starts like one.
     fn has_message(&self) -> bool {
         self.starts_with_zero()
-            && self.cells.first().is_some_and(|it| it.bytes.len() >= MIN_MESSAGE_BYTES)
+            && self.cells.first().is_some_and(|cell| cell.part.bytes.len() >= MIN_MESSAGE_BYTES)
     }
 
     /// Whether every row may be a message. Those that are not are joined after decoding.
     fn has_message_rows(&self) -> bool {
-        let may_be_message =
-            |cell: &RawPart| cell.bytes.len() >= MIN_FRAME_SIZE && cell.bytes.starts_with(&[0]);
+        let may_be_message = |Cell { row, part, .. }: &Cell<'_>| {
+            part.bytes.len() >= MIN_FRAME_SIZE
+                && part.bytes.starts_with(&[0])
+                && (!row.is_bare || part.is_frame())
+        };
         self.has_message() && self.cells.iter().all(may_be_message)
     }
 
-    fn into_candidate(self, scan: &Scan) -> RawCandidate {
-        let unread = self.mixed.or(self.inner_text.filter(|_| !self.is_framed));
-        let (confidence, why) = match (self.is_framed, unread) {
-            (true, None) => (FRAMED_CONFIDENCE, FRAMED_REASON),
-            (false, None) => (UNFRAMED_CONFIDENCE, "one column of the table has bytes in its rows"),
-            (_, Some(_)) => (Candidate::DOUBTFUL, "one column of the table has bytes in most rows"),
+    /// Whether it is the first column and all rows but the last are equally long, as in a dump
+    /// without offsets.
+    fn resembles_dump(&self) -> bool {
+        let full_rows = self.cells.split_last().map(|(_, rows)| rows).unwrap_or_default();
+        self.cells.iter().all(|cell| cell.row.cells.first() == Some(&cell.range))
+            && full_rows.is_sorted_by(|one, next| one.part.bytes.len() == next.part.bytes.len())
+    }
+
+    /// Whether a row has nothing but more hex beside this column, too long for an offset.
+    fn splits_plain_hex(&self, code: &[u8]) -> bool {
+        let is_data = |other: &Range<usize>| {
+            let text = slice(code, other.clone()).trim_ascii();
+            is_hex(code, other) && (text.len() > MAX_OFFSET_DIGITS || text.contains(&b' '))
         };
+        self.cells.iter().any(|cell| cell.others().next().is_some() && cell.others().all(is_data))
+    }
+
+    /// Whether digits follow a cell that may be its last group of hex, and are not its length.
+    fn precedes_group(&self, code: &[u8]) -> bool {
+        self.cells.iter().any(|cell| {
+            let next = cell.others().find(|other| other.start > cell.range.start);
+            let text = next.map(|next| slice(code, next.clone())).unwrap_or_default();
+            !text.is_empty()
+                && text.len().is_multiple_of(2)
+                && text.iter().all(u8::is_ascii_hexdigit)
+                && text != cell.part.bytes.len().to_string().as_bytes()
+        })
+    }
+
+    fn into_candidate(self, scan: &Scan) -> RawCandidate {
+        let why = "one column of the table has bytes in its rows";
+        let (confidence, why) = match (self.is_framed, self.has_rival) {
+            (true, _) => (FRAMED_CONFIDENCE, FRAMED_REASON),
+            (false, false) => (SOLE_CONFIDENCE, why),
+            (false, true) => (RIVALLED_CONFIDENCE, why),
+        };
+        let mut comments = scan.comments.clone();
+        comments.extend(self.cells.iter().filter_map(Cell::note));
+        comments.sort_by_key(|comment| comment.start);
         let parts = if self.has_message_rows() {
-            self.cells
+            self.cells.into_iter().map(|cell| cell.part).collect()
         } else {
             let mut all = RawPart::default();
-            self.cells.iter().for_each(|cell| all.append(cell));
+            self.cells.iter().for_each(|cell| all.append(&cell.part));
             vec![all]
         };
-        let mut comments = [scan.comments.as_slice(), &self.comments].concat();
-        comments.sort_by_key(|comment| comment.start);
-        let warning = "skipped this cell of the table, because it is not hex";
         RawCandidate {
             family: Family::Hex,
             notation: NOTATION,
             confidence,
             why: why.into(),
             parts,
-            warnings: Vec::from_iter(unread.map(|at| (at, warning.to_owned()))),
+            warnings: Vec::new(),
             comments,
         }
     }
+}
+
+impl Cell<'_> {
+    /// The other cells of its row that are not empty.
+    fn others(&self) -> impl Iterator<Item = &Range<usize>> {
+        self.row.cells.iter().filter(|other| **other != self.range && !other.is_empty())
+    }
+
+    /// The text after the cell, which describes it.
+    fn note(&self) -> Option<Range<usize>> {
+        let note = self.range.end + 1..self.row.cells.last()?.end;
+        (!note.is_empty()).then_some(note)
+    }
+}
+
+/// `cells` with the lines of hex between them, and with those next to them unless the table is
+/// complete without. Returns `None` if there are no cells.
+fn with_bare_rows<'r>(
+    code: &[u8],
+    rows: &'r [Row],
+    mut cells: Vec<Cell<'r>>,
+) -> Option<Vec<Cell<'r>>> {
+    let (first, last) = (cells.first()?.row.line_idx, cells.last()?.row.line_idx);
+    let (before, rest) = rows.split_at(rows.partition_point(|row| row.line_idx < first));
+    let (within, after) = rest.split_at(rest.partition_point(|row| row.line_idx <= last));
+    cells.extend(within.iter().filter_map(|row| bare_cell(code, row)));
+    cells.sort_by_key(|cell| cell.row.line_idx);
+    if are_framed(&cells) {
+        return Some(cells);
+    }
+    let mut all = adjacent_cells(code, before.iter().rev(), first);
+    all.reverse();
+    all.extend(cells);
+    all.extend(adjacent_cells(code, after.iter(), last));
+    Some(all)
+}
+
+/// The lines of hex that follow line `edge` directly, up to one that is a message itself.
+fn adjacent_cells<'r>(
+    code: &[u8],
+    outwards: impl Iterator<Item = &'r Row>,
+    edge: usize,
+) -> Vec<Cell<'r>> {
+    let adjacent = outwards.zip(1..).take_while(|(row, n)| row.line_idx.abs_diff(edge) == *n);
+    let cells = adjacent.map_while(|(row, _)| bare_cell(code, row));
+    let is_message = |part: &RawPart| part.bytes.len() >= MIN_MESSAGE_BYTES && part.is_frame();
+    cells.take_while(|cell| !is_message(&cell.part)).collect()
+}
+
+fn bare_cell<'r>(code: &[u8], row: &'r Row) -> Option<Cell<'r>> {
+    let range = row.cells.first().filter(|_| row.is_bare)?.clone();
+    let text = slice(code, range.clone()).trim_ascii();
+    if is_word(text) || is_time(text) {
+        return None;
+    }
+    let part = cell_bytes(code, range.clone())?;
+    let is_dotted = part.gaps.is_empty() && text.contains(&b'.');
+    (!is_dotted).then_some(Cell { row, range, part })
+}
+
+fn are_framed(cells: &[Cell<'_>]) -> bool {
+    are_frames(&Vec::from_iter(cells.iter().flat_map(|cell| &cell.part.bytes).copied()))
+}
+
+/// The bytes of a cell that has nothing else but a remark or an omission marker.
+fn cell_bytes(code: &[u8], cell: Range<usize>) -> Option<RawPart> {
+    let end = cell.start + without_quoted_text(slice(code, cell.clone())).len();
+    let (mut part, rest_at) =
+        bytes(code, cell.start..end).unwrap_or((RawPart::default(), cell.start));
+    let rest = slice(code, rest_at..end);
+    if let Some(len) = ellipsis::line(rest).filter(|_| rest.trim_ascii() != b"*") {
+        part.push_gap(len, end - rest.trim_ascii_start().len());
+        return Some(part);
+    }
+    (!part.bytes.is_empty() && is_remark(rest)).then_some(part)
+}
+
+/// `cell` without the text that it ends with in quotes, as in `00 02 65 75 "eu"`.
+fn without_quoted_text(cell: &[u8]) -> &[u8] {
+    let Some(quote @ (b'"' | b'\'')) = cell.last() else {
+        return cell;
+    };
+    let before = cell.split(|byte| byte == quote).next().unwrap_or_default();
+    let follows_bytes = before.ends_with(b" ") && !before.trim_ascii().is_empty();
+    if follows_bytes { before.trim_ascii_end() } else { cell }
 }
 
 /// Whether the `rest` of a cell only marks or explains its bytes, as `**` and `(4)` do.
@@ -235,12 +379,18 @@ fn is_remark(rest: &[u8]) -> bool {
 /// Whether a cell is written like bytes, unlike a name, a decimal number, a time or an address.
 fn is_hex(code: &[u8], cell: &Range<usize>) -> bool {
     let text = slice(code, cell.clone()).trim_ascii();
+    let text = text.strip_prefix(b"\"").and_then(|text| text.strip_suffix(b"\"")).unwrap_or(text);
+    let digits = text.strip_prefix(b"-").unwrap_or(text);
     let is_decimal =
-        text.iter().all(u8::is_ascii_digit) && (text.len() < 2 || byte(text, 0) != b'0');
-    let is_word =
-        text.len() > 2 && text.iter().all(u8::is_ascii_alphabetic) && !text.starts_with(b"ff");
-    let is_other = is_decimal || is_word || is_time(text) || text.contains(&b'.');
+        digits.iter().all(u8::is_ascii_digit) && (digits.len() < 2 || byte(digits, 0) != b'0');
+    let is_other = is_decimal || is_word(text) || is_time(text) || text.contains(&b'.');
     !is_other && bytes(code, cell.clone()).is_some_and(|(_, end)| end == cell.end)
+}
+
+/// Whether a cell is a word such as `added`, which may consist of hex digits too.
+fn is_word(text: &[u8]) -> bool {
+    let is_negative = text.get(..2).is_some_and(|start| start.eq_ignore_ascii_case(b"ff"));
+    text.len() > 2 && text.iter().all(u8::is_ascii_alphabetic) && !is_negative
 }
 
 /// Whether a cell has a time of day, `10:11:12`, and is not a longer row of such pairs.

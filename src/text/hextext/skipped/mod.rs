@@ -1,0 +1,369 @@
+//! Finds the text that a reading skips although it could be bytes. It compares the finished reading
+//! with the paste, so it holds for every notation and trusts no parser.
+//!
+//! It looks within the lines of a part, between them, and on the line before and after. Text is
+//! explained if it is a marked comment, an offset that counts correctly, an ASCII column, a ruler, a
+//! value that restates its row, or a number in a cell of its own.
+
+mod style;
+mod words;
+
+use std::ops::Range;
+
+use memchr::memmem;
+
+use super::{
+    normalise::NormalisedText,
+    outcome::{LineColumn, Part},
+};
+use style::{Style, is_decimal, number};
+use words::{PlacedByte, Word};
+
+/// The digits of the largest int32. A longer decimal number may well be text in hex.
+const MAX_NUMBER_DIGITS: usize = 10;
+
+/// The columns of the narrowest ruler above a dump.
+const MIN_RULER_LEN: usize = 8;
+
+/// The radixes in which offsets and values are written.
+const RADIXES: [u32; 3] = [16, 10, 8];
+
+/// The words at the start of a row among which its offset is looked for.
+const MAX_PREFIX_WORDS: usize = 32;
+
+/// Unexplained text in or beside a part.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct SkippedText {
+    pub part_idx: usize,
+    pub place: LineColumn,
+    pub kind: SkippedKind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SkippedKind {
+    /// Bytes on a line from which nothing was read, or before the first byte, where a size belongs.
+    Line,
+    /// Bytes beside those that were read, or words where a row of a table should have bytes.
+    Cell,
+}
+
+/// The text of `input` that could be further bytes of `parts`, in order.
+pub(crate) fn skipped_text(input: &[u8], parts: &[Part]) -> Vec<SkippedText> {
+    let Ok(text) = NormalisedText::new(input) else {
+        return Vec::new();
+    };
+    let bytes = words::placed_bytes(parts);
+    let words = words::words(&text, &bytes);
+    let mut extents: Vec<Option<Range<usize>>> = vec![None; parts.len()];
+    for (idx, word) in words.iter().enumerate() {
+        if let Some(extent) = word.part_idx.and_then(|part_idx| extents.get_mut(part_idx)) {
+            extent.get_or_insert(idx..idx).end = idx + 1;
+        }
+    }
+    let mut skipped = Vec::new();
+    for (part_idx, extent) in extents.into_iter().enumerate() {
+        if let Some(part) = extent.and_then(|extent| PartText::new(&words, &bytes, extent)) {
+            let found = part.skipped().into_iter();
+            skipped.extend(found.map(|(place, kind)| SkippedText { part_idx, place, kind }));
+        }
+    }
+    skipped
+}
+
+/// The words of one line.
+type Line<'a, 't> = &'a [Word<'t>];
+
+/// The lines of one part and those next to them, without the words of other parts.
+struct PartText<'a, 't> {
+    lines: Vec<Line<'a, 't>>,
+    style: Style<'t>,
+    bytes: &'a [PlacedByte],
+    /// The index in `bytes` of the part's first byte.
+    start: usize,
+    /// The lines from which bytes were read.
+    rows: Vec<Line<'a, 't>>,
+}
+
+impl<'a, 't> PartText<'a, 't> {
+    /// `extent` has the indexes of the words from the part's first to its last.
+    fn new(words: &'a [Word<'t>], bytes: &'a [PlacedByte], extent: Range<usize>) -> Option<Self> {
+        let own = words.get(extent.clone())?;
+        let (first, last) = (own.first()?, own.last()?);
+        let n_before = n_beside(words.get(..extent.start)?.iter().rev(), first);
+        let n_after = n_beside(words.get(extent.end..)?.iter(), last);
+        let all = words.get(extent.start - n_before..extent.end + n_after)?;
+        let lines = Vec::from_iter(all.chunk_by(|word, next| word.place.line == next.place.line));
+        let rows = lines.iter().copied().filter(|line| line.iter().any(Word::is_read)).collect();
+        Some(PartText { lines, style: Style::of(own), bytes, start: first.bytes.start, rows })
+    }
+
+    fn skipped(&self) -> Vec<(LineColumn, SkippedKind)> {
+        let mut skipped = Vec::new();
+        let mut n_rows: usize = 0;
+        for line in &self.lines {
+            let is_row = line.iter().any(Word::is_read);
+            let above = n_rows.checked_sub(1).and_then(|idx| self.rows.get(idx)).copied();
+            n_rows += usize::from(is_row);
+            let around = Neighbours { above, below: self.rows.get(n_rows).copied() };
+            let mut runs = self.runs(line);
+            if is_row {
+                if let Some(run) = runs.find(|run| self.is_skipped_cell(run, around)) {
+                    let is_first = above.is_none() && !run.before.iter().any(Word::is_read);
+                    let kind = if is_first { SkippedKind::Line } else { SkippedKind::Cell };
+                    skipped.push((run.first.place, kind));
+                }
+            } else if let Some(run) = runs.find(|run| self.is_skipped_line(run, around)) {
+                skipped.push((run.first.place, SkippedKind::Line));
+            } else if let Some(word) = self.words_for_bytes(line, around) {
+                skipped.push((word.place, SkippedKind::Cell));
+            }
+        }
+        skipped
+    }
+
+    /// The runs of unread words in `line` that the notation allows.
+    fn runs(&self, line: Line<'a, 't>) -> impl Iterator<Item = Run<'a, 't>> {
+        let is_allowed = |word: &Word<'_>| !word.is_read() && self.style.allows(word.text);
+        let continues = move |word: &Word<'_>, next: &Word<'_>| {
+            is_allowed(word)
+                && is_allowed(next)
+                && (!next.starts_cell || self.style.joins(next.gap))
+        };
+        let mut at = 0;
+        line.chunk_by(continues).filter_map(move |words| {
+            let (before, after) = (line.get(..at)?, line.get(at + words.len()..)?);
+            at += words.len();
+            let first = words.first().filter(|first| is_allowed(first))?;
+            Some(Run { before, first, words, after })
+        })
+    }
+
+    /// Whether `run` could be bytes of the row that it is in.
+    fn is_skipped_cell(&self, run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
+        let style = &self.style;
+        let is_prefix = !run.before.iter().any(Word::is_read);
+        let is_joined = run.previous().is_some_and(|it| it.is_read() && style.joins(run.first.gap))
+            || run.next().is_some_and(|next| next.is_read() && style.joins(next.gap));
+        let are_numbers = run.words.iter().all(|word| is_decimal(word.text));
+        // Apart from the bytes, only a whole cell of hex is likelier to be data than a note.
+        let may_be_cell = style.is_hex()
+            && run.fills_cell()
+            && !run.first.gap.contains(&b'(')
+            && !(are_numbers && run.words.len() == 1 && run.first.text.len() <= MAX_NUMBER_DIGITS)
+            && (run.touches_bytes() || run.words.len() > 1);
+        if !(is_joined || may_be_cell) || !run.words.iter().all(|word| style.resembles(word.text)) {
+            return false;
+        }
+        if is_prefix && around.above.is_none() && !style.starts_with_zero(run.first.text) {
+            return false;
+        }
+        if is_prefix && are_numbers && self.has_numbered_rows() {
+            return false;
+        }
+        let row = self.row_bytes(run);
+        let is_ascii = run.words.iter().all(|word| memmem::find(&row, word.text).is_some());
+        let is_about_row = !is_joined && (self.is_own_offset(run) || restates(run.words, &row));
+        !(is_ascii || is_about_row || continues_offsets(run, around))
+    }
+
+    /// Whether `run` could be a row, in a line from which nothing was read.
+    fn is_skipped_line(&self, run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
+        let style = &self.style;
+        if is_ruler(run.words) || self.is_own_offset(run) || continues_offsets(run, around) {
+            return false;
+        }
+        let is_distinctive = run.words.len() > 1 || style.starts_with_zero(run.first.text);
+        // Ids and numbers precede a message more often than its own bytes do.
+        if around.above.is_none() && !is_distinctive {
+            return false;
+        }
+        let mut others = run.before.iter().chain(run.after);
+        if others.clone().next().is_none() {
+            return true;
+        }
+        if !run.words.iter().all(|word| style.resembles(word.text)) {
+            return false;
+        }
+        let is_in_column = around.rows().any(|row| run.is_below_bytes_of(row));
+        // A line with the same log prefix or punctuation as a row has nothing else but these bytes.
+        let is_decoration = |word: &Word<'_>| {
+            let mut beside_bytes = around.rows().flat_map(|row| row.iter().take(MAX_PREFIX_WORDS));
+            beside_bytes.any(|other| !other.is_read() && other.text == word.text)
+        };
+        let is_like_row = self.rows.len() > 1 || !style.is_list() && others.all(is_decoration);
+        let rows_have_words = around.rows().any(|row| !row.iter().all(Word::is_read));
+        if around.is_inside() && is_distinctive && run.first.starts_cell {
+            return true;
+        }
+        is_in_column && is_like_row && (is_distinctive || run.ends_cell() && rows_have_words)
+    }
+
+    /// The first word of the cell in which the rows around `line` have their bytes, if `line` is a row
+    /// of the same table.
+    fn words_for_bytes(&self, line: Line<'a, 't>, around: Neighbours<'_, '_>) -> Option<&Word<'t>> {
+        if !self.style.is_hex() || !around.is_inside() {
+            return None;
+        }
+        let cells = |line: Line<'_, '_>| {
+            let starts = line.iter().enumerate().filter(|(idx, word)| {
+                *idx == 0 || word.gap.iter().any(|byte| b"|\t,;".contains(byte))
+            });
+            Vec::from_iter(starts.map(|(idx, _)| idx))
+        };
+        let (own, row) = (cells(line), around.above?);
+        let theirs = cells(row);
+        if own.len() < 2 || own.len() != theirs.len() {
+            return None;
+        }
+        let cell_idx = theirs.iter().position(|&idx| row.get(idx).is_some_and(Word::is_read))?;
+        line.get(*own.get(cell_idx)?)
+    }
+
+    /// Whether a number precedes the bytes of the first row, such as a line number or a process id.
+    fn has_numbered_rows(&self) -> bool {
+        let prefix = self.rows.first().and_then(|row| row.split(Word::is_read).next());
+        let last = prefix.and_then(|prefix| prefix.last());
+        last.is_some_and(|word| word.text.iter().all(u8::is_ascii_digit))
+    }
+
+    /// Whether `run` is the offset of its line in the part.
+    fn is_own_offset(&self, run: &Run<'_, '_>) -> bool {
+        let offset = run.line_start().saturating_sub(self.start) as i128;
+        // A zero on a line of its own is rather a field.
+        let is_possible = run.words.len() == 1 && (offset > 0 || run.line().any(Word::is_read));
+        is_possible && RADIXES.into_iter().any(|it| number(run.first.text, it) == Some(offset))
+    }
+
+    /// The bytes that were read from the line of `run`.
+    fn row_bytes(&self, run: &Run<'_, '_>) -> Vec<u8> {
+        let end = run.line().next_back().map_or(0, |word| word.bytes.end);
+        let row = self.bytes.get(run.line_start()..end).unwrap_or_default();
+        row.iter().map(|byte| byte.value).collect()
+    }
+}
+
+/// How many of `outwards`, the words beyond `edge`, are on its line or on the next one. The words of
+/// another part end them, and claim their whole line.
+fn n_beside<'a, 't: 'a>(outwards: impl Iterator<Item = &'a Word<'t>>, edge: &Word<'_>) -> usize {
+    let (mut n_on_line, mut n_words) = (0, 0);
+    for word in outwards {
+        let distance = word.place.line.abs_diff(edge.place.line);
+        if distance > 1 {
+            break;
+        }
+        if word.is_read() {
+            return if distance == 0 { 0 } else { n_on_line };
+        }
+        n_on_line += usize::from(distance == 0);
+        n_words += 1;
+    }
+    n_words
+}
+
+/// The nearest rows of the part above and below a line.
+#[derive(Clone, Copy)]
+struct Neighbours<'a, 't> {
+    above: Option<Line<'a, 't>>,
+    below: Option<Line<'a, 't>>,
+}
+
+impl<'a, 't> Neighbours<'a, 't> {
+    fn rows(self) -> impl Iterator<Item = Line<'a, 't>> {
+        self.above.into_iter().chain(self.below)
+    }
+
+    fn is_inside(self) -> bool {
+        self.above.is_some() && self.below.is_some()
+    }
+}
+
+/// Successive unread words that could be bytes, and the rest of their line.
+struct Run<'a, 't> {
+    before: &'a [Word<'t>],
+    first: &'a Word<'t>,
+    words: &'a [Word<'t>],
+    after: &'a [Word<'t>],
+}
+
+impl<'t> Run<'_, 't> {
+    fn line(&self) -> impl DoubleEndedIterator<Item = &Word<'t>> {
+        self.before.iter().chain(self.words).chain(self.after)
+    }
+
+    /// The number of bytes that were read before the line.
+    fn line_start(&self) -> usize {
+        self.before.first().unwrap_or(self.first).bytes.start
+    }
+
+    fn previous(&self) -> Option<&Word<'t>> {
+        self.before.last()
+    }
+
+    fn next(&self) -> Option<&Word<'t>> {
+        self.after.first()
+    }
+
+    fn ends_cell(&self) -> bool {
+        self.next().is_none_or(|next| next.starts_cell)
+    }
+
+    /// Whether only bytes share its cell.
+    fn fills_cell(&self) -> bool {
+        (self.first.starts_cell || self.previous().is_some_and(Word::is_read))
+            && (self.ends_cell() || self.next().is_some_and(Word::is_read))
+    }
+
+    fn touches_bytes(&self) -> bool {
+        self.previous().into_iter().chain(self.next()).any(Word::is_read)
+    }
+
+    /// Whether it starts in the column or in the cell in which the bytes of `row` start.
+    fn is_below_bytes_of(&self, row: Line<'_, '_>) -> bool {
+        let n_cells = |words: &[Word<'_>]| words.iter().filter(|word| word.starts_cell).count();
+        let Some(idx) = row.iter().position(Word::is_read) else {
+            return false;
+        };
+        let is_aligned = row.get(idx).is_some_and(|it| it.place.column == self.first.place.column);
+        let (left, right) = row.split_at(idx + 1);
+        let is_in_same_cell = self.first.starts_cell
+            && n_cells(left) == n_cells(self.before) + 1
+            && n_unread_cells(right) == n_unread_cells(self.after);
+        is_aligned || is_in_same_cell
+    }
+}
+
+fn n_unread_cells(words: &[Word<'_>]) -> usize {
+    words.iter().filter(|word| word.starts_cell && !word.is_read()).count()
+}
+
+/// Whether `run` is one number that counts the bytes since, or until, that of a neighbouring row.
+fn continues_offsets(run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
+    let counts = |row: Line<'_, '_>, radix| {
+        let n_bytes = run.line_start() as i128 - row.first()?.bytes.start as i128;
+        let other = row.get(run.before.len()).filter(|other| !other.is_read())?;
+        let expected = number(other.text, radix)?.checked_add(n_bytes);
+        Some(expected.is_some() && number(run.first.text, radix) == expected && n_bytes != 0)
+    };
+    run.words.len() == 1
+        && around.rows().any(|row| RADIXES.into_iter().any(|it| counts(row, it) == Some(true)))
+}
+
+/// Whether `words` are the value of the bytes `row`, their number, or those bytes again.
+fn restates(words: &[Word<'_>], row: &[u8]) -> bool {
+    let text = Vec::from_iter(words.iter().flat_map(|word| style::digits(word.text)).copied());
+    let value =
+        row.iter().try_fold(0_i128, |sum, &byte| sum.checked_mul(256)?.checked_add(byte.into()));
+    let is_value = RADIXES
+        .into_iter()
+        .filter_map(|radix| number(&text, radix))
+        .any(|stated| Some(stated) == value || words.len() == 1 && stated == row.len() as i128);
+    let is_repeated = text.len() == 2 * row.len()
+        && text.chunks(2).zip(row).all(|(pair, &byte)| number(pair, 16) == Some(byte.into()));
+    is_value || is_repeated
+}
+
+/// Whether `words` number the columns of a dump.
+fn is_ruler(words: &[Word<'_>]) -> bool {
+    let counts = |radix| (0..).zip(words).all(|(idx, word)| number(word.text, radix) == Some(idx));
+    words.len() >= MIN_RULER_LEN && RADIXES.into_iter().any(counts)
+}

@@ -1,0 +1,86 @@
+//! Decides whether the pasted text may stand for other bytes than those that were read.
+//!
+//! Invariant: no message is diagnosed with confidence while unexplained text in or beside it could
+//! be more of its bytes.
+
+use super::{
+    item::PasteNote, options::PasteOptions, rank::ParsedBytes, surroundings::MAX_INPUT_BYTES,
+    trial::try_parts,
+};
+use crate::protocol::schema::Catalogue;
+use crate::text::hextext::{LineColumn, Part, SkippedKind, SkippedText, are_frames, skipped_text};
+
+/// Why the text may stand for other bytes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TextDoubt {
+    /// This text could be bytes, but is not read.
+    Skipped(LineColumn),
+    /// These words are read because they complete the last string.
+    CompletesString(LineColumn),
+    /// Another notation keeps or drops more of the text, and decodes as well.
+    RivalNotation,
+}
+
+impl TextDoubt {
+    pub(super) fn place(self) -> Option<LineColumn> {
+        match self {
+            TextDoubt::Skipped(place) | TextDoubt::CompletesString(place) => Some(place),
+            TextDoubt::RivalNotation => None,
+        }
+    }
+
+    /// The note that points at the text. A rival notation has its own.
+    pub(super) fn note(self) -> Option<PasteNote> {
+        let text = match self {
+            TextDoubt::Skipped(_) => "this text may be data too, but is not read as such",
+            TextDoubt::CompletesString(_) => {
+                "this text completes the last string, but may not be data"
+            }
+            TextDoubt::RivalNotation => return None,
+        };
+        Some(PasteNote::source(self.place()?, text.to_owned()))
+    }
+}
+
+/// Adds a doubt for each part of `parsed` that may lack some of the bytes in `input`.
+pub(super) fn doubt_skipped_text(
+    catalogue: &'static Catalogue,
+    input: &[u8],
+    options: PasteOptions,
+    parsed: &mut ParsedBytes,
+) {
+    let parts = &parsed.parts;
+    // Whole frames speak for a large paste, which would otherwise be scanned and decoded twice.
+    let is_settled = input.len() > MAX_INPUT_BYTES && parts.iter().all(|it| are_frames(&it.bytes));
+    if is_settled || !parts.iter().any(may_lack_bytes) {
+        return;
+    }
+    let skipped = skipped_text(input, parts);
+    if skipped.is_empty() {
+        return;
+    }
+    let trials = try_parts(catalogue, options, parts);
+    for of_part in skipped.chunk_by(|one, next| one.part_idx == next.part_idx) {
+        let idx = of_part.first().map_or(0, |text| text.part_idx);
+        let Some((part, trial)) = parts.get(idx).zip(trials.get(idx)) else { continue };
+        let is_framed = are_frames(&part.bytes);
+        let matters = |text: &&SkippedText| match text.kind {
+            SkippedKind::Line => trial.is_malformed || !is_framed,
+            // A right size shows that a table was read from the right column.
+            SkippedKind::Cell => trial.is_malformed && !is_framed,
+        };
+        if may_lack_bytes(part)
+            && let Some(text) = of_part.iter().find(matters)
+        {
+            parsed.doubts.push(TextDoubt::Skipped(text.place));
+        }
+    }
+}
+
+/// Raw bytes have no text, packets state their lengths, and a gap already says that bytes are missing.
+fn may_lack_bytes(part: &Part) -> bool {
+    !part.places.is_empty() && part.way.is_none() && part.holes.is_empty()
+}
+
+#[cfg(test)]
+mod tests;

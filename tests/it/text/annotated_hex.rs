@@ -1,0 +1,156 @@
+//! Notes and separators change nothing: an annotated message is repaired as its plain hex is.
+
+use crate::support::{
+    capture_builder::lines, payload::hex, program::kafscope, random::Random, sweep,
+};
+
+/// A field's name, bytes and value.
+type Field = (&'static str, Vec<u8>, String);
+
+/// The cells of each line.
+type Table = Vec<Vec<String>>;
+
+fn number(name: &'static str, len: usize, value: i64) -> Field {
+    (name, value.to_be_bytes()[8 - len..].to_vec(), value.to_string())
+}
+
+fn string(name: &'static str, text: &str) -> Field {
+    let bytes = [&(text.len() as u16).to_be_bytes(), text.as_bytes()].concat();
+    (name, bytes, format!("\"{text}\""))
+}
+
+/// A request with a right size, a size that counts itself, and none.
+fn requests(random: &mut Random) -> [Vec<Field>; 3] {
+    // The hex of `readers` and `v2` has no letters.
+    let words = ["invoices", "retry", "readers", "eu", "v2", "status"];
+    let mut name = || [0; 3].map(|_| words[random.below(words.len())]).join(".");
+    let (first, second) = (name(), name());
+    let value = random.below(90) as i64;
+    let (key, body) = if random.below(2) == 0 {
+        (
+            12,
+            vec![
+                string("group", &first),
+                number("generation", 4, value),
+                string("member", &second),
+            ],
+        )
+    } else {
+        let topic = [number("replica", 4, -1), number("topics", 4, 1), string("topic", &first)];
+        let partition =
+            [number("partitions", 4, 1), number("partition", 4, value), number("timestamp", 8, -2)];
+        (2, [topic, partition].concat())
+    };
+    let header = vec![
+        number("api key", 2, key),
+        number("version", 2, 1),
+        number("correlation id", 4, 1 + random.below(900) as i64),
+        string("client id", "shop"),
+    ];
+    let fields = [header, body].concat();
+    let size = fields.iter().map(|(_, bytes, _)| bytes.len() as i64).sum();
+    let sized = |size| [vec![number("size", 4, size)], fields.clone()].concat();
+    [sized(size), sized(size + 4), fields.clone()]
+}
+
+fn pairs(bytes: &[u8]) -> String {
+    Vec::from_iter(bytes.chunks(1).map(hex)).join(" ")
+}
+
+fn tables(fields: &[Field], random: &mut Random) -> Vec<Table> {
+    let each = |row: &dyn Fn(usize, &Field) -> Vec<String>| -> Table {
+        fields.iter().enumerate().map(|(idx, field)| row(idx, field)).collect()
+    };
+    let noted = |bytes: &[u8], note: Option<&str>| {
+        Vec::from_iter([pairs(bytes)].into_iter().chain(note.map(str::to_owned)))
+    };
+    let without_note =
+        |bare: usize| each(&|idx, (name, bytes, _)| noted(bytes, (idx != bare).then_some(name)));
+    let width = [4, 8, 16][random.below(3)];
+    let wrapped = fields.iter().flat_map(|(name, bytes, _)| {
+        bytes.chunks(width).enumerate().map(|(idx, row)| noted(row, (idx == 0).then_some(name)))
+    });
+    let contiguous = |fields: &[Field]| fields.iter().map(|(_, bytes, _)| hex(bytes)).collect();
+    vec![
+        each(&|_, (name, bytes, value)| vec![name.to_string(), pairs(bytes), value.clone()]),
+        each(&|_, (name, bytes, value)| {
+            let text = if value.starts_with('"') { value.as_str() } else { "" };
+            vec![name.to_string(), format!("{} {text}", pairs(bytes))]
+        }),
+        each(&|idx, (_, bytes, _)| noted(bytes, (idx + 1 < fields.len()).then_some(""))),
+        without_note(0),
+        without_note(fields.len() - 1),
+        without_note(random.below(fields.len())),
+        wrapped.collect(),
+        vec![vec![contiguous(&fields[..5]), contiguous(&fields[5..])]],
+    ]
+}
+
+fn repaired(text: &str) -> (i32, String) {
+    let run = kafscope(&["decode", "--repair", "-"], text);
+    (run.status, run.stdout)
+}
+
+fn assert_notes_change_nothing(n_requests: usize) {
+    let mut random = Random(112);
+    let mut failures = Vec::new();
+    for _ in 0..n_requests {
+        for fields in requests(&mut random) {
+            let bytes = Vec::from_iter(fields.iter().flat_map(|(_, bytes, _)| bytes).copied());
+            let expected = repaired(&hex(&bytes));
+            assert_eq!(expected.0, 0, "{}", hex(&bytes));
+            let (start, end) = bytes.split_at(bytes.len() - 1 - random.below(7));
+            let mut texts = vec![format!("{} {}", hex(start), hex(end))];
+            for table in tables(&fields, &mut random) {
+                let separator = [" | ", "\t", ", ", "; ", "\t\t"][random.below(5)];
+                texts.push(Vec::from_iter(table.iter().map(|row| row.join(separator))).join("\n"));
+            }
+            let aligned = fields.iter().map(|(name, bytes, value)| {
+                format!("{name}{}{}\t{value}", "\t".repeat(2 - name.len() / 8), pairs(bytes))
+            });
+            texts.push(Vec::from_iter(aligned).join("\n"));
+            failures.extend(texts.into_iter().filter(|text| repaired(text) != expected));
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n\n"));
+}
+
+#[test]
+fn notes_and_separators_change_no_repair() {
+    assert_notes_change_nothing(1);
+}
+
+#[test]
+#[ignore = "slow"]
+fn notes_and_separators_change_no_repair_of_many_requests() {
+    assert_notes_change_nothing(sweep::size(8, 80));
+}
+
+#[test]
+fn a_row_that_cannot_be_read_stops_the_repair() {
+    let [_, fields, _] = requests(&mut Random(1));
+    let rows =
+        Vec::from_iter(fields.iter().map(|(name, bytes, _)| format!("{name} | {}", pairs(bytes))));
+    for row in ["extra | 2e 65 75 is wrong", "suffix | see below", "rest | 2e 65 7"] {
+        let text = format!("{}\n{row}\n{}", rows[..6].join("\n"), rows[6..].join("\n"));
+        let run = kafscope(&["decode", "--repair", "-"], &text);
+        assert_eq!((run.status, run.stdout.as_str()), (1, ""), "{text}");
+        assert!(run.stderr.contains(":7:") && run.stderr.contains("may be data"), "{}", run.stderr);
+    }
+}
+
+#[test]
+fn an_omission_in_a_table_is_a_gap() {
+    let [fields, ..] = requests(&mut Random(1));
+    for (separator, marker) in [(" | ", "..."), ("\t", "..."), (" | ", "rest | [snip]")] {
+        let rows =
+            fields[..6].iter().map(|(name, bytes, _)| format!("{name}{separator}{}", pairs(bytes)));
+        let text = format!("{}\n{marker}", Vec::from_iter(rows).join("\n"));
+        let run = kafscope(&["decode", "--json", "-"], &text);
+        assert!(
+            run.stdout.contains("missing here") || run.stderr.contains("missing here"),
+            "{text}"
+        );
+        assert!(!lines(&run).iter().any(|line| line.to_string().contains("diagnosis")), "{text}");
+    }
+}
