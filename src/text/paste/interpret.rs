@@ -10,6 +10,7 @@ use super::{
     prepare::{capture_format, prepare},
     rank::{ParsedBytes, RankedInterpretation, rank},
     signatures,
+    tables::settle_table,
     trailing_text::settle_trailing_text,
 };
 use crate::protocol::payload::Token;
@@ -40,6 +41,7 @@ pub(super) fn interpret(
         split_at_headings(catalogue, options, &mut candidate.parts);
         join_pieces(catalogue, options, candidate);
     }
+    settle_table(catalogue, options, &mut candidates);
     let mut ranked = rank(catalogue, options.mode, candidates).into_iter();
     Ok(Interpretations {
         best: ranked.next().ok_or(PasteError::Empty)?,

@@ -19,7 +19,7 @@ const MAX_UNRELATED: usize = 3;
 
 /// What a recognised message must gain from further pieces if it stays malformed. Any bytes can
 /// make up a size that is too large.
-pub(super) const MIN_GAIN: i32 = CONVINCING as i32 / 2;
+const MIN_GAIN: i32 = CONVINCING as i32 / 2;
 
 /// Replaces each run of parts that is one message with that message, and adds a note for it.
 pub(super) fn join_pieces(

@@ -39,6 +39,7 @@ mod stated_request;
 mod structure;
 pub(crate) mod structure_spec;
 mod surroundings;
+mod tables;
 #[cfg(test)]
 mod tests;
 mod trailing_text;

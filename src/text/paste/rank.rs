@@ -1,7 +1,7 @@
 //! Ranks the notations of an ambiguous paste by the scores of the items that their bytes yield. Ties
 //! keep the parser's order, which reflects how closely the text resembles each notation.
 
-use std::{cmp::Reverse, collections::BTreeMap};
+use std::cmp::Reverse;
 
 use super::{
     doubt::TextDoubt,
@@ -9,7 +9,6 @@ use super::{
     frame::FrameDecoder,
     identify::raw_evidence::is_size_prefixed,
     item::{ItemKind, NoteKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
-    join::MIN_GAIN,
     messages::AROUND_BATCHES,
     options::{DecodeMode, PasteOptions, Purpose},
     parts::PartDecoder,
@@ -21,7 +20,7 @@ use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{DecodeAs, log, split_messages};
 use crate::protocol::event::Severity;
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{Family, LineColumn, ParseWarning, Part};
+use crate::text::hextext::{Family, LineColumn, ParseWarning, Part, are_frames};
 
 /// The bytes obtained by parsing the input in one notation.
 #[derive(Debug)]
@@ -50,11 +49,8 @@ pub(crate) struct RankedInterpretation {
     pub fit: Fit,
     /// The first decoding error; `None` if the fit is exact.
     pub first_error: Option<String>,
-    /// The lowest score of a convincing item that does not decode exactly; otherwise 0. A table has
-    /// a lead, because a number beside it can make up a size that is too large.
+    /// The lowest score of a convincing item that does not decode exactly; otherwise 0.
     score: i32,
-    /// Whether the type of any item is inferred from its fit.
-    has_inferred: bool,
     /// Index in the parser's order.
     parser_rank: usize,
 }
@@ -100,73 +96,23 @@ pub(super) fn rank(
     let is_ambiguous = candidates.len() > 1;
     let mut ranked = Vec::with_capacity(candidates.len());
     for (parser_rank, parsed) in candidates.into_iter().enumerate() {
-        let worst = match mode {
-            _ if !is_ambiguous => WorstItem::NONE,
-            DecodeMode::Auto | DecodeMode::Api(_) => WorstItem::of(catalogue, &parsed.parts),
+        let (fit, first_error, score) = match mode {
+            _ if !is_ambiguous => (Fit::Sound, None, 0),
+            DecodeMode::Auto | DecodeMode::Api(_) => {
+                let worst = WorstItem::of(catalogue, &parsed.parts);
+                (worst.fit, worst.first_error, worst.score.unwrap_or(0))
+            }
             _ => {
                 let find_error = |bytes: &[u8]| trial_decode(catalogue, mode, bytes);
                 let (fit, first_error) = measure_fit(catalogue, &parsed.parts, false, find_error);
-                WorstItem { fit, first_error, ..WorstItem::NONE }
+                (fit, first_error, 0)
             }
         };
-        let WorstItem { fit, score, first_error, has_inferred } = worst;
-        let score = score.unwrap_or(0) + if parsed.is_table { MIN_GAIN } else { 0 };
-        ranked.push(RankedInterpretation {
-            parsed,
-            fit,
-            first_error,
-            score,
-            has_inferred,
-            parser_rank,
-        });
+        ranked.push(RankedInterpretation { parsed, fit, first_error, score, parser_rank });
     }
-    drop_misreadings_of_table(&mut ranked);
     ranked.sort_by_key(|it| Reverse((it.fit, it.score)));
-    settle_table(&mut ranked);
     weigh_doubtful_pieces(&mut ranked);
     ranked
-}
-
-/// A table is also read as plain hex, which may cut its rows apart or take its notes for bytes. That
-/// reading stays only if it forms frames, fits better in no more pieces, or continues the column's rows.
-fn drop_misreadings_of_table(ranked: &mut Vec<RankedInterpretation>) {
-    let Some(RankedInterpretation { parsed: table, fit, .. }) =
-        ranked.iter().find(|it| it.parsed.is_table)
-    else {
-        return;
-    };
-    let rows = table.rows();
-    let is_misreading = |other: &RankedInterpretation| {
-        let (parsed, own_rows) = (&other.parsed, other.parsed.rows());
-        let is_of_table = parsed.family == Some(Family::Hex)
-            && !parsed.is_table
-            && rows.keys().any(|line| own_rows.contains_key(line));
-        let fits_better = (other.is_exact() || other.fit > *fit)
-            && !other.has_inferred
-            && parsed.parts.len() <= table.parts.len();
-        let continues_rows = parsed.extends(table)
-            && rows.iter().all(|(line, column)| own_rows.get(line) == Some(column));
-        is_of_table && !parsed.are_frames() && !fits_better && !continues_rows
-    };
-    let mut are_misreadings = Vec::from_iter(ranked.iter().map(is_misreading)).into_iter();
-    ranked.retain(|_| are_misreadings.next() == Some(false));
-}
-
-/// Of a table's column and plain hex, drops the one that lost unless it is valid. It stays a rival
-/// if the two differ only in cells that may be numbers, and plain hex has the higher score.
-fn settle_table(ranked: &mut Vec<RankedInterpretation>) {
-    let mut others = ranked.split_off(ranked.len().min(1));
-    let Some(best) = ranked.first() else { return };
-    others.retain(|other| {
-        if other.is_exact() || [best.parsed.family, other.parsed.family] != [Some(Family::Hex); 2] {
-            return true;
-        }
-        if other.parsed.is_table {
-            return other.fit == best.fit && other.parsed.rows() == best.parsed.rows();
-        }
-        !best.parsed.is_table || other.fit == best.fit && other.score + MIN_GAIN > best.score
-    });
-    ranked.extend(others);
 }
 
 /// Compares the interpretations that differ only in the pieces of text that they drop. If keeping
@@ -195,18 +141,13 @@ impl ParsedBytes {
         !self.doubts.is_empty()
     }
 
-    fn are_frames(&self) -> bool {
-        self.parts.iter().all(|part| is_size_prefixed(&part.bytes))
-    }
-
-    /// The lines from which it has bytes, each with the column of the first.
-    fn rows(&self) -> BTreeMap<u32, u32> {
-        let places = self.parts.iter().flat_map(|part| &part.places);
-        places.rev().map(|place| (place.line, place.column)).collect()
+    /// Whether each part matches its size prefixes.
+    pub(super) fn are_frames(&self) -> bool {
+        self.parts.iter().all(|part| is_size_prefixed(&part.bytes) || are_frames(&part.bytes))
     }
 
     /// Whether it has every byte of `other`, from the same place in the text, and more.
-    fn extends(&self, other: &ParsedBytes) -> bool {
+    pub(super) fn extends(&self, other: &ParsedBytes) -> bool {
         fn placed(part: &Part) -> impl Iterator<Item = (&LineColumn, &u8)> {
             part.places.iter().zip(&part.bytes)
         }
@@ -223,15 +164,11 @@ struct WorstItem {
     fit: Fit,
     score: Option<i32>,
     first_error: Option<String>,
-    has_inferred: bool,
 }
 
 impl WorstItem {
-    const NONE: WorstItem =
-        WorstItem { fit: Fit::Sound, score: None, first_error: None, has_inferred: false };
-
     fn of(catalogue: &'static Catalogue, parts: &[Part]) -> WorstItem {
-        let mut worst = WorstItem::NONE;
+        let mut worst = WorstItem { fit: Fit::Sound, score: None, first_error: None };
         let mut decoder = PartDecoder::new(catalogue, PasteOptions::default(), &mut worst);
         if let Err(error) = parts.iter().try_for_each(|part| decoder.decode(part)) {
             worst.fit = Fit::Nothing;
@@ -245,7 +182,6 @@ impl PasteVisitor for WorstItem {
     type Error = PasteError;
 
     fn item(&mut self, item: PasteItem) -> Result<(), PasteError> {
-        self.has_inferred |= item.is_inferred;
         if matches!(item.kind, ItemKind::Content(AROUND_BATCHES)) {
             self.fit = self.fit.min(Fit::Partly);
             self.score = Some(0);

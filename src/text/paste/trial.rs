@@ -58,20 +58,26 @@ pub(super) struct Trial {
     pub score: i32,
     /// Whether every item is a request or response.
     pub are_messages: bool,
-    /// Whether any item has an error, also in its records, or is cut short.
-    pub is_malformed: bool,
+    /// The number of errors, also in records, and of items that are cut short or not decoded.
+    pub n_faults: usize,
     /// Whether the type of any item is inferred from its fit.
     pub has_inferred: bool,
 }
 
 impl Trial {
-    const EMPTY: Trial = Trial {
-        fit: Fit::Sound,
-        score: 0,
-        are_messages: true,
-        is_malformed: false,
-        has_inferred: false,
-    };
+    pub(super) const EMPTY: Trial =
+        Trial { fit: Fit::Sound, score: 0, are_messages: true, n_faults: 0, has_inferred: false };
+
+    /// The result for the items of both.
+    pub(super) fn and(self, other: Trial) -> Trial {
+        Trial {
+            fit: self.fit.min(other.fit),
+            score: self.score + other.score,
+            are_messages: self.are_messages && other.are_messages,
+            n_faults: self.n_faults + other.n_faults,
+            has_inferred: self.has_inferred || other.has_inferred,
+        }
+    }
 
     /// Whether any item is recognised.
     pub(super) fn is_recognised(self) -> bool {
@@ -128,11 +134,13 @@ pub(super) fn item_fit(item: &PasteItem) -> (Fit, i32) {
     (fit, score)
 }
 
-fn is_malformed(item: &PasteItem) -> bool {
-    let mut problems = item.tree.problems().iter().map(|found| &found.problem);
-    // A partial batch is only a note where it is legal, at the end of a fetch.
-    let is_cut = problems.any(|it| it.code == Code::PartialBatch && it.severity > Severity::Note);
-    !item.is_decoded || item.tree.needs_diagnosis() || is_cut
+fn n_faults(item: &PasteItem) -> usize {
+    let faults = item.tree.problems().iter().filter(|found| match found.problem.code {
+        // A partial batch is only a note where it is legal, at the end of a fetch.
+        Code::PartialBatch => found.problem.severity > Severity::Note,
+        _ => found.problem.severity == Severity::Error,
+    });
+    faults.count().max(usize::from(!item.is_decoded || item.tree.needs_diagnosis()))
 }
 
 struct Tally<'a>(&'a Cell<Trial>);
@@ -142,16 +150,15 @@ impl PasteVisitor for Tally<'_> {
 
     fn item(&mut self, item: PasteItem) -> Result<(), PasteError> {
         let (fit, score) = item_fit(&item);
-        let before = self.0.get();
         // Another protocol is not decoded, but is recognised.
         let is_recognised = item.is_decoded || item.verdict.is_some();
-        self.0.set(Trial {
-            fit: before.fit.min(fit),
-            score: before.score + if is_recognised { score } else { 0 },
-            are_messages: before.are_messages && item.header().is_some(),
-            is_malformed: before.is_malformed || is_malformed(&item),
-            has_inferred: before.has_inferred || item.is_inferred,
-        });
+        self.0.set(self.0.get().and(Trial {
+            fit,
+            score: if is_recognised { score } else { 0 },
+            are_messages: item.header().is_some(),
+            n_faults: n_faults(&item),
+            has_inferred: item.is_inferred,
+        }));
         Ok(())
     }
 

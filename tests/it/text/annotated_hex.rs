@@ -131,12 +131,60 @@ fn a_row_that_cannot_be_read_stops_the_repair() {
     let [_, fields, _] = requests(&mut Random(1));
     let rows =
         Vec::from_iter(fields.iter().map(|(name, bytes, _)| format!("{name} | {}", pairs(bytes))));
-    for row in ["extra | 2e 65 75 is wrong", "suffix | see below", "rest | 2e 65 7"] {
+    for row in [
+        "extra | 2e 65 75 is wrong",
+        "suffix | see below",
+        "rest | 2e 65 7",
+        "cont. 2e 78",
+        r#"rest | 00 02 "eu""#,
+    ] {
         let text = format!("{}\n{row}\n{}", rows[..6].join("\n"), rows[6..].join("\n"));
         let run = kafscope(&["decode", "--repair", "-"], &text);
         assert_eq!((run.status, run.stdout.as_str()), (1, ""), "{text}");
         assert!(run.stderr.contains(":7:") && run.stderr.contains("may be data"), "{}", run.stderr);
     }
+}
+
+#[test]
+fn numbers_and_names_beside_a_message_are_neither_bytes_nor_a_doubt() {
+    let [valid, wrong_size, _] = requests(&mut Random(1));
+    let bytes = |fields: &[Field]| Vec::from_iter(fields.iter().flat_map(|it| &it.1).copied());
+    let rows = |fields: &[Field]| {
+        Vec::from_iter(
+            fields.iter().map(|(name, bytes, _)| format!("{:60} | {name}", pairs(bytes))),
+        )
+    };
+    let noted = |note: &str| {
+        let rows = rows(&wrong_size);
+        format!("{}\n{note}\n{}", rows[..3].join("\n"), rows[3..].join("\n"))
+    };
+    let broken = bytes(&wrong_size);
+    let texts = [
+        noted(&format!("{:63}01", "")),
+        noted("^^^^^ 01"),
+        noted("0x01"),
+        noted("(none) | tagged fields"),
+        format!("{}\n4bf92f35", rows(&wrong_size).join("\n")),
+        format!("4 {} 9092", hex(&broken)),
+        format!("{} 9092", hex(&broken)),
+        format!("13\t{}\n14\t", hex(&broken)),
+        format!(
+            "send(new byte[] {{{}}},\n    0, 30);",
+            format!("{broken:?}").trim_matches(['[', ']'])
+        ),
+    ];
+    for text in texts {
+        assert_eq!(repaired(&text), (0, hex(&bytes(&valid)) + "\n"), "{text}");
+    }
+}
+
+#[test]
+fn a_message_below_a_table_is_no_doubt() {
+    let [valid, wrong_size, _] = requests(&mut Random(1));
+    let rows = wrong_size.iter().map(|(name, bytes, _)| format!("{} | {name}\n", pairs(bytes)));
+    let next = Vec::from_iter(valid.iter().flat_map(|it| &it.1).copied());
+    let text = String::from_iter(rows) + &pairs(&next);
+    assert_eq!(repaired(&text), (0, format!("{0}\n{0}\n", hex(&next))), "{text}");
 }
 
 #[test]

@@ -4,8 +4,11 @@
 //! The column is one more reading of the text. It replaces no other, because only decoding can tell
 //! whether the other cells are data.
 
+mod bare_rows;
+
 use std::{cmp::Reverse, ops::Range};
 
+use self::bare_rows::with_bare_rows;
 use super::fields::{FRAMED_CONFIDENCE, FRAMED_REASON, MIN_FIELDS, bytes};
 use crate::text::hextext::{
     findings::{Findings, RawCandidate, RawPart},
@@ -58,6 +61,8 @@ const RIVALLED_CONFIDENCE: u8 = 87;
 /// One line of a table.
 struct Row {
     line_idx: usize,
+    /// The offset of the line.
+    start: usize,
     /// A line of hex without a separator has one cell, which is in every column.
     cells: Vec<Range<usize>>,
     is_bare: bool,
@@ -124,7 +129,7 @@ fn rows(code: &[u8], separator: Separator) -> Vec<Row> {
         let line = slice(code, start..end).trim_ascii_end();
         if !line.trim_ascii_start().contains(&delimiter) {
             let whole = start..start + line.len();
-            rows.push(Row { line_idx, cells: Vec::from([whole]), is_bare: true });
+            rows.push(Row { line_idx, start, cells: Vec::from([whole]), is_bare: true });
             continue;
         }
         let is_letter = |byte: &u8| byte.is_ascii_alphabetic() && !byte.is_ascii_hexdigit();
@@ -141,7 +146,7 @@ fn rows(code: &[u8], separator: Separator) -> Vec<Row> {
         let cells = Vec::from_iter(cells.filter(|cell| !is_run || !cell.is_empty()));
         // More cells are a list of bytes.
         if separator == Separator::Bar || cells.len() <= 2 * MAX_COLUMNS.unsigned_abs() {
-            rows.push(Row { line_idx, cells, is_bare: false });
+            rows.push(Row { line_idx, start, cells, is_bare: false });
         }
     }
     rows
@@ -154,11 +159,7 @@ fn columns<'r>(code: &[u8], rows: &'r [Row], separator: Separator) -> Vec<Column
     let columns = indexes.filter_map(|idx| Column::read(code, rows, idx));
     let is_data = |column: &Column<'_>| match separator {
         Separator::Bar => column.is_framed || column.is_wide() && !column.splits_plain_hex(code),
-        Separator::Spaces => {
-            !column.has_rival
-                && column.has_message()
-                && (column.is_framed || !column.precedes_group(code))
-        }
+        Separator::Spaces => !column.has_rival && column.has_message(),
         Separator::Single(_) | Separator::Tabs => {
             !column.has_rival && column.starts_with_zero() && (column.is_framed || column.is_wide())
         }
@@ -243,18 +244,6 @@ impl<'r> Column<'r> {
         self.cells.iter().any(|cell| cell.others().next().is_some() && cell.others().all(is_data))
     }
 
-    /// Whether digits follow a cell that may be its last group of hex, and are not its length.
-    fn precedes_group(&self, code: &[u8]) -> bool {
-        self.cells.iter().any(|cell| {
-            let next = cell.others().find(|other| other.start > cell.range.start);
-            let text = next.map(|next| slice(code, next.clone())).unwrap_or_default();
-            !text.is_empty()
-                && text.len().is_multiple_of(2)
-                && text.iter().all(u8::is_ascii_hexdigit)
-                && text != cell.part.bytes.len().to_string().as_bytes()
-        })
-    }
-
     fn into_candidate(self, scan: &Scan) -> RawCandidate {
         let why = "one column of the table has bytes in its rows";
         let (confidence, why) = match (self.is_framed, self.has_rival) {
@@ -297,51 +286,6 @@ impl Cell<'_> {
     }
 }
 
-/// `cells` with the lines of hex between them, and with those next to them unless the table is
-/// complete without. Returns `None` if there are no cells.
-fn with_bare_rows<'r>(
-    code: &[u8],
-    rows: &'r [Row],
-    mut cells: Vec<Cell<'r>>,
-) -> Option<Vec<Cell<'r>>> {
-    let (first, last) = (cells.first()?.row.line_idx, cells.last()?.row.line_idx);
-    let (before, rest) = rows.split_at(rows.partition_point(|row| row.line_idx < first));
-    let (within, after) = rest.split_at(rest.partition_point(|row| row.line_idx <= last));
-    cells.extend(within.iter().filter_map(|row| bare_cell(code, row)));
-    cells.sort_by_key(|cell| cell.row.line_idx);
-    if are_framed(&cells) {
-        return Some(cells);
-    }
-    let mut all = adjacent_cells(code, before.iter().rev(), first);
-    all.reverse();
-    all.extend(cells);
-    all.extend(adjacent_cells(code, after.iter(), last));
-    Some(all)
-}
-
-/// The lines of hex that follow line `edge` directly, up to one that is a message itself.
-fn adjacent_cells<'r>(
-    code: &[u8],
-    outwards: impl Iterator<Item = &'r Row>,
-    edge: usize,
-) -> Vec<Cell<'r>> {
-    let adjacent = outwards.zip(1..).take_while(|(row, n)| row.line_idx.abs_diff(edge) == *n);
-    let cells = adjacent.map_while(|(row, _)| bare_cell(code, row));
-    let is_message = |part: &RawPart| part.bytes.len() >= MIN_MESSAGE_BYTES && part.is_frame();
-    cells.take_while(|cell| !is_message(&cell.part)).collect()
-}
-
-fn bare_cell<'r>(code: &[u8], row: &'r Row) -> Option<Cell<'r>> {
-    let range = row.cells.first().filter(|_| row.is_bare)?.clone();
-    let text = slice(code, range.clone()).trim_ascii();
-    if is_word(text) || is_time(text) {
-        return None;
-    }
-    let part = cell_bytes(code, range.clone())?;
-    let is_dotted = part.gaps.is_empty() && text.contains(&b'.');
-    (!is_dotted).then_some(Cell { row, range, part })
-}
-
 fn are_framed(cells: &[Cell<'_>]) -> bool {
     are_frames(&Vec::from_iter(cells.iter().flat_map(|cell| &cell.part.bytes).copied()))
 }
@@ -380,11 +324,13 @@ fn is_remark(rest: &[u8]) -> bool {
 fn is_hex(code: &[u8], cell: &Range<usize>) -> bool {
     let text = slice(code, cell.clone()).trim_ascii();
     let text = text.strip_prefix(b"\"").and_then(|text| text.strip_suffix(b"\"")).unwrap_or(text);
-    let digits = text.strip_prefix(b"-").unwrap_or(text);
-    let is_decimal =
-        digits.iter().all(u8::is_ascii_digit) && (digits.len() < 2 || byte(digits, 0) != b'0');
-    let is_other = is_decimal || is_word(text) || is_time(text) || text.contains(&b'.');
+    let is_other = is_decimal(text) || is_word(text) || is_time(text) || text.contains(&b'.');
     !is_other && bytes(code, cell.clone()).is_some_and(|(_, end)| end == cell.end)
+}
+
+fn is_decimal(text: &[u8]) -> bool {
+    let digits = text.strip_prefix(b"-").unwrap_or(text);
+    digits.iter().all(u8::is_ascii_digit) && (digits.len() < 2 || byte(digits, 0) != b'0')
 }
 
 /// Whether a cell is a word such as `added`, which may consist of hex digits too.

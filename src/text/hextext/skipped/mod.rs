@@ -31,6 +31,12 @@ const RADIXES: [u32; 3] = [16, 10, 8];
 /// The words at the start of a row among which its offset is looked for.
 const MAX_PREFIX_WORDS: usize = 32;
 
+/// What a table says of a field without bytes.
+const NO_BYTES: [&[u8]; 3] = [b"none", b"empty", b"n/a"];
+
+/// The runs that are examined in one line, which keeps the time linear.
+const MAX_RUNS: usize = 64;
+
 /// Unexplained text in or beside a part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SkippedText {
@@ -105,12 +111,14 @@ impl<'a, 't> PartText<'a, 't> {
             let above = n_rows.checked_sub(1).and_then(|idx| self.rows.get(idx)).copied();
             n_rows += usize::from(is_row);
             let around = Neighbours { above, below: self.rows.get(n_rows).copied() };
-            let mut runs = self.runs(line);
+            let mut runs = self.runs(line).take(MAX_RUNS);
             if is_row {
                 if let Some(run) = runs.find(|run| self.is_skipped_cell(run, around)) {
                     let is_first = above.is_none() && !run.before.iter().any(Word::is_read);
                     let kind = if is_first { SkippedKind::Line } else { SkippedKind::Cell };
                     skipped.push((run.first.place, kind));
+                } else if let Some(word) = self.quoted_data(line) {
+                    skipped.push((word.place, SkippedKind::Cell));
                 }
             } else if let Some(run) = runs.find(|run| self.is_skipped_line(run, around)) {
                 skipped.push((run.first.place, SkippedKind::Line));
@@ -177,9 +185,17 @@ impl<'a, 't> PartText<'a, 't> {
         if around.above.is_none() && !is_distinctive {
             return false;
         }
+        if !around.is_inside() && self.is_set_apart(run, around) {
+            return false;
+        }
+        if around.above.is_some_and(|row| self.is_value_below(run, row)) {
+            return false;
+        }
         let mut others = run.before.iter().chain(run.after);
         if others.clone().next().is_none() {
-            return true;
+            // The number of a packet without a payload.
+            let is_packet_number = is_decimal(run.first.text) && self.has_numbered_rows();
+            return is_distinctive || around.is_inside() || !is_packet_number;
         }
         if !run.words.iter().all(|word| style.resembles(word.text)) {
             return false;
@@ -192,10 +208,62 @@ impl<'a, 't> PartText<'a, 't> {
         };
         let is_like_row = self.rows.len() > 1 || !style.is_list() && others.all(is_decoration);
         let rows_have_words = around.rows().any(|row| !row.iter().all(Word::is_read));
-        if around.is_inside() && is_distinctive && run.first.starts_cell {
+        let ends_in_bytes = run.words.len() > 1
+            && run.ends_cell()
+            && !run.words.iter().all(|word| is_decimal(word.text));
+        if around.is_inside() && (is_distinctive && run.first.starts_cell || ends_in_bytes) {
             return true;
         }
         is_in_column && is_like_row && (is_distinctive || run.ends_cell() && rows_have_words)
+    }
+
+    /// Whether `run`, in the line before or after the part, is an id or is outside the list's brackets.
+    fn is_set_apart(&self, run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
+        if !self.style.is_list() {
+            return run.words.iter().any(|word| self.style.is_too_long(word.text));
+        }
+        // The words from the run to the nearest element, without the first.
+        let between = match (around.above, around.below) {
+            (Some(row), _) => {
+                let rest = row.iter().rev().take_while(|word| !word.is_read());
+                Vec::from_iter(rest.chain(run.before).chain([run.first]))
+            }
+            (None, row) => {
+                let row = row.unwrap_or_default();
+                let start = row.split_inclusive(Word::is_read).next().unwrap_or_default();
+                Vec::from_iter(run.after.iter().chain(start))
+            }
+        };
+        between.iter().any(|word| word.follows_bracket)
+    }
+
+    /// Whether `run` is the value of `row`, in a note that is not aligned with the bytes.
+    fn is_value_below(&self, run: &Run<'_, '_>, row: Line<'_, '_>) -> bool {
+        let (Some(first), Some(last)) = (row.iter().find(|word| word.is_read()), row.last()) else {
+            return false;
+        };
+        run.words.len() == 1
+            && run.first.place.column > first.place.column
+            && restates(run.words, &self.values(first.bytes.start..last.bytes.end))
+    }
+
+    /// The text in quotes after the hex of `row`, unless it restates those bytes: `00 02 "eu"`.
+    fn quoted_data(&self, row: Line<'a, 't>) -> Option<&Word<'t>> {
+        let last = row.iter().rposition(Word::is_read)?;
+        let word = row.get(last + 1)?;
+        if !self.style.is_hex() || !matches!(word.gap, b" \"" | b" '") {
+            return None;
+        }
+        let (start, end) = (row.first()?.bytes.start, word.bytes.start);
+        // The text of a wrapped field reaches into the rows around.
+        let around =
+            start.saturating_sub(word.text.len())..self.bytes.len().min(end + word.text.len());
+        let [own, around] = [start..end, around].map(|range| self.values(range));
+        // An ASCII column has dots for unprintable bytes.
+        let mut pieces = word.text.split(|&byte| byte == b'.');
+        let is_restated = pieces.all(|piece| memmem::find(&around, piece).is_some())
+            || restates(std::slice::from_ref(word), &own);
+        (!is_restated).then_some(word)
     }
 
     /// The first word of the cell in which the rows around `line` have their bytes, if `line` is a row
@@ -212,11 +280,17 @@ impl<'a, 't> PartText<'a, 't> {
         };
         let (own, row) = (cells(line), around.above?);
         let theirs = cells(row);
-        if own.len() < 2 || own.len() != theirs.len() {
+        // After a blank line, it is the heading of another table.
+        let follows_row = row.first()?.place.line + 1 == line.first()?.place.line;
+        if !follows_row || own.len() < 2 || own.len() != theirs.len() {
             return None;
         }
         let cell_idx = theirs.iter().position(|&idx| row.get(idx).is_some_and(Word::is_read))?;
-        line.get(*own.get(cell_idx)?)
+        // A field may have no bytes in this version.
+        let is_absent = |word: &Word<'_>| {
+            word.follows_bracket || NO_BYTES.iter().any(|it| word.text.eq_ignore_ascii_case(it))
+        };
+        line.get(*own.get(cell_idx)?).filter(|word| !is_absent(word))
     }
 
     /// Whether a number precedes the bytes of the first row, such as a line number or a process id.
@@ -237,8 +311,11 @@ impl<'a, 't> PartText<'a, 't> {
     /// The bytes that were read from the line of `run`.
     fn row_bytes(&self, run: &Run<'_, '_>) -> Vec<u8> {
         let end = run.line().next_back().map_or(0, |word| word.bytes.end);
-        let row = self.bytes.get(run.line_start()..end).unwrap_or_default();
-        row.iter().map(|byte| byte.value).collect()
+        self.values(run.line_start()..end)
+    }
+
+    fn values(&self, range: Range<usize>) -> Vec<u8> {
+        self.bytes.get(range).unwrap_or_default().iter().map(|byte| byte.value).collect()
     }
 }
 

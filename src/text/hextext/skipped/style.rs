@@ -15,10 +15,11 @@ enum Spelling {
 }
 
 /// How one part writes its bytes.
-#[derive(Default)]
 pub(super) struct Style<'t> {
     /// `None` if most words have no known spelling.
     spelling: Option<Spelling>,
+    /// Whether any word starts with `0x`.
+    has_prefix: bool,
     /// The lengths of the words.
     widths: BTreeSet<usize>,
     /// The text between successive words of a line.
@@ -40,6 +41,7 @@ impl<'t> Style<'t> {
             .map(|(_, next)| next.gap);
         Style {
             spelling: likeliest.filter(|&spelling| n_spelt(spelling) > 0),
+            has_prefix: read().any(|word| word.text.starts_with(b"0x")),
             widths: read().map(|word| word.text.len()).collect(),
             gaps: gaps.collect(),
         }
@@ -59,6 +61,7 @@ impl<'t> Style<'t> {
             None => false,
             // Words such as `added` and `face` consist of hex digits too.
             Some(Spelling::Hex) if word.len() > 2 && is_english(word) => false,
+            Some(Spelling::Hex) if word.starts_with(b"0x") && !self.has_prefix => false,
             Some(Spelling::Base64) if self.widths.contains(&word.len()) => is_base64(word),
             Some(spelling) => is_spelt(spelling, word),
         }
@@ -69,6 +72,11 @@ impl<'t> Style<'t> {
     pub(super) fn resembles(&self, word: &[u8]) -> bool {
         let has_fields = self.widths.len() > 2;
         self.allows(word) && (!self.is_hex() || has_fields || self.widths.contains(&word.len()))
+    }
+
+    /// Whether `word` is longer than the part's groups of hex, as an id is.
+    pub(super) fn is_too_long(&self, word: &[u8]) -> bool {
+        self.is_hex() && self.widths.last().is_some_and(|&longest| word.len() > longest)
     }
 
     /// Whether the part has `gap` between bytes.
@@ -113,10 +121,13 @@ fn is_spelt(spelling: Spelling, word: &[u8]) -> bool {
             !word.ends_with(b":") && number(word, radix).is_some_and(|it| (-128..378).contains(&it))
         }
         Spelling::Escapes => word.windows(2).any(|pair| pair == b"\\x" || pair == b"\\0"),
-        // Prose has no capitals or digits inside a word.
+        // Prose has no capitals inside a word, and the name of a class has long syllables.
         Spelling::Base64 => {
             let inner = word.get(1..).unwrap_or_default();
+            let is_name = word.iter().all(u8::is_ascii_alphabetic)
+                && word.split(u8::is_ascii_uppercase).any(|letters| letters.len() > 5);
             is_base64(word)
+                && !is_name
                 && inner.iter().any(u8::is_ascii_uppercase)
                 && word.iter().any(|byte| !byte.is_ascii_uppercase() || word.starts_with(b"AA"))
         }

@@ -3,6 +3,8 @@
 //! Invariant: no message is diagnosed with confidence while unexplained text in or beside it could
 //! be more of its bytes.
 
+use std::collections::HashSet;
+
 use super::{
     item::PasteNote, options::PasteOptions, rank::ParsedBytes, surroundings::MAX_INPUT_BYTES,
     trial::try_parts,
@@ -49,6 +51,7 @@ pub(super) fn doubt_skipped_text(
     options: PasteOptions,
     parsed: &mut ParsedBytes,
 ) {
+    forget_text_read_since(parsed);
     let parts = &parsed.parts;
     // Whole frames speak for a large paste, which would otherwise be scanned and decoded twice.
     let is_settled = input.len() > MAX_INPUT_BYTES && parts.iter().all(|it| are_frames(&it.bytes));
@@ -65,16 +68,28 @@ pub(super) fn doubt_skipped_text(
         let Some((part, trial)) = parts.get(idx).zip(trials.get(idx)) else { continue };
         let is_framed = are_frames(&part.bytes);
         let matters = |text: &&SkippedText| match text.kind {
-            SkippedKind::Line => trial.is_malformed || !is_framed,
+            SkippedKind::Line => trial.n_faults > 0 || !is_framed,
             // A right size shows that a table was read from the right column.
-            SkippedKind::Cell => trial.is_malformed && !is_framed,
+            SkippedKind::Cell => trial.n_faults > 0 && !is_framed,
         };
         if may_lack_bytes(part)
             && let Some(text) = of_part.iter().find(matters)
+            && !parsed.doubts.contains(&TextDoubt::Skipped(text.place))
         {
             parsed.doubts.push(TextDoubt::Skipped(text.place));
         }
     }
+}
+
+/// Text that one notation has skipped may have been read as another message afterwards.
+fn forget_text_read_since(parsed: &mut ParsedBytes) {
+    if parsed.doubts.is_empty() {
+        return;
+    }
+    let read = HashSet::<&LineColumn>::from_iter(parsed.parts.iter().flat_map(|part| &part.places));
+    parsed
+        .doubts
+        .retain(|doubt| !matches!(doubt, TextDoubt::Skipped(place) if read.contains(place)));
 }
 
 /// Raw bytes have no text, packets state their lengths, and a gap already says that bytes are missing.

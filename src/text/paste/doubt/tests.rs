@@ -6,13 +6,14 @@ use proptest::prelude::*;
 use super::*;
 use crate::text::paste::interpret::parse_bytes;
 
-const LOG_LINES: [&str; 7] = [
+const LOG_LINES: [&str; 8] = [
     "[2026-03-02 10:11:12,136] INFO [GroupCoordinator 10]: Stabilized group readers generation 12",
     "Mar 02 10:11:12 broker-1 kafka[3458]: isr=[10, 11, 12] leader=10 offset=00000000000000001234",
     "DEBUG wrote 61 bytes to 10.1.2.3:9092",
     "10 partitions added",
     "trace_id=4bf92f3577b34da6 crc=0x1c2d3e4f",
     "Traceback",
+    "InvalidRequestException",
     "// 00 00 00 01 would be right",
 ];
 

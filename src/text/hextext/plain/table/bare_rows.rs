@@ -1,0 +1,103 @@
+//! Adds to a column the lines of hex that lack the table's separator, such as a wrapped field or a
+//! row without a note.
+
+use super::{
+    Cell, MAX_OFFSET_DIGITS, MIN_MESSAGE_BYTES, Row, are_framed, cell_bytes, is_decimal, is_time,
+    is_word,
+};
+use crate::text::hextext::{findings::RawPart, lex::bytes::slice};
+
+/// A wrapped field may be indented past its length prefix. Digits further right are a note.
+const MAX_EXTRA_INDENT: usize = 16;
+
+/// `cells` with the lines of hex between and next to them, unless they are whole frames without.
+/// Returns `None` if there are no cells.
+pub(super) fn with_bare_rows<'r>(
+    code: &[u8],
+    rows: &'r [Row],
+    cells: Vec<Cell<'r>>,
+) -> Option<Vec<Cell<'r>>> {
+    let (first, last) = (cells.first()?.row.line_idx, cells.last()?.row.line_idx);
+    if are_framed(&cells) {
+        return Some(cells);
+    }
+    let shape = ColumnShape::of(code, &cells);
+    let (before, rest) = rows.split_at(rows.partition_point(|row| row.line_idx < first));
+    let (within, after) = rest.split_at(rest.partition_point(|row| row.line_idx <= last));
+    let mut all = cells;
+    all.extend(within.iter().filter_map(|row| shape.bare_cell(code, row)));
+    all.sort_by_key(|cell| cell.row.line_idx);
+    if !are_framed(&all) {
+        all.extend(shape.adjacent_cells(code, before.iter().rev(), first));
+        all.extend(shape.adjacent_cells(code, after.iter(), last));
+        all.sort_by_key(|cell| cell.row.line_idx);
+    }
+    Some(all)
+}
+
+/// What a line without a separator must be like to continue a column, and not a note.
+struct ColumnShape {
+    /// The most bytes in one group.
+    group_len: usize,
+    /// How far from the start of a line the cells start.
+    indent: usize,
+    /// Whether the cells start with `0x`.
+    has_prefix: bool,
+    /// Whether the first row is a number and a message, so that a number alone is an empty packet's.
+    is_numbered: bool,
+}
+
+impl ColumnShape {
+    fn of(code: &[u8], cells: &[Cell<'_>]) -> ColumnShape {
+        let is_numbered_message = |cell: &Cell<'_>| {
+            let first = cell.others().next().map(|other| slice(code, other.clone()).trim_ascii());
+            first.is_some_and(is_decimal) && cell.part.bytes.len() >= MIN_MESSAGE_BYTES
+        };
+        let group_lens = cells.iter().map(|cell| longest_group(&cell.part));
+        let indents = cells.iter().map(|cell| cell.range.start - cell.row.start);
+        ColumnShape {
+            group_len: group_lens.max().unwrap_or(0),
+            indent: indents.max().unwrap_or(0),
+            has_prefix: cells.iter().any(|cell| slice(code, cell.range.clone()).contains(&b'x')),
+            is_numbered: cells.first().is_some_and(is_numbered_message),
+        }
+    }
+
+    /// The lines of hex that follow line `edge` directly, up to one that is a message itself.
+    fn adjacent_cells<'r>(
+        &self,
+        code: &[u8],
+        outwards: impl Iterator<Item = &'r Row>,
+        edge: usize,
+    ) -> Vec<Cell<'r>> {
+        let adjacent = outwards.zip(1..).take_while(|(row, n)| row.line_idx.abs_diff(edge) == *n);
+        let cells = adjacent.map_while(|(row, _)| self.bare_cell(code, row));
+        let is_row = |Cell { part, .. }: &Cell<'_>| {
+            let is_message = part.bytes.len() >= MIN_MESSAGE_BYTES && part.is_frame();
+            // A longer group is an id.
+            !is_message && longest_group(part) <= self.group_len
+        };
+        cells.take_while(is_row).collect()
+    }
+
+    fn bare_cell<'r>(&self, code: &[u8], row: &'r Row) -> Option<Cell<'r>> {
+        let range = row.cells.first()?.clone();
+        let text = slice(code, range.clone()).trim_ascii();
+        let is_in_column = range.len() - text.len() <= self.indent + MAX_EXTRA_INDENT;
+        if !row.is_bare || !is_in_column || is_word(text) || is_time(text) {
+            return None;
+        }
+        let part = cell_bytes(code, range.clone())?;
+        // Carets point at a field, and dots are in numbers and addresses.
+        let is_note = part.gaps.is_empty() && text.iter().any(|byte| b"^.".contains(byte));
+        let is_number = text.starts_with(b"0x") && !self.has_prefix
+            || self.is_numbered && text.len() <= MAX_OFFSET_DIGITS && is_decimal(text);
+        (!is_note && !is_number).then_some(Cell { row, range, part })
+    }
+}
+
+/// The most bytes of `part` that are written without anything between them.
+fn longest_group(part: &RawPart) -> usize {
+    let groups = part.offsets.chunk_by(|at, next| at + 2 == *next);
+    groups.map(<[usize]>::len).max().unwrap_or(0)
+}
