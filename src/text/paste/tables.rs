@@ -1,7 +1,10 @@
 //! Chooses between the column of a table and the same lines read as plain hex, which may take notes
 //! for bytes, cut the rows apart, or rightly read cells that look like numbers.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use super::{
     doubt::TextDoubt,
@@ -18,37 +21,43 @@ pub(super) fn settle_table(
     options: PasteOptions,
     candidates: &mut Vec<ParsedBytes>,
 ) {
-    let Some(table) = candidates.iter().find(|parsed| parsed.is_table) else {
-        return;
+    let rows = BTreeSet::from_iter(
+        candidates.iter().filter(|parsed| parsed.is_table).flat_map(places).map(|place| place.line),
+    );
+    let is_of_table = |parsed: &ParsedBytes| {
+        parsed.family == Some(Family::Hex) && places(parsed).any(|it| rows.contains(&it.line))
     };
-    let rows = row_starts(table);
-    let is_rival = |parsed: &ParsedBytes| {
-        parsed.family == Some(Family::Hex)
-            && !parsed.is_table
-            && places(parsed).any(|place| rows.contains_key(&place.line))
-    };
-    if !candidates.iter().any(is_rival) {
+    let readings = Vec::from_iter((0..).zip(candidates.iter()).filter(|(_, it)| is_of_table(it)));
+    if readings.len() < 2 {
         return;
     }
-    let table = Tried::new(catalogue, options, table);
-    let (mut is_beaten, mut doubt) = (false, None);
-    let mut are_kept = Vec::new();
-    for parsed in candidates.iter() {
-        if !is_rival(parsed) {
-            are_kept.push(true);
-            continue;
+    let tried =
+        Vec::from_iter(readings.iter().map(|&(idx, it)| (idx, Tried::new(catalogue, options, it))));
+    // Named fields are a table too.
+    let tables = tried.iter().filter(|(_, it)| it.parsed.is_table);
+    let Some((table_idx, table)) =
+        tables.min_by_key(|(_, it)| Reverse((it.trial.fit, it.trial.score)))
+    else {
+        return;
+    };
+    let (table_idx, mut doubt) = (*table_idx, None);
+    let mut dropped = BTreeSet::<usize>::new();
+    for (idx, rival) in tried.iter().filter(|(idx, _)| *idx != table_idx) {
+        doubt = doubt.or_else(|| rival.doubt_about(table));
+        let wins = rival.beats(table);
+        let is_alternative = rival.is_valid() && rival.is_credible_beside(table);
+        if wins && !table.is_valid() {
+            dropped.insert(table_idx);
         }
-        let rival = Tried::new(catalogue, options, parsed);
-        let wins = rival.beats(&table);
-        is_beaten |= wins;
-        doubt = doubt.or_else(|| rival.doubt_about(&table));
-        are_kept.push(wins || rival.is_valid() && rival.is_credible_beside(&table));
+        if !wins && !is_alternative {
+            dropped.insert(*idx);
+        }
     }
-    let keeps_table = !is_beaten || table.is_valid();
-    let mut are_kept = are_kept.into_iter();
-    candidates.retain(|parsed| are_kept.next() == Some(true) && (keeps_table || !parsed.is_table));
-    if let Some(table) = candidates.iter_mut().find(|parsed| parsed.is_table) {
+    if let Some(table) = candidates.get_mut(table_idx) {
         table.doubts.extend(doubt);
+    }
+    for idx in dropped.into_iter().rev() {
+        candidates.remove(idx);
     }
 }
 
@@ -61,11 +70,16 @@ struct Tried<'p> {
 impl<'p> Tried<'p> {
     fn new(catalogue: &'static Catalogue, options: PasteOptions, parsed: &'p ParsedBytes) -> Self {
         let trials = try_parts(catalogue, options, &parsed.parts);
-        Tried { parsed, trial: trials.into_iter().fold(Trial::EMPTY, Trial::and) }
+        let mut trial = trials.into_iter().fold(Trial::EMPTY, Trial::and);
+        // Faults in records leave the fit sound.
+        if trial.n_faults > 0 {
+            trial.fit = trial.fit.min(Fit::Partly);
+        }
+        Tried { parsed, trial }
     }
 
     fn is_valid(&self) -> bool {
-        self.trial.fit == Fit::Sound && self.trial.n_faults == 0
+        self.trial.fit == Fit::Sound
     }
 
     /// Small pieces and inferred types fit by chance.
@@ -86,7 +100,10 @@ impl<'p> Tried<'p> {
             return self.trial.fit > table.trial.fit
                 && (self.is_credible_beside(table) || self.continues(table));
         }
-        self.parsed.are_frames() && !table.parsed.are_frames()
+        // A column of values can make up a size that is too large.
+        let is_coincidence =
+            self.trial.n_faults >= table.trial.n_faults && self.trial.score < table.trial.score;
+        self.parsed.are_frames() && !table.parsed.are_frames() && !is_coincidence
             || self.trial.n_faults < table.trial.n_faults && self.continues(table)
     }
 

@@ -179,6 +179,33 @@ fn numbers_and_names_beside_a_message_are_neither_bytes_nor_a_doubt() {
 }
 
 #[test]
+fn values_that_make_up_a_wrong_size_are_not_bytes() {
+    // Read as hex, the values 57, 12, 63 and 25 are the four bytes that the size has too many.
+    let fields = [
+        number("size", 4, 57),
+        number("api key", 2, 12),
+        number("version", 2, 1),
+        number("correlation id", 4, 63),
+        string("client id", "shop"),
+        string("group", "audit.readers.v2"),
+        number("generation", 4, 25),
+        string("member", "audit.ledger.v2"),
+    ];
+    let rows =
+        fields.iter().map(|(name, bytes, value)| format!("{name}, {}, {value}\n", pairs(bytes)));
+    let found = lines(&kafscope(&["decode", "--json", "-"], String::from_iter(rows)));
+    assert!(found.len() == 1 && found[0]["value"]["GenerationId"] == 25, "{found:?}");
+}
+
+#[test]
+fn a_bar_in_an_ascii_column_makes_no_table() {
+    let text = "00 0c 00 01 00 00 00 7c 00 04 73 68 6f 70 00 02  .......|..shop..\n\
+                65 75 00 00 00 09 00 02 6d 31                    eu......m1";
+    let expected = "000c00010000007c000473686f70000265750000000900026d31\n";
+    assert_eq!(repaired(text), (0, expected.to_owned()));
+}
+
+#[test]
 fn a_message_below_a_table_is_no_doubt() {
     let [valid, wrong_size, _] = requests(&mut Random(1));
     let rows = wrong_size.iter().map(|(name, bytes, _)| format!("{} | {name}\n", pairs(bytes)));

@@ -296,7 +296,9 @@ fn cell_bytes(code: &[u8], cell: Range<usize>) -> Option<RawPart> {
     let (mut part, rest_at) =
         bytes(code, cell.start..end).unwrap_or((RawPart::default(), cell.start));
     let rest = slice(code, rest_at..end);
-    if let Some(len) = ellipsis::line(rest).filter(|_| rest.trim_ascii() != b"*") {
+    // An asterisk marks the bytes, and dots that are set off from them are an ASCII column.
+    let is_other = rest.trim_ascii() == b"*" || !part.bytes.is_empty() && rest.starts_with(b"  ");
+    if !is_other && let Some(len) = ellipsis::line(rest) {
         part.push_gap(len, end - rest.trim_ascii_start().len());
         return Some(part);
     }
