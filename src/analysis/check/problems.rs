@@ -79,6 +79,10 @@ impl Sink for ProblemCollector {
         self.open.pop();
     }
 
+    fn keeps_nodes(&self) -> bool {
+        false
+    }
+
     fn rejection(&mut self, _: RejectedAt, problem: Problem) {
         if !self.is_accepted {
             self.problem(problem);

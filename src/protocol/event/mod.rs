@@ -79,7 +79,8 @@ pub trait Sink {
         true
     }
     /// Whether the sink's memory grows with each node. If not, the number of nodes in decompressed
-    /// data is not limited.
+    /// data is not limited, and the limit on its bytes applies to each batch. Such a sink must drop the
+    /// buffers of a batch at its end, and sees their numbers repeat after the 65,535th.
     fn keeps_nodes(&self) -> bool {
         true
     }

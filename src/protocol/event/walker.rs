@@ -33,6 +33,8 @@ pub struct Walker<'s, S> {
     /// This is the common case, and is tested for every node.
     is_passthrough: bool,
     decompression_usage: DecompressionUsage,
+    /// The decompressed bytes of earlier batches, if the sink has dropped them.
+    n_dropped_bytes: usize,
     context: Context,
     /// The version of the last body that was entered, if it is that of a request.
     request_version: Option<i16>,
@@ -68,6 +70,7 @@ impl<'s, S: Sink> Walker<'s, S> {
             section: None,
             is_passthrough: true,
             decompression_usage: DecompressionUsage::default(),
+            n_dropped_bytes: 0,
             context: Context::default(),
             request_version: None,
             message: None,
@@ -126,9 +129,41 @@ impl<'s, S: Sink> Walker<'s, S> {
     pub fn open_buffer(&mut self, source: Span, bytes: &Arc<Vec<u8>>) -> Option<BufferId> {
         let number = self.decompression_usage.buffers.checked_add(1)?;
         self.decompression_usage.buffers = number;
+        Some(self.pass_buffer(BufferId(number), source, bytes))
+    }
+
+    /// Like [`Walker::open_buffer`], for any number of batches if the sink keeps no nodes. Once the ids
+    /// are exhausted, each `depth` of nesting reuses one of the last.
+    pub(crate) fn open_batch_buffer(
+        &mut self,
+        depth: u16,
+        source: Span,
+        bytes: &Arc<Vec<u8>>,
+    ) -> Option<BufferId> {
+        match self.open_buffer(source, bytes) {
+            None if !self.sink.keeps_nodes() => {
+                Some(self.pass_buffer(BufferId(u16::MAX - depth), source, bytes))
+            }
+            opened => opened,
+        }
+    }
+
+    fn pass_buffer(&mut self, buffer: BufferId, source: Span, bytes: &Arc<Vec<u8>>) -> BufferId {
         self.decompression_usage.bytes = self.decompression_usage.bytes.saturating_add(bytes.len());
-        self.sink.buffer(BufferId(number), source, bytes);
-        Some(BufferId(number))
+        self.sink.buffer(buffer, source, bytes);
+        buffer
+    }
+
+    /// Notes that a batch starts. A sink that keeps no nodes has dropped the buffers of earlier ones.
+    pub(crate) fn start_batch(&mut self) {
+        if !self.sink.keeps_nodes() {
+            self.n_dropped_bytes = self.decompression_usage.bytes;
+        }
+    }
+
+    /// The decompressed bytes that the sink may still hold.
+    pub(crate) fn n_held_bytes(&self) -> usize {
+        self.decompression_usage.bytes - self.n_dropped_bytes
     }
 
     /// Whether the sink is skipping the current compound.

@@ -1,12 +1,17 @@
 //! Limits that protect against decompression bombs and runaway error reports.
 
-/// Base limit on the decompressed bytes of one message. A kilobyte can expand to gigabytes, and by
-/// default brokers accept no batch this large.
+/// Base limit on the decompressed bytes that are held at once: those of a batch, or of a message if
+/// the sink keeps its nodes. A kilobyte can expand to gigabytes, and by default brokers accept no
+/// batch this large.
 pub(super) const MAX_DECOMPRESSED_BYTES: usize = 128 << 20;
 
 /// Additional decompressed bytes allowed per byte of the message, because a large Fetch response
 /// legitimately holds many compressed batches.
 pub(super) const DECOMPRESSED_PER_BYTE: usize = 8;
+
+/// The same allowance for all batches together, if each is dropped before the next. It bounds the
+/// time that a message takes. Real logs compress about 15 times.
+pub(super) const STREAMED_PER_BYTE: usize = 200;
 
 /// Base limit on the nodes from one message's decompressed data. A stored node needs far more
 /// memory than the two bytes that can encode one.

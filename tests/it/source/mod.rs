@@ -3,6 +3,7 @@
 mod dump_log_segments;
 mod id_resolution;
 mod index_files;
+mod large_fetches;
 mod live_window;
 mod log_segments;
 mod partitions;

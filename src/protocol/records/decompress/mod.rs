@@ -93,6 +93,11 @@ impl Decompressed {
         codes.any(|code| matches!(code, Code::Decompression | Code::Bound))
     }
 
+    /// Whether a limit of ours has cut the output.
+    pub(super) fn is_bounded(&self) -> bool {
+        self.problems.iter().any(|problem| problem.code == Code::Bound)
+    }
+
     fn report(&mut self, severity: Severity, code: Code, range: Range<usize>, message: String) {
         self.problems.push(CodecProblem { severity, code, range, message });
     }
@@ -106,7 +111,7 @@ impl Decompressed {
     /// Records that the output limit was reached.
     fn limit_reached(&mut self, range: Range<usize>, limit: usize) -> Stopped {
         let message = format!(
-            "decompression stopped after {}: the limit for one message was reached",
+            "decompression stopped after {}: the limit on decompressed data was reached",
             n_bytes(limit as u64)
         );
         self.report(Severity::Warning, Code::Bound, range, message);

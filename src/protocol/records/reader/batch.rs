@@ -2,8 +2,12 @@
 //! be compressed.
 
 use super::{
-    EntryReader, Extent, Source, compressed::CompressedField, field::FieldSpec,
-    gaps::skip_incomplete_record, record::Record, timestamp::check_timestamp,
+    EntryReader, Extent, Source,
+    compressed::{CompressedField, Output},
+    field::FieldSpec,
+    gaps::skip_incomplete_record,
+    record::Record,
+    timestamp::check_timestamp,
 };
 use crate::protocol::event::{
     Attributes as Layout, Code, FieldRef, Meaning, Names, Node, Role, Section, Severity, Shape,
@@ -173,8 +177,16 @@ impl<S: Sink> EntryReader<'_, S> {
                     codec,
                     magic: 2,
                 };
-                self.compressed(walker, field, window, |walker, cursor, _| {
-                    self.batch_records(walker, &batch, &mut totals, cursor)
+                self.compressed(walker, field, window, |walker, cursor, output| {
+                    if output != Output::Bounded {
+                        return self.batch_records(walker, &batch, &mut totals, cursor);
+                    }
+                    if let Some(mut whole) = take_whole_records(cursor, i32::MAX) {
+                        self.batch_records(walker, &batch, &mut totals, &mut whole)?;
+                    }
+                    totals.is_complete = false;
+                    walker.undecoded(cursor, Section::Record);
+                    Ok(())
                 });
             }
             // The unknown codec was reported with the header.

@@ -27,6 +27,16 @@ pub(super) struct CompressedField {
     pub magic: i8,
 }
 
+/// How much of its content a compressed field has yielded.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Output {
+    Complete,
+    /// The compressed bytes are invalid from some point on.
+    Corrupt,
+    /// A limit of ours has cut it, so a partial record at its end is not the sender's fault.
+    Bounded,
+}
+
 /// Decompresses a window that is not part of a record, and runs `read` on the result inside
 /// `inner`. Nothing is decompressed if the sink is skipping.
 pub fn compressed<S: Sink>(
@@ -52,15 +62,14 @@ pub fn decompressed(codec: Codec, bytes: &[u8], limit: usize) -> Vec<u8> {
 }
 
 impl<S: Sink> EntryReader<'_, S> {
-    /// Decompresses the window and runs `read` on the result inside the inner compound. The last
-    /// argument of `read` is whether decompression was complete. Nothing is decompressed if the
-    /// sink is skipping.
+    /// Decompresses the window and runs `read` on the result inside the inner compound. Nothing is
+    /// decompressed if the sink is skipping.
     pub(super) fn compressed(
         &self,
         walker: &mut Walker<'_, S>,
         field: CompressedField,
         cursor: &mut Cursor<'_>,
-        read: impl FnOnce(&mut Walker<'_, S>, &mut Cursor<'_>, bool) -> Result<(), Stop>,
+        read: impl FnOnce(&mut Walker<'_, S>, &mut Cursor<'_>, Output) -> Result<(), Stop>,
     ) {
         let node = Node {
             name: field.name,
@@ -102,7 +111,7 @@ impl<S: Sink> EntryReader<'_, S> {
         field: &CompressedField,
         bytes: &[u8],
         source: Span,
-        read: impl FnOnce(&mut Walker<'_, S>, &mut Cursor<'_>, bool) -> Result<(), Stop>,
+        read: impl FnOnce(&mut Walker<'_, S>, &mut Cursor<'_>, Output) -> Result<(), Stop>,
     ) -> Result<(), Stop> {
         if self.depth >= limits::MAX_NESTING {
             let message = format!(
@@ -112,14 +121,18 @@ impl<S: Sink> EntryReader<'_, S> {
             walker.problem(Severity::Warning, Code::Bound, FieldRef::Here, source, message);
             return Ok(());
         }
-        let max_bytes =
-            limits::MAX_DECOMPRESSED_BYTES + limits::DECOMPRESSED_PER_BYTE * self.message_len;
-        let limit = max_bytes.saturating_sub(walker.decompression_usage().bytes);
-        let output = decompress(field.codec, field.magic, bytes, limit);
+        if self.depth == 0 {
+            walker.start_batch();
+        }
+        let output = decompress(field.codec, field.magic, bytes, self.decompression_limit(walker));
         if self.source == Source::Produce && field.codec == Codec::Lz4 {
             walker.check_produced_lz4(bytes, source, &output);
         }
-        let is_complete = !output.is_partial();
+        let extent = match (output.is_bounded(), output.is_partial()) {
+            (true, _) => Output::Bounded,
+            (false, true) => Output::Corrupt,
+            (false, false) => Output::Complete,
+        };
         let mut has_errors = false;
         for problem in output.problems {
             has_errors |= problem.severity != Severity::Note;
@@ -131,7 +144,7 @@ impl<S: Sink> EntryReader<'_, S> {
             return Ok(());
         }
         let content = Arc::new(output.bytes);
-        let Some(buffer) = walker.open_buffer(source, &content) else {
+        let Some(buffer) = walker.open_batch_buffer(self.depth as u16, source, &content) else {
             let message = "not shown: this message has too many compressed batches".to_owned();
             walker.problem(Severity::Warning, Code::Bound, FieldRef::Here, source, message);
             return Ok(());
@@ -142,7 +155,17 @@ impl<S: Sink> EntryReader<'_, S> {
             *len = content.len();
         }
         walker.compound(&inner, &mut inner_cursor, |walker, inner_cursor| {
-            read(walker, inner_cursor, is_complete)
+            read(walker, inner_cursor, extent)
         })
+    }
+
+    /// The most bytes that the next compressed field may yield.
+    fn decompression_limit(&self, walker: &Walker<'_, S>) -> usize {
+        let left = |per_byte: usize, used: usize| {
+            let allowance = per_byte.saturating_mul(self.message_len);
+            limits::MAX_DECOMPRESSED_BYTES.saturating_add(allowance).saturating_sub(used)
+        };
+        let in_memory = left(limits::DECOMPRESSED_PER_BYTE, walker.n_held_bytes());
+        in_memory.min(left(limits::STREAMED_PER_BYTE, walker.decompression_usage().bytes))
     }
 }

@@ -7,7 +7,7 @@
 use super::{
     EntryReader, Extent, Part, Payload, Source,
     batch::checksum,
-    compressed::CompressedField,
+    compressed::{CompressedField, Output},
     field::FieldSpec,
     magic_of,
     record::{Prefixed, prefixed},
@@ -174,7 +174,7 @@ impl<S: Sink> EntryReader<'_, S> {
             magic: wrapper.magic,
         };
         let mut other_magic = None;
-        self.compressed(walker, field, &mut content, |walker, inner, is_complete| {
+        self.compressed(walker, field, &mut content, |walker, inner, output| {
             if walker.is_skipping() {
                 inner.finish();
                 return Ok(());
@@ -185,7 +185,7 @@ impl<S: Sink> EntryReader<'_, S> {
                 .find(|&magic| magic != wrapper.magic && min_size(magic).is_some());
             let wrapper = Wrapper {
                 base: match wrapper.magic {
-                    1 => base(walker, offset, inner, is_complete),
+                    1 => base(walker, offset, inner, output == Output::Complete),
                     _ => Some(0),
                 },
                 ..wrapper
@@ -196,7 +196,12 @@ impl<S: Sink> EntryReader<'_, S> {
                 message_len: self.message_len,
                 depth: self.depth + 1,
             };
-            set.entries(walker, Some(wrapper), inner);
+            let len = match output {
+                Output::Bounded => whole_entries(inner.rest()).map(<[u8]>::len).sum(),
+                Output::Complete | Output::Corrupt => inner.left(),
+            };
+            set.entries(walker, Some(wrapper), &mut inner.window(len).map_err(|_| Stop)?);
+            walker.undecoded(inner, Section::RecordBatch);
             Ok(())
         });
         Ok(other_magic)

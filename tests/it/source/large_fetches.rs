@@ -1,0 +1,96 @@
+//! Readers hold one batch at a time, and a limit of ours is never the sender's fault.
+
+use kafscope::{
+    decode::log,
+    event::{Code, Severity},
+    records::Codec,
+};
+use serde_json::json;
+
+use crate::support::{
+    audit::Audit,
+    batch_builder::{Batch, compress, message, number},
+    capture_builder::{Traffic, values},
+    payload::hex,
+    random::Random,
+};
+
+/// A capture of one Fetch response with `n_batches` copies of `batch`, the last of which is `last`.
+fn fetch(n_batches: usize, batch: &Batch, last: &Batch) -> Traffic {
+    let (usual, last) = (batch.bytes(), last.bytes());
+    let mut records = Vec::new();
+    for idx in 0..n_batches {
+        records.extend((idx as i64 * i64::from(batch.count)).to_be_bytes());
+        records.extend(&(if idx + 1 < n_batches { &usual } else { &last })[8..]);
+    }
+    let request = json!({"ReplicaId": -1, "Topics": [{"Topic": "logs", "Partitions": [{}]}]});
+    let partition =
+        json!({"HighWatermark": n_batches * batch.count as usize, "Records": hex(&records)});
+    let response = json!({"Responses": [{"Topic": "logs", "Partitions": [partition]}]});
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, "backfill", ("Fetch", 11), &request, &response);
+    traffic
+}
+
+fn batch(n_records: usize, value: &[u8]) -> Batch {
+    let empty = Batch::new(0, 1_700_000_000_000);
+    (0..n_records).fold(empty, |batch, _| batch.record(0, None, Some(value), &[]))
+}
+
+/// Text that compresses about 100 times.
+fn log_line() -> Vec<u8> {
+    let noise = Random(1).bytes(10 << 10);
+    [noise, vec![b'.'; 1 << 20]].concat()
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_batch_of_a_large_fetch_is_read_and_checked() {
+    // More than a tree may decompress, and more batches than there are buffer ids.
+    for (n_batches, value) in [(200, log_line()), (66_000, b"ok".to_vec())] {
+        let valid = batch(1, &value);
+        let mut damaged = valid.clone();
+        damaged.records.pop();
+        let [valid, damaged] = [valid, damaged].map(|batch| batch.compressed(Codec::Zstd));
+
+        let traffic = fetch(n_batches, &valid, &valid);
+        let records = traffic.run(&["records", "--raw", "--columns", "offset"]);
+        assert_eq!((records.stdout.lines().count(), records.stderr.as_str()), (n_batches, ""));
+        let report = traffic.run(&["check"]);
+        assert!(report.status == 0 && !report.stdout.contains("[bound]"), "{}", report.stdout);
+
+        let findings = fetch(n_batches, &valid, &damaged).json(&["check"]);
+        assert!(
+            values(&findings, "finding", "kind").contains(&&json!("malformed")),
+            "{findings:?}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn records_beyond_the_limit_are_counted_and_not_malformed() {
+    let bomb = batch(4, &vec![0; 10 << 20]).compressed(Codec::Zstd);
+    let traffic = fetch(5, &bomb, &bomb);
+    let records = traffic.run(&["records", "--raw", "--columns", "offset"]);
+    assert_eq!(records.stdout.lines().count(), 12);
+    assert!(records.stderr.contains("cannot read 4 of the 4 records"), "{}", records.stderr);
+    let report = traffic.run(&["check"]).stdout;
+    assert!(report.contains("[bound]") && !report.contains("[malformed]"), "{report}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_limit_causes_no_other_problem() {
+    let value = vec![0; 50 << 20];
+    let set =
+        Vec::from_iter((0..3).flat_map(|offset| message(offset, 0, None, None, Some(&value))));
+    let wrapper =
+        message(2, number(Codec::Lz4) as u8, None, None, Some(&compress(Codec::Lz4, &set)));
+    for bytes in [batch(3, &value).compressed(Codec::Zstd).bytes(), wrapper] {
+        let mut audit = Audit::new(bytes.len());
+        log(&bytes, &mut audit);
+        let problems = audit.finish().into_iter().filter(|it| it.severity > Severity::Note);
+        assert_eq!(Vec::from_iter(problems.map(|problem| problem.code)), [Code::Bound]);
+    }
+}
