@@ -7,7 +7,7 @@ use super::{
     field_context::context_note,
     hex::{hex, push_hex},
 };
-use crate::message::tree::{NodeId, Tree, TypeGuess};
+use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Prefix, Role, Shape, Value, counted};
 use crate::protocol::explain::{self, ClusterLookup, DescribedValue};
 use crate::protocol::payload::{guess, is_plain_text};
@@ -175,11 +175,7 @@ pub(crate) fn full_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<
     if id == NodeId::ROOT
         && let Some(guess) = tree.type_guess()
     {
-        let remark = match guess {
-            TypeGuess::WithoutRequest => "if it is a response, paste its request first",
-            TypeGuess::DespiteRequest => "it may answer another request with this id",
-        };
-        return Some(remark.to_owned());
+        return Some(guess.remark().to_owned());
     }
     if id == NodeId::ROOT && tree.is_guess() {
         return Some("this reading is a guess".to_owned());

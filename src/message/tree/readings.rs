@@ -52,6 +52,16 @@ pub(crate) enum TypeGuess {
     DespiteRequest,
 }
 
+impl TypeGuess {
+    /// What the root of the tree says about it.
+    pub(crate) fn remark(self) -> &'static str {
+        match self {
+            TypeGuess::WithoutRequest => "if it is a response, paste its request first",
+            TypeGuess::DespiteRequest => "it may answer another request with this id",
+        }
+    }
+}
+
 impl Reading {
     pub(crate) fn new(summary: &str, tree: Tree, ty: Option<ReadingType>) -> Reading {
         let words = Vec::from_iter(summary.split(' '));

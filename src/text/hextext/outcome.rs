@@ -6,6 +6,9 @@
 use std::fmt;
 use std::net::SocketAddr;
 
+/// The notation of a table's column, and of named fields.
+pub(super) const TABLE_NOTATION: &str = "hex fields";
+
 /// A position in the paste. Columns count characters: a tab is one, and a colour code counts as all
 /// of its characters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -80,7 +83,7 @@ pub struct Candidate {
 impl Candidate {
     /// Whether the bytes are one column of a table, or named fields.
     pub(crate) fn is_table(&self) -> bool {
-        self.notation == super::plain::table::NOTATION
+        self.notation == TABLE_NOTATION
     }
 
     /// The bytes of all parts, concatenated.

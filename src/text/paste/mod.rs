@@ -34,6 +34,7 @@ mod rank;
 mod records;
 mod salvage;
 mod signatures;
+mod skipped_text;
 mod standalone;
 mod stated_request;
 mod structure;

@@ -3,7 +3,6 @@
 use std::cell::LazyCell;
 
 use super::{
-    doubt::doubt_skipped_text,
     earlier::EarlierRequest,
     error::PasteError,
     identify::label::label_stated_types,
@@ -12,6 +11,7 @@ use super::{
     options::PasteOptions,
     parts::PartDecoder,
     rank::{ParsedBytes, RankedInterpretation},
+    skipped_text::doubt_skipped_text,
     surroundings::read_by_lines,
     trial::try_pairing,
 };

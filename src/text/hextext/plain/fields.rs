@@ -12,7 +12,7 @@ use crate::text::hextext::{
         bytes::{byte, hex_pair, line_end, slice},
         scan::Scan,
     },
-    outcome::Family,
+    outcome::{Family, TABLE_NOTATION},
     size_prefix::are_frames,
 };
 
@@ -51,7 +51,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     comments.sort_by_key(|comment| comment.start);
     let candidate = RawCandidate {
         family: Family::Hex,
-        notation: super::table::NOTATION,
+        notation: TABLE_NOTATION,
         confidence: FRAMED_CONFIDENCE,
         why: FRAMED_REASON.into(),
         parts: vec![part],

@@ -17,11 +17,9 @@ use crate::text::hextext::{
         ellipsis,
         scan::Scan,
     },
-    outcome::Family,
+    outcome::{Family, TABLE_NOTATION},
     size_prefix::{MIN_FRAME_SIZE, are_frames},
 };
-
-pub(crate) const NOTATION: &str = "hex fields";
 
 /// What delimits the cells of a row.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -101,7 +99,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
             && other.same_bytes(&candidate)
             && (has_messages && other.parts.len() >= candidate.parts.len()
                 || other.parts.len() == 1 && !has_messages)
-            && (other.notation == NOTATION || !needs_notation)
+            && (other.notation == TABLE_NOTATION || !needs_notation)
     };
     if !found.candidates.iter().any(is_known) {
         found.add(candidate);
@@ -263,7 +261,7 @@ impl<'r> Column<'r> {
         };
         RawCandidate {
             family: Family::Hex,
-            notation: NOTATION,
+            notation: TABLE_NOTATION,
             confidence,
             why: why.into(),
             parts,

@@ -1,4 +1,4 @@
-//! Decides whether the pasted text may stand for other bytes than those that were read.
+//! Decides whether the text that a reading skips makes its bytes doubtful.
 //!
 //! Invariant: no message is diagnosed with confidence while unexplained text in or beside it could
 //! be more of its bytes.
@@ -6,43 +6,11 @@
 use std::collections::HashSet;
 
 use super::{
-    item::PasteNote, options::PasteOptions, rank::ParsedBytes, surroundings::MAX_INPUT_BYTES,
+    doubt::TextDoubt, options::PasteOptions, rank::ParsedBytes, surroundings::MAX_INPUT_BYTES,
     trial::try_parts,
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{LineColumn, Part, SkippedKind, SkippedText, are_frames, skipped_text};
-
-/// Why the text may stand for other bytes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum TextDoubt {
-    /// This text could be bytes, but is not read.
-    Skipped(LineColumn),
-    /// These words are read because they complete the last string.
-    CompletesString(LineColumn),
-    /// Another notation keeps or drops more of the text, and decodes as well.
-    RivalNotation,
-}
-
-impl TextDoubt {
-    pub(super) fn place(self) -> Option<LineColumn> {
-        match self {
-            TextDoubt::Skipped(place) | TextDoubt::CompletesString(place) => Some(place),
-            TextDoubt::RivalNotation => None,
-        }
-    }
-
-    /// The note that points at the text. A rival notation has its own.
-    pub(super) fn note(self) -> Option<PasteNote> {
-        let text = match self {
-            TextDoubt::Skipped(_) => "this text may be data too, but is not read as such",
-            TextDoubt::CompletesString(_) => {
-                "this text completes the last string, but may not be data"
-            }
-            TextDoubt::RivalNotation => return None,
-        };
-        Some(PasteNote::source(self.place()?, text.to_owned()))
-    }
-}
 
 /// Adds a doubt for each part of `parsed` that may lack some of the bytes in `input`.
 pub(super) fn doubt_skipped_text(

@@ -1,0 +1,36 @@
+//! The reasons why pasted text may stand for other bytes than those that were read.
+
+use super::item::PasteNote;
+use crate::text::hextext::LineColumn;
+
+/// Why the text may stand for other bytes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TextDoubt {
+    /// This text could be bytes, but is not read.
+    Skipped(LineColumn),
+    /// These words are read because they complete the last string.
+    CompletesString(LineColumn),
+    /// Another notation keeps or drops more of the text, and decodes as well.
+    RivalNotation,
+}
+
+impl TextDoubt {
+    pub(super) fn place(self) -> Option<LineColumn> {
+        match self {
+            TextDoubt::Skipped(place) | TextDoubt::CompletesString(place) => Some(place),
+            TextDoubt::RivalNotation => None,
+        }
+    }
+
+    /// The note that points at the text. A rival notation has its own.
+    pub(super) fn note(self) -> Option<PasteNote> {
+        let text = match self {
+            TextDoubt::Skipped(_) => "this text may be data too, but is not read as such",
+            TextDoubt::CompletesString(_) => {
+                "this text completes the last string, but may not be data"
+            }
+            TextDoubt::RivalNotation => return None,
+        };
+        Some(PasteNote::source(self.place()?, text.to_owned()))
+    }
+}
