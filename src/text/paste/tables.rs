@@ -13,7 +13,7 @@ use super::{
     trial::{Fit, Trial, try_parts},
 };
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{Family, LineColumn};
+use crate::text::hextext::{Family, Gap, LineColumn, Part};
 
 /// Drops the table or its plain readings, whichever needs more repairs. Valid readings all stay.
 pub(super) fn settle_table(
@@ -21,6 +21,12 @@ pub(super) fn settle_table(
     options: PasteOptions,
     candidates: &mut Vec<ParsedBytes>,
 ) {
+    let tables = candidates.iter_mut().filter(|parsed| parsed.is_table);
+    for part in tables.flat_map(|parsed| &mut parsed.parts) {
+        if omits_nothing(catalogue, options, part) {
+            part.holes.clear();
+        }
+    }
     let rows = BTreeSet::from_iter(
         candidates.iter().filter(|parsed| parsed.is_table).flat_map(places).map(|place| place.line),
     );
@@ -43,6 +49,10 @@ pub(super) fn settle_table(
     let (table_idx, mut doubt) = (*table_idx, None);
     let mut dropped = BTreeSet::<usize>::new();
     for (idx, rival) in tried.iter().filter(|(idx, _)| *idx != table_idx) {
+        if rival.misreads_number_of(table) {
+            dropped.insert(*idx);
+            continue;
+        }
         doubt = doubt.or_else(|| rival.doubt_about(table));
         let wins = rival.beats(table);
         let is_alternative = rival.is_valid() && rival.is_credible_beside(table);
@@ -59,6 +69,22 @@ pub(super) fn settle_table(
     for idx in dropped.into_iter().rev() {
         candidates.remove(idx);
     }
+}
+
+/// Whether the only gap of `part` is a closing row of dots after a whole message whose size counts
+/// itself.
+fn omits_nothing(catalogue: &'static Catalogue, options: PasteOptions, part: &Part) -> bool {
+    let Some((size, content)) = part.bytes.split_first_chunk() else {
+        return false;
+    };
+    let is_closing = matches!(*part.holes, [Gap { at, len: None, .. }] if at == part.bytes.len());
+    if !is_closing || u32::from_be_bytes(*size) as usize != part.bytes.len() {
+        return false;
+    }
+    let bytes = [&(content.len() as u32).to_be_bytes(), content].concat();
+    let trials =
+        try_parts(catalogue, options, &[Part { bytes, holes: Vec::new(), ..part.clone() }]);
+    trials.iter().all(|trial| trial.fit == Fit::Sound && trial.n_faults == 0 && !trial.has_inferred)
 }
 
 /// A reading, and how all its parts decode.
@@ -93,6 +119,19 @@ impl<'p> Tried<'p> {
         let own = row_starts(self.parsed);
         self.parsed.extends(table.parsed)
             && row_starts(table.parsed).iter().all(|(line, start)| own.get(line) == Some(start))
+    }
+
+    /// Whether it only adds a decimal number to the last row of `table`, such as a port, and those bytes
+    /// do not suit their field.
+    fn misreads_number_of(&self, table: &Tried<'_>) -> bool {
+        let Some((own, theirs)) = self.parsed.parts.last().zip(table.parsed.parts.last()) else {
+            return false;
+        };
+        let added = own.bytes.strip_prefix(theirs.bytes.as_slice()).unwrap_or_default();
+        let is_decimal = |byte: &u8| byte >> 4 < 10 && byte & 0xf < 10;
+        self.trial.ends_in_warning
+            && added.first().is_some_and(|first| first >> 4 > 0)
+            && added.iter().all(is_decimal)
     }
 
     fn beats(&self, table: &Tried<'_>) -> bool {

@@ -10,9 +10,11 @@ use super::{
     options::{PasteOptions, Purpose},
     parts::PartDecoder,
 };
+use crate::message::tree::{NodeId, Tree};
 use crate::protocol::decode::Requests;
 use crate::protocol::event::{Code, Severity};
 use crate::protocol::schema::Catalogue;
+use crate::protocol::wire::BufferId;
 use crate::text::hextext::Part;
 
 /// The score of an item that needed no ranking.
@@ -62,11 +64,19 @@ pub(super) struct Trial {
     pub n_faults: usize,
     /// Whether the type of any item is inferred from its fit.
     pub has_inferred: bool,
+    /// Whether the last bytes of the last item have a warning.
+    pub ends_in_warning: bool,
 }
 
 impl Trial {
-    pub(super) const EMPTY: Trial =
-        Trial { fit: Fit::Sound, score: 0, are_messages: true, n_faults: 0, has_inferred: false };
+    pub(super) const EMPTY: Trial = Trial {
+        fit: Fit::Sound,
+        score: 0,
+        are_messages: true,
+        n_faults: 0,
+        has_inferred: false,
+        ends_in_warning: false,
+    };
 
     /// The result for the items of both.
     pub(super) fn and(self, other: Trial) -> Trial {
@@ -76,6 +86,7 @@ impl Trial {
             are_messages: self.are_messages && other.are_messages,
             n_faults: self.n_faults + other.n_faults,
             has_inferred: self.has_inferred || other.has_inferred,
+            ends_in_warning: other.ends_in_warning,
         }
     }
 
@@ -143,6 +154,12 @@ fn n_faults(item: &PasteItem) -> usize {
     faults.count().max(usize::from(!item.is_decoded || item.tree.needs_diagnosis()))
 }
 
+fn ends_in_warning(tree: &Tree) -> bool {
+    let last = tree.span(NodeId::ROOT).end().saturating_sub(1);
+    let mut problems = tree.problems().iter().map(|found| &found.problem);
+    problems.any(|it| it.severity == Severity::Warning && it.span.contains(BufferId::FRAME, last))
+}
+
 struct Tally<'a>(&'a Cell<Trial>);
 
 impl PasteVisitor for Tally<'_> {
@@ -158,6 +175,7 @@ impl PasteVisitor for Tally<'_> {
             are_messages: item.header().is_some(),
             n_faults: n_faults(&item),
             has_inferred: item.is_inferred,
+            ends_in_warning: ends_in_warning(&item.tree),
         }));
         Ok(())
     }

@@ -162,7 +162,12 @@ fn numbers_and_names_beside_a_message_are_neither_bytes_nor_a_doubt() {
     let texts = [
         noted(&format!("{:63}01", "")),
         noted("^^^^^ 01"),
+        noted("^^^^^ 06"),
+        noted("00 06 expected"),
+        noted("should be 00 06"),
         noted("0x01"),
+        format!("{}\n... | ...", rows(&wrong_size).join("\n")),
+        format!("{}\n{}", pairs(&broken), rows(&wrong_size).join("\n")),
         noted("(none) | tagged fields"),
         format!("{}\n4bf92f35", rows(&wrong_size).join("\n")),
         format!("4 {} 9092", hex(&broken)),
@@ -195,6 +200,23 @@ fn values_that_make_up_a_wrong_size_are_not_bytes() {
         fields.iter().map(|(name, bytes, value)| format!("{name}, {}, {value}\n", pairs(bytes)));
     let found = lines(&kafscope(&["decode", "--json", "-"], String::from_iter(rows)));
     assert!(found.len() == 1 && found[0]["value"]["GenerationId"] == 25, "{found:?}");
+}
+
+#[test]
+fn a_port_does_not_complete_a_cut_name() {
+    let cut = "00000019000300010000000700036170700000000100066f726465";
+    for separator in [",", "\t", " "] {
+        assert_eq!(repaired(&format!("{cut}{separator}9092")), (1, String::new()));
+    }
+    assert_eq!(repaired(&format!("{cut} 7273")), (0, format!("{cut}7273\n")));
+}
+
+#[test]
+fn a_word_that_completes_a_topic_name_is_read_with_doubt() {
+    let text = r"\x00\x00\x00\x1b\x00\x03\x00\x01\x00\x00\x00\x07\x00\x03app\x00\x00\x00\x01\x00\x08my topic";
+    let found = lines(&kafscope(&["decode", "--json", "-"], text));
+    assert!(found.iter().any(|line| line["value"]["Topics"][0]["Name"] == "my topic"), "{found:?}");
+    assert_eq!(repaired(text).0, 1);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 //!
 //! It looks within the lines of a part, between them, and on the line before and after. Text is
 //! explained if it is a marked comment, an offset that counts correctly, an ASCII column, a ruler, a
-//! value that restates its row, or a number in a cell of its own.
+//! value that restates or corrects its row, a number in a cell of its own, or a copy of the message.
 
 mod style;
 mod words;
@@ -33,6 +33,12 @@ const MAX_PREFIX_WORDS: usize = 32;
 
 /// What a table says of a field without bytes.
 const NO_BYTES: [&[u8]; 3] = [b"none", b"empty", b"n/a"];
+
+/// The words of a note that corrects the row above, as in `00 06 expected`.
+const CORRECTING: [&[u8]; 5] = [b"expected", b"expected:", b"should", b"be", b"instead"];
+
+/// The fewest bytes that show a line to be part of a copy of the message.
+const MIN_COPIED_BYTES: usize = 8;
 
 /// The runs that are examined in one line, which keeps the time linear.
 const MAX_RUNS: usize = 64;
@@ -84,8 +90,8 @@ struct PartText<'a, 't> {
     lines: Vec<Line<'a, 't>>,
     style: Style<'t>,
     bytes: &'a [PlacedByte],
-    /// The index in `bytes` of the part's first byte.
-    start: usize,
+    /// The indexes in `bytes` of the part's own.
+    own_bytes: Range<usize>,
     /// The lines from which bytes were read.
     rows: Vec<Line<'a, 't>>,
 }
@@ -100,7 +106,8 @@ impl<'a, 't> PartText<'a, 't> {
         let all = words.get(extent.start - n_before..extent.end + n_after)?;
         let lines = Vec::from_iter(all.chunk_by(|word, next| word.place.line == next.place.line));
         let rows = lines.iter().copied().filter(|line| line.iter().any(Word::is_read)).collect();
-        Some(PartText { lines, style: Style::of(own), bytes, start: first.bytes.start, rows })
+        let own_bytes = first.bytes.start..last.bytes.end;
+        Some(PartText { lines, style: Style::of(own), bytes, own_bytes, rows })
     }
 
     fn skipped(&self) -> Vec<(LineColumn, SkippedKind)> {
@@ -185,10 +192,10 @@ impl<'a, 't> PartText<'a, 't> {
         if around.above.is_none() && !is_distinctive {
             return false;
         }
-        if !around.is_inside() && self.is_set_apart(run, around) {
+        if !around.is_inside() && (self.is_set_apart(run, around) || self.is_copy(run, around)) {
             return false;
         }
-        if around.above.is_some_and(|row| self.is_value_below(run, row)) {
+        if around.above.is_some_and(|row| run.is_correction() || self.is_value_below(run, row)) {
             return false;
         }
         let mut others = run.before.iter().chain(run.after);
@@ -235,6 +242,17 @@ impl<'a, 't> PartText<'a, 't> {
             }
         };
         between.iter().any(|word| word.follows_bracket)
+    }
+
+    /// Whether `run` ends a copy of the part above it, or starts one below it.
+    fn is_copy(&self, run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
+        let Range { start, end } = self.own_bytes;
+        let len = run.words.iter().map(|word| style::digits(word.text).len()).sum::<usize>() / 2;
+        if len < MIN_COPIED_BYTES || len > end - start {
+            return false;
+        }
+        let copied = if around.above.is_some() { start..start + len } else { end - len..end };
+        restates(run.words, &self.values(copied))
     }
 
     /// Whether `run` is the value of `row`, in a note that is not aligned with the bytes.
@@ -302,7 +320,7 @@ impl<'a, 't> PartText<'a, 't> {
 
     /// Whether `run` is the offset of its line in the part.
     fn is_own_offset(&self, run: &Run<'_, '_>) -> bool {
-        let offset = run.line_start().saturating_sub(self.start) as i128;
+        let offset = run.line_start().saturating_sub(self.own_bytes.start) as i128;
         // A zero on a line of its own is rather a field.
         let is_possible = run.words.len() == 1 && (offset > 0 || run.line().any(Word::is_read));
         is_possible && RADIXES.into_iter().any(|it| number(run.first.text, it) == Some(offset))
@@ -388,6 +406,14 @@ impl<'t> Run<'_, 't> {
     fn fills_cell(&self) -> bool {
         (self.first.starts_cell || self.previous().is_some_and(Word::is_read))
             && (self.ends_cell() || self.next().is_some_and(Word::is_read))
+    }
+
+    /// Whether carets point at it, or the rest of its line says that it is what should be there.
+    fn is_correction(&self) -> bool {
+        let is_correcting =
+            |word: &Word<'_>| CORRECTING.iter().any(|it| word.text.eq_ignore_ascii_case(it));
+        let mut others = self.before.iter().chain(self.after).peekable();
+        self.first.follows_caret || others.peek().is_some() && others.all(is_correcting)
     }
 
     fn touches_bytes(&self) -> bool {
