@@ -15,6 +15,9 @@ use super::{
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{Family, Gap, LineColumn, Part};
 
+/// The digits of a port or a length, read as hex.
+const MAX_NUMBER_BYTES: usize = 2;
+
 /// Drops the table or its plain readings, whichever needs more repairs. Valid readings all stay.
 pub(super) fn settle_table(
     catalogue: &'static Catalogue,
@@ -77,8 +80,15 @@ fn omits_nothing(catalogue: &'static Catalogue, options: PasteOptions, part: &Pa
     let Some((size, content)) = part.bytes.split_first_chunk() else {
         return false;
     };
-    let is_closing = matches!(*part.holes, [Gap { at, len: None, .. }] if at == part.bytes.len());
-    if !is_closing || u32::from_be_bytes(*size) as usize != part.bytes.len() {
+    let [Gap { at, len: None, place }] = *part.holes else {
+        return false;
+    };
+    let mut notes = part.notes.iter().filter(|note| note.place.line == place.line);
+    let is_described = notes.any(|note| note.text.contains(char::is_alphanumeric));
+    if at < part.bytes.len()
+        || is_described
+        || u32::from_be_bytes(*size) as usize != part.bytes.len()
+    {
         return false;
     }
     let bytes = [&(content.len() as u32).to_be_bytes(), content].concat();
@@ -121,15 +131,17 @@ impl<'p> Tried<'p> {
             && row_starts(table.parsed).iter().all(|(line, start)| own.get(line) == Some(start))
     }
 
-    /// Whether it only adds a decimal number to the last row of `table`, such as a port, and those bytes
-    /// do not suit their field.
+    /// Whether it only adds a decimal number to the last row of `table`, such as a port, which is short
+    /// and in a cell of its own, or does not suit its field.
     fn misreads_number_of(&self, table: &Tried<'_>) -> bool {
         let Some((own, theirs)) = self.parsed.parts.last().zip(table.parsed.parts.last()) else {
             return false;
         };
         let added = own.bytes.strip_prefix(theirs.bytes.as_slice()).unwrap_or_default();
         let is_decimal = |byte: &u8| byte >> 4 < 10 && byte & 0xf < 10;
-        self.trial.ends_in_warning
+        let is_note = added.len() <= MAX_NUMBER_BYTES
+            && theirs.notes.last().is_some_and(|note| note.end == theirs.bytes.len());
+        (is_note || self.trial.ends_in_warning)
             && added.first().is_some_and(|first| first >> 4 > 0)
             && added.iter().all(is_decimal)
     }

@@ -203,11 +203,28 @@ fn values_that_make_up_a_wrong_size_are_not_bytes() {
 }
 
 #[test]
+fn notes_about_missing_bytes_are_believed() {
+    let [valid, wrong_size, _] = requests(&mut Random(1));
+    let rows = |fields: &[Field]| {
+        String::from_iter(
+            fields.iter().map(|(name, bytes, _)| format!("{} | {name}\n", pairs(bytes))),
+        )
+    };
+    assert_eq!(repaired(&(rows(&wrong_size) + "... | 4 bytes omitted")), (1, String::new()));
+    for note in ["^^^^^ 00 01 missing here", "00 01 should be here"] {
+        let text = format!("{}{note}\n{}", rows(&valid[..2]), rows(&valid[3..]));
+        let run = kafscope(&["decode", "--repair", "-"], &text);
+        assert!(!run.stderr.contains("no repair is needed"), "{text}");
+    }
+}
+
+#[test]
 fn a_port_does_not_complete_a_cut_name() {
     let cut = "00000019000300010000000700036170700000000100066f726465";
     for separator in [",", "\t", " "] {
         assert_eq!(repaired(&format!("{cut}{separator}9092")), (1, String::new()));
     }
+    assert_eq!(repaired(&format!("{cut}\t5432")), (1, String::new()));
     assert_eq!(repaired(&format!("{cut} 7273")), (0, format!("{cut}7273\n")));
 }
 

@@ -1,6 +1,7 @@
 //! Tokenisers shared by the notation parsers: comments, strings, escapes, numbers and markers.
 
 pub(super) mod bytes;
+mod correction;
 pub(super) mod element_index;
 pub(super) mod ellipsis;
 pub(super) mod endpoint;

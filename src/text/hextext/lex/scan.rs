@@ -7,6 +7,7 @@
 use std::ops::Range;
 
 use super::bytes::{byte, line_end, slice};
+use super::correction::is_correction;
 use super::element_index;
 use super::ellipsis;
 use super::unescape;
@@ -112,7 +113,14 @@ impl Scanner<'_> {
     fn step(&mut self, mode: ScanMode) {
         let here = byte(self.text, self.at);
         match here {
-            b'\n' => self.hex_so_far = true,
+            b'\n' => {
+                self.hex_so_far = true;
+                if let (ScanMode::Strict, Some(end)) = (mode, self.correction_end()) {
+                    self.at += 1;
+                    self.comment(end);
+                    return;
+                }
+            }
             b'\'' | b'"' | b'`' if mode != ScanMode::QuotesAsText && self.string(here) => return,
             b'/' | b'#' | b'%' | b';' | b'-' | b'<' | b'=' if mode == ScanMode::Strict => {
                 // Keep omission markers such as `<64 bytes omitted>` and `--- 8< ---` for the
@@ -132,6 +140,14 @@ impl Scanner<'_> {
             self.hex_so_far = false;
         }
         self.at += 1;
+    }
+
+    /// At a line feed, the end of the next line if that corrects this one.
+    fn correction_end(&self) -> Option<usize> {
+        let start = memchr::memrchr(b'\n', slice(self.text, 0..self.at)).map_or(0, |at| at + 1);
+        let next = self.at + 1..line_end(self.text, self.at + 1);
+        is_correction(slice(self.text, start..self.at), slice(self.text, next.clone()))
+            .then_some(next.end)
     }
 
     fn comment_end(&mut self, here: u8) -> Option<usize> {

@@ -78,6 +78,8 @@ struct Column<'r> {
     is_framed: bool,
     /// Whether another column may be bytes too.
     has_rival: bool,
+    /// Whether more than a space sets the other cells apart, so that they are notes.
+    has_notes: bool,
 }
 
 /// Adds a candidate for the column that holds data.
@@ -154,7 +156,7 @@ fn rows(code: &[u8], separator: Separator) -> Vec<Row> {
 fn columns<'r>(code: &[u8], rows: &'r [Row], separator: Separator) -> Vec<Column<'r>> {
     // Equal first cells of adjacent rows are removed as a shared prefix, so count from the right too.
     let indexes = (0..MAX_COLUMNS).chain((-MAX_COLUMNS..0).rev());
-    let columns = indexes.filter_map(|idx| Column::read(code, rows, idx));
+    let columns = indexes.filter_map(|idx| Column::read(code, rows, idx, separator));
     let is_data = |column: &Column<'_>| match separator {
         Separator::Bar => column.is_framed || column.is_wide() && !column.splits_plain_hex(code),
         Separator::Spaces => !column.has_rival && column.has_message(),
@@ -167,7 +169,7 @@ fn columns<'r>(code: &[u8], rows: &'r [Row], separator: Separator) -> Vec<Column
 
 impl<'r> Column<'r> {
     /// Reads cell `idx` of each row. A negative one counts from the right.
-    fn read(code: &[u8], rows: &'r [Row], idx: isize) -> Option<Column<'r>> {
+    fn read(code: &[u8], rows: &'r [Row], idx: isize, separator: Separator) -> Option<Column<'r>> {
         let mut cells = Vec::new();
         let mut n_text_rows = 0;
         for row in rows.iter().filter(|row| !row.is_bare) {
@@ -184,7 +186,8 @@ impl<'r> Column<'r> {
         }
         let has_rival = cells.iter().any(|cell| cell.others().any(|other| is_hex(code, other)));
         let cells = with_bare_rows(code, rows, cells)?;
-        let mut column = Column { is_framed: are_framed(&cells), has_rival, cells };
+        let has_notes = separator != Separator::Spaces;
+        let mut column = Column { is_framed: are_framed(&cells), has_rival, has_notes, cells };
         if column.is_framed {
             // The size prefix shows that nothing is omitted.
             column.cells.iter_mut().for_each(|cell| cell.part.gaps.clear());
@@ -250,7 +253,9 @@ impl<'r> Column<'r> {
             (false, true) => (RIVALLED_CONFIDENCE, why),
         };
         let mut comments = scan.comments.clone();
-        comments.extend(self.cells.iter().filter_map(Cell::note));
+        if self.has_notes {
+            comments.extend(self.cells.iter().filter_map(Cell::note));
+        }
         comments.sort_by_key(|comment| comment.start);
         let parts = if self.has_message_rows() {
             self.cells.into_iter().map(|cell| cell.part).collect()

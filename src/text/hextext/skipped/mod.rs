@@ -3,7 +3,7 @@
 //!
 //! It looks within the lines of a part, between them, and on the line before and after. Text is
 //! explained if it is a marked comment, an offset that counts correctly, an ASCII column, a ruler, a
-//! value that restates or corrects its row, a number in a cell of its own, or a copy of the message.
+//! value that restates its row, a number in a cell of its own, or a copy of the message.
 
 mod style;
 mod words;
@@ -33,9 +33,6 @@ const MAX_PREFIX_WORDS: usize = 32;
 
 /// What a table says of a field without bytes.
 const NO_BYTES: [&[u8]; 3] = [b"none", b"empty", b"n/a"];
-
-/// The words of a note that corrects the row above, as in `00 06 expected`.
-const CORRECTING: [&[u8]; 5] = [b"expected", b"expected:", b"should", b"be", b"instead"];
 
 /// The fewest bytes that show a line to be part of a copy of the message.
 const MIN_COPIED_BYTES: usize = 8;
@@ -195,7 +192,7 @@ impl<'a, 't> PartText<'a, 't> {
         if !around.is_inside() && (self.is_set_apart(run, around) || self.is_copy(run, around)) {
             return false;
         }
-        if around.above.is_some_and(|row| run.is_correction() || self.is_value_below(run, row)) {
+        if around.above.is_some_and(|row| self.is_value_below(run, row)) {
             return false;
         }
         let mut others = run.before.iter().chain(run.after);
@@ -406,14 +403,6 @@ impl<'t> Run<'_, 't> {
     fn fills_cell(&self) -> bool {
         (self.first.starts_cell || self.previous().is_some_and(Word::is_read))
             && (self.ends_cell() || self.next().is_some_and(Word::is_read))
-    }
-
-    /// Whether carets point at it, or the rest of its line says that it is what should be there.
-    fn is_correction(&self) -> bool {
-        let is_correcting =
-            |word: &Word<'_>| CORRECTING.iter().any(|it| word.text.eq_ignore_ascii_case(it));
-        let mut others = self.before.iter().chain(self.after).peekable();
-        self.first.follows_caret || others.peek().is_some() && others.all(is_correcting)
     }
 
     fn touches_bytes(&self) -> bool {

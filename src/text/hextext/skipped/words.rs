@@ -29,8 +29,6 @@ pub(super) struct Word<'t> {
     pub place: LineColumn,
     /// Whether a bracket opens or closes since the previous word, also on an earlier line.
     pub follows_bracket: bool,
-    /// Whether carets precede it in its line, which point at the line above.
-    pub follows_caret: bool,
     /// Whether anything but a single space sets it off from the previous word.
     pub starts_cell: bool,
     /// The part whose bytes it yields; `None` if it was not read.
@@ -81,17 +79,14 @@ pub(super) fn words<'t>(text: &'t NormalisedText, bytes: &[PlacedByte]) -> Vec<W
         let previous = words.last().filter(|previous| previous.place.line == place.line);
         let gap = if previous.is_some() { slice(code, previous_end..range.start) } else { &[] };
         let follows_label = previous.is_some_and(|previous| previous.text.ends_with(b":"));
-        let between = slice(code, previous_end..range.start);
-        let follows_bracket = between.iter().any(|it| b"[]{}()".contains(it));
-        let follows_caret =
-            between.iter().rev().take_while(|&&it| it != b'\n').any(|&it| it == b'^');
+        let follows_bracket =
+            slice(code, previous_end..range.start).iter().any(|it| b"[]{}()".contains(it));
         previous_end = range.end;
         words.push(Word {
             text: slice(code, range),
             gap,
             place,
             follows_bracket,
-            follows_caret,
             starts_cell: gap != b" " || follows_label,
             part_idx: own.first().map(|byte| byte.part_idx),
             bytes: first..n_before,

@@ -45,8 +45,8 @@ struct ColumnShape {
     has_prefix: bool,
     /// Whether the first row is a number and a message, so that a number alone is an empty packet's.
     is_numbered: bool,
-    /// The bytes of all cells, which a line beside the table may repeat.
-    bytes: Vec<u8>,
+    /// The first bytes of the column. A long line that starts with them too is another message.
+    start: Vec<u8>,
 }
 
 impl ColumnShape {
@@ -62,7 +62,7 @@ impl ColumnShape {
             indent: indents.max().unwrap_or(0),
             has_prefix: cells.iter().any(|cell| slice(code, cell.range.clone()).contains(&b'x')),
             is_numbered: cells.first().is_some_and(is_numbered_message),
-            bytes: cells.iter().flat_map(|cell| &cell.part.bytes).copied().collect(),
+            start: cells.iter().flat_map(|cell| &cell.part.bytes).take(4).copied().collect(),
         }
     }
 
@@ -77,7 +77,7 @@ impl ColumnShape {
         let cells = adjacent.map_while(|(row, _)| self.bare_cell(code, row));
         let is_row = |Cell { part, .. }: &Cell<'_>| {
             let is_message = part.bytes.len() >= MIN_MESSAGE_BYTES
-                && (part.is_frame() || part.bytes == self.bytes);
+                && (part.is_frame() || part.bytes.starts_with(&self.start));
             // A longer group is an id.
             !is_message && longest_group(part) <= self.group_len
         };
