@@ -52,7 +52,7 @@ pub(super) fn settle_table(
     let (table_idx, mut doubt) = (*table_idx, None);
     let mut dropped = BTreeSet::<usize>::new();
     for (idx, rival) in tried.iter().filter(|(idx, _)| *idx != table_idx) {
-        if rival.misreads_number_of(table) {
+        if rival.misreads_numbers_of(table) {
             dropped.insert(*idx);
             continue;
         }
@@ -131,19 +131,24 @@ impl<'p> Tried<'p> {
             && row_starts(table.parsed).iter().all(|(line, start)| own.get(line) == Some(start))
     }
 
-    /// Whether it only adds a decimal number to the last row of `table`, such as a port, which is short
-    /// and in a cell of its own, or does not suit its field.
-    fn misreads_number_of(&self, table: &Tried<'_>) -> bool {
-        let Some((own, theirs)) = self.parsed.parts.last().zip(table.parsed.parts.last()) else {
-            return false;
+    /// Whether it only adds decimal numbers to the rows of `table`, such as ports, which are short and
+    /// in cells of their own, or do not suit their field.
+    fn misreads_numbers_of(&self, table: &Tried<'_>) -> bool {
+        let read = BTreeSet::from_iter(places(table.parsed));
+        let notes = table.parsed.parts.iter().flat_map(|part| &part.notes);
+        let noted_lines = BTreeSet::from_iter(notes.map(|note| note.place.line));
+        let bytes = self.parsed.parts.iter().flat_map(|part| part.places.iter().zip(&part.bytes));
+        let added = Vec::from_iter(bytes.filter(|(place, _)| !read.contains(place)));
+        let is_number = |cell: &[(&LineColumn, &u8)]| {
+            let is_note = cell.len() <= MAX_NUMBER_BYTES
+                && cell.iter().all(|(place, _)| noted_lines.contains(&place.line));
+            (is_note || self.trial.ends_in_warning)
+                && cell.first().is_some_and(|(_, first)| *first >> 4 > 0)
+                && cell.iter().all(|(_, byte)| *byte >> 4 < 10 && *byte & 0xf < 10)
         };
-        let added = own.bytes.strip_prefix(theirs.bytes.as_slice()).unwrap_or_default();
-        let is_decimal = |byte: &u8| byte >> 4 < 10 && byte & 0xf < 10;
-        let is_note = added.len() <= MAX_NUMBER_BYTES
-            && theirs.notes.last().is_some_and(|note| note.end == theirs.bytes.len());
-        (is_note || self.trial.ends_in_warning)
-            && added.first().is_some_and(|first| first >> 4 > 0)
-            && added.iter().all(is_decimal)
+        !added.is_empty()
+            && self.continues(table)
+            && added.chunk_by(|(one, _), (next, _)| one.line == next.line).all(is_number)
     }
 
     fn beats(&self, table: &Tried<'_>) -> bool {

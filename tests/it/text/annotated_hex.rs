@@ -224,7 +224,9 @@ fn a_port_does_not_complete_a_cut_name() {
     for separator in [",", "\t", " "] {
         assert_eq!(repaired(&format!("{cut}{separator}9092")), (1, String::new()));
     }
-    assert_eq!(repaired(&format!("{cut}\t5432")), (1, String::new()));
+    for n_rows in [1, 2] {
+        assert_eq!(repaired(&format!("{cut}\t5432\n").repeat(n_rows)), (1, String::new()));
+    }
     assert_eq!(repaired(&format!("{cut} 7273")), (0, format!("{cut}7273\n")));
 }
 
