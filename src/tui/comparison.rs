@@ -12,7 +12,7 @@ use super::{
     },
     tables::OpenTable,
 };
-use crate::message::compare::{Difference, differences, key_fields};
+use crate::message::compare::{differences, differences_in_parts, key_fields};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::wire::Span;
 
@@ -42,7 +42,6 @@ pub(super) struct Comparison {
     /// The side of the exchanges that is compared.
     side: Side,
     requested: Option<MessageId>,
-    differences: Vec<Difference>,
     /// The row that the trees were last moved to.
     linked_row: Option<usize>,
 }
@@ -86,7 +85,7 @@ impl Comparison {
     /// Compares exchanges on the side that was shown when the first of them was chosen.
     pub(super) fn new(operands: [Operand; 2]) -> Comparison {
         let (_, side) = operands.iter().find_map(|operand| operand.captured).unwrap_or_default();
-        Comparison { operands, side, requested: None, differences: Vec::new(), linked_row: None }
+        Comparison { operands, side, requested: None, linked_row: None }
     }
 
     /// The comparison of the other sides, if both messages are from exchanges.
@@ -136,16 +135,17 @@ impl Comparison {
             (Content::NotCaptured, _) => return Some(self.nothing_to_compare(first)),
             (_, Content::NotCaptured) => return Some(self.nothing_to_compare(second)),
             (Content::Decoded(first), Content::Decoded(second)) => {
-                [first, second].map(|message| panes.prepare(DecodedMessage::clone(message)))
+                with_first_differences_open([first, second]).map(|message| panes.prepare(message))
             }
         };
-        self.differences = differences(&first.tree, &second.tree);
-        let pairs = self.differences.iter().map(|it| (it.from, it.to));
+        let differences = differences(&first.tree, &second.tree);
+        let pairs = differences.iter().map(|it| (it.from, it.to));
         first.highlights = highlights(&first.tree, &second.tree, pairs.clone());
         second.highlights = highlights(&second.tree, &first.tree, pairs.map(|(a, b)| (b, a)));
-        let table = differences_table(labels, [&first.tree, &second.tree], &self.differences);
+        let table = differences_table(labels, [&first.tree, &second.tree], &differences);
         [first.label, second.label] = labels.map(|label| Some(label.to_owned()));
-        self.differences.truncate(MAX_DIFFERENCES);
+        let listed = differences.iter().take(MAX_DIFFERENCES).map(|it| (it.from, it.to));
+        (first.highlights.linked, second.highlights.linked) = listed.unzip();
         self.linked_row = None;
         panes.open_pair(first, second);
         Some(table)
@@ -171,44 +171,46 @@ impl Comparison {
     /// Moves both trees to the difference in `row`.
     fn follow_row(&mut self, row: Option<usize>, panes: &mut MessagePanes) {
         self.linked_row = row;
-        let side = panes.choice.side;
-        let [active, other] = panes.pair_mut();
-        self.select_linked_node(active, side);
-        self.select_linked_node(other, side.other());
+        panes.pair_mut().into_iter().for_each(|message| self.select_linked_node(message));
     }
 
     /// Moves the table and the other tree to the difference at the cursor of the active tree.
     fn follow_cursor(&mut self, table: &mut OpenTable, panes: &mut MessagePanes) {
-        let side = panes.choice.side;
-        let Some(cursor) = panes.message().map(OpenMessage::selected) else {
+        let Some(message) = panes.message() else {
             return;
         };
-        let is_at_cursor = |difference: &Difference| node_on(side, difference) == Some(cursor);
-        if let Some(idx) = self.differences.iter().position(is_at_cursor) {
+        let cursor = Some(message.selected());
+        if let Some(idx) = message.highlights.linked.iter().position(|&node| node == cursor) {
             table.select_index(idx);
         }
         if table.selected_index() != self.linked_row {
             self.linked_row = table.selected_index();
             let [_, other] = panes.pair_mut();
-            self.select_linked_node(other, side.other());
+            self.select_linked_node(other);
         }
     }
 
-    fn select_linked_node(&self, message: Option<&mut OpenMessage>, side: Side) {
-        let difference = self.linked_row.and_then(|row| self.differences.get(row));
-        let node = difference.and_then(|difference| node_on(side, difference));
-        if let Some((message, node)) = message.zip(node) {
+    fn select_linked_node(&self, message: Option<&mut OpenMessage>) {
+        if let Some((message, row)) = message.zip(self.linked_row)
+            && let Some(&Some(node)) = message.highlights.linked.get(row)
+        {
             message.select_centred(node);
         }
     }
 }
 
-/// The node of `difference` in one pane. The first message takes the place of the request.
-fn node_on(side: Side, difference: &Difference) -> Option<NodeId> {
-    match side {
-        Side::Request => difference.from,
-        Side::Response => difference.to,
+/// Copies of two messages in which the first batches that differ are open. A later one that differs
+/// is one difference.
+fn with_first_differences_open([first, second]: [&DecodedMessage; 2]) -> [DecodedMessage; 2] {
+    let mut copies = [first.clone(), second.clone()];
+    let [from, to] = [first, second].map(|message| message.tree.shown());
+    if (from.is_outline() || to.is_outline())
+        && let Some(part) = differences_in_parts(from, to).next()
+    {
+        let [first, second] = &mut copies;
+        (first.tree, second.tree) = (part.from.into_owned(), part.to.into_owned());
     }
+    copies
 }
 
 /// Marks the first node of each pair in `tree`. Of a field that has the same size in `other`, only

@@ -54,6 +54,9 @@ impl EvidenceLink {
             self.piece().map(|piece| &piece.evidence.pointer)
         };
         if let Some(Pointer::Field(field)) = pointer {
+            if let Some(batch) = field.batch(&message.tree) {
+                message.open_batch(batch);
+            }
             match field.find(&message.tree) {
                 Some(node) => message.select_centred(node),
                 None => message.select_worst(),

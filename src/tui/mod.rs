@@ -58,6 +58,7 @@ pub use list::Bookmarks;
 pub use pastes::{PastedHit, PastedSearch};
 pub(crate) use runtime::run_with;
 pub use runtime::{Colours, Ended, Setup, perform, run};
+pub(crate) use source::messages_within;
 pub use source::{
     DecodedMessage, EmptySource, Exchanges, Hit, Link, MatchCount, Pattern, Query, QueryResult,
     Row, SeekOrigin, SessionSource, Side, Status, Step, Target, TextLine, View, ViewText,

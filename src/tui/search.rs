@@ -115,7 +115,11 @@ impl Search {
             && let Some(message) = panes.message_mut()
         {
             self.is_field_pending = false;
-            message.select_field_match(pattern, hit.nth.0.saturating_sub(1));
+            if message.tree.is_outline() {
+                message.select_field_at(pattern, hit.span);
+            } else {
+                message.select_field_match(pattern, hit.nth.0.saturating_sub(1));
+            }
         }
     }
 
@@ -278,8 +282,7 @@ impl Search {
     pub(super) fn summary(&self, panes: &MessagePanes, total: usize) -> Option<String> {
         let (hit, message) = (self.pattern.as_ref().and(self.hit.as_ref())?, panes.message()?);
         let is_at_hit = panes.loaded() == Some((hit.idx, hit.side))
-            && message.byte == hit.span.at
-            && message.buffer() == hit.span.buffer;
+            && message.cursor_address() == Span { len: 0, ..hit.span };
         let here = match hit.nth {
             _ if !is_at_hit => return None,
             (nth, all @ MAX_MATCHES..) => format!("{nth} of at least {all} here"),

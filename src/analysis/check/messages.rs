@@ -12,6 +12,7 @@ use super::{
     tolerated::{self, Tolerated},
 };
 use crate::analysis::history::ExchangeFilter;
+use crate::message::tree::TreeBudget;
 use crate::parallel::map_in_order;
 use crate::protocol::event::{Code, Value};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
@@ -115,7 +116,8 @@ pub(super) fn check(
 /// Names the batch that has `field`, as in `orders-0 at offset 10`. The batch of a request has no
 /// offset yet.
 fn batch_of(session: &Session, exchange: &Exchange, field: &FieldRef) -> Option<String> {
-    let tree = session.decode_message(Catalogue::current(), exchange, field.side())?.tree;
+    let tree = session.outline(exchange, field.side())?;
+    let tree = tree.opening(field.batch(&tree).as_slice());
     let cited = field.find(&tree)?;
     let enclosing = |names: &[&str]| {
         let mut ancestors = tree.ancestors(cited);
@@ -226,7 +228,8 @@ impl<'s> Diagnoser<'s> {
             );
         }
         self.n_left -= 1;
-        let opened = self.session.open_message(Catalogue::current(), exchange, direction);
+        let opened =
+            self.session.open_within(Catalogue::current(), exchange, direction, TreeBudget::USUAL);
         let problems = opened.iter().flat_map(|opened| opened.tree.problems());
         let faults = problems.filter(|entry| entry.problem.code == Code::Diagnosis);
         String::from_iter(faults.map(|entry| format!("fault: {}; ", entry.problem.message)))

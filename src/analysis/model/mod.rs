@@ -12,6 +12,7 @@ mod hex;
 mod json;
 mod json_item;
 mod node_text;
+mod range;
 mod record;
 mod time;
 
@@ -26,14 +27,18 @@ pub use exchange::{
 };
 pub(crate) use exchange::{push_error, trouble_words};
 pub use hex::hex;
+pub(crate) use json::{
+    DEFERRED_BATCH, Entry, FieldJson, body_value, data_children, embedded_values,
+};
 pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_position};
-pub(crate) use json::{FieldJson, body_value, data_children, embedded_values};
 pub(crate) use json_item::ItemLine;
 pub(crate) use node_text::{
     MAX_WHOLE_STRING_BYTES, fault_note, full_meaning, is_quoted, length_note_of, named_value,
     scalar_text, value_label,
 };
-pub use node_text::{NodeText, Truncation, Wording, node_text, range};
+pub use node_text::{NodeText, Truncation, Wording, node_text};
+pub use range::range;
+pub(crate) use range::range_in;
 pub(crate) use record::{RecordField, RecordRow, RecordType, RecordValue};
 pub use time::date;
 pub(crate) use time::timestamp;

@@ -6,12 +6,12 @@ use super::{
     escape::{escape, escape_str},
     field_context::context_note,
     hex::{hex, push_hex},
+    range::range_in,
 };
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Prefix, Role, Shape, Value, counted};
 use crate::protocol::explain::{self, ClusterLookup, DescribedValue};
 use crate::protocol::payload::{guess, is_plain_text};
-use crate::protocol::wire::{BufferId, Span};
 
 /// How long values and field descriptions ("meanings") are truncated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -83,7 +83,7 @@ pub fn node_text(
         name,
         ty: ty(node),
         value: value_text(tree, id, wording, truncation),
-        range: range(span),
+        range: range_in(tree, span),
         meaning: match truncation {
             // A remark on why a key or value was not decoded ends with the position of the error,
             // which truncation would lose.
@@ -195,14 +195,6 @@ pub(crate) fn full_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<
             None => meaning(node, tree.value(id), wording),
         },
     })
-}
-
-/// Formats a span as offset and length, prefixed with the buffer number if it is decompressed data.
-pub fn range(span: Span) -> String {
-    match span.buffer {
-        BufferId::FRAME => format!("[0x{:04x}, {}B]", span.at, span.len),
-        BufferId(buffer) => format!("[{buffer}:0x{:04x}, {}B]", span.at, span.len),
-    }
 }
 
 fn ty(node: &Node) -> Cow<'static, str> {

@@ -129,11 +129,28 @@ impl BodyPath {
             {
                 continue;
             }
-            if let Some(body) = bodies.body(direction) {
-                walk(body, &self.steps, &mut found);
+            let fields = bodies.fields;
+            match bodies.body(direction) {
+                Some(Body::Whole(body)) => walk(body, &self.steps, &mut found),
+                Some(Body::Large) => {
+                    let tree = decode(fields, direction, &self.projection());
+                    let body = tree.and_then(|tree| serde_json::to_value(body_value(&tree)).ok());
+                    walk(&body.unwrap_or_default(), &self.steps, &mut found);
+                }
+                None => {}
             }
         }
         found
+    }
+
+    fn projection(&self) -> Projection {
+        let names = self.steps.iter().filter_map(|step| match step {
+            Step::Member(name) => Some(name.clone()),
+            Step::Element(_) => None,
+        });
+        let mut projection = Projection::default();
+        projection.keep(&Vec::from_iter(names)).keep_whole();
+        projection
     }
 
     /// The values as one JSON value: null if there are none, an array if there can be several.
@@ -202,8 +219,14 @@ fn walk(json: &Json, steps: &[Step], found: &mut Vec<Json>) {
 /// The bodies of an exchange, each decoded at most once for all paths.
 pub(crate) struct Bodies<'s> {
     pub(crate) fields: ExchangeFields<'s>,
-    request: Option<Option<Json>>,
-    response: Option<Option<Json>>,
+    request: Option<Option<Body>>,
+    response: Option<Option<Body>>,
+}
+
+enum Body {
+    Whole(Json),
+    /// It has so many records that each path decodes only its own fields.
+    Large,
 }
 
 impl<'s> Bodies<'s> {
@@ -211,7 +234,7 @@ impl<'s> Bodies<'s> {
         Bodies { fields, request: None, response: None }
     }
 
-    fn body(&mut self, direction: Direction) -> Option<&Json> {
+    fn body(&mut self, direction: Direction) -> Option<&Body> {
         let slot = match direction {
             Direction::Request => &mut self.request,
             Direction::Response => &mut self.response,
@@ -219,7 +242,10 @@ impl<'s> Bodies<'s> {
         let fields = self.fields;
         slot.get_or_insert_with(|| {
             let tree = decode(fields, direction, Projection::whole())?;
-            serde_json::to_value(body_value(&tree)).ok()
+            if tree.is_outline() {
+                return Some(Body::Large);
+            }
+            serde_json::to_value(body_value(&tree)).ok().map(Body::Whole)
         })
         .as_ref()
     }

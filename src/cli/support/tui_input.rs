@@ -19,6 +19,7 @@ use super::{
 use crate::analysis::model::escape_user_input;
 use crate::cli::args::{Args, ColorWhen, ExchangeOptions, InputArgs, TopicArg};
 use crate::message::annotate::Annotated;
+use crate::message::tree::TreeBudget;
 use crate::platform;
 use crate::protocol::schema::Catalogue;
 use crate::source::log_segment::{
@@ -27,7 +28,7 @@ use crate::source::log_segment::{
 };
 use crate::source::session::Session;
 use crate::tui::{
-    Bookmarks, DecodedMessage, Launch, ListedContent, ListedInput, Opened, Opener, messages_in,
+    Bookmarks, DecodedMessage, Launch, ListedContent, ListedInput, Opened, Opener, messages_within,
 };
 
 /// The options that say how inputs are read.
@@ -149,7 +150,7 @@ pub(in crate::cli) fn index_file(path: &Path, file: &IndexFile) -> Opened {
 pub(in crate::cli) fn paste(path: &Path) -> anyhow::Result<Opened> {
     let name = paste_input::name(path);
     let content = paste_input::content(path)?;
-    Ok(match messages_in(Catalogue::current(), &content) {
+    Ok(match messages_within(Catalogue::current(), &content, TreeBudget::USUAL) {
         Some(messages) => Opened::Messages { name, messages },
         None => Opened::Text { name, content },
     })

@@ -8,7 +8,7 @@ mod repair;
 
 use std::cell::Cell;
 
-use crate::message::tree::{Builder, Tree};
+use crate::message::tree::{Builder, Tree, TreeBudget};
 use crate::protocol::decode::{
     DecodeAs, Decoded, Doubt, Edit, Fix, Framing, Premises, Repair, StructurePrefix, Subject,
     as_guesses, diagnose_given, diagnose_records, group_type_of, request, request_as, response,
@@ -45,33 +45,35 @@ pub fn annotate(
     interpretation: &Interpretation,
 ) -> Option<Annotated> {
     let builder = Builder::new(Vec::new());
-    annotate_with(catalogue, builder, Framing::Sized, bytes, interpretation)
+    annotate_with(catalogue, builder, TreeBudget::WHOLE, Framing::Sized, bytes, interpretation)
 }
 
 /// Like [`annotate`], with the caller's framing and a builder that may know cluster metadata.
 pub(crate) fn annotate_with(
     catalogue: &'static Catalogue,
     builder: Builder,
+    budget: TreeBudget<'_>,
     framing: Framing<'_>,
     bytes: &[u8],
     interpretation: &Interpretation,
 ) -> Option<Annotated> {
     let (mut tree, decoded, subject) = match interpretation {
         Interpretation::Captured => {
-            let (tree, decoded) = builder
-                .decode(bytes.to_vec(), |bytes, sink| request(catalogue, framing, bytes, sink));
+            let (tree, decoded) = builder.decode_within(budget, bytes.to_vec(), |bytes, sink| {
+                request(catalogue, framing, bytes, sink)
+            });
             let subject = Subject::Message(DecodeAs::Requests, Framing::Sized);
             (tree, Some(decoded), Some(subject))
         }
         &Interpretation::Message { direction: Direction::Request, api, version } => {
-            let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
+            let (tree, decoded) = builder.decode_within(budget, bytes.to_vec(), |bytes, sink| {
                 request_as(catalogue, framing, bytes, api, version, sink)
             });
             // The diagnosis would use the header's API and version, which are overridden here.
             (tree, Some(decoded), None)
         }
         &Interpretation::Message { direction: Direction::Response, api, version } => {
-            let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
+            let (tree, decoded) = builder.decode_within(budget, bytes.to_vec(), |bytes, sink| {
                 response(catalogue, framing, bytes, api, version, sink)
             });
             let subject = Subject::Message(DecodeAs::Responses { api, version }, Framing::Sized);
@@ -79,10 +81,11 @@ pub(crate) fn annotate_with(
         }
         Interpretation::Structure { name, version, at } => {
             let plan = catalogue.plan(name, *version)?;
-            let (tree, ()) = builder.decode(bytes.to_vec(), |bytes, sink| match at {
-                0 => structure(plan, StructurePrefix::None, bytes, sink),
-                &at => structure_from(plan, at, bytes, sink),
-            });
+            let (tree, ()) =
+                builder.decode_within(budget, bytes.to_vec(), |bytes, sink| match at {
+                    0 => structure(plan, StructurePrefix::None, bytes, sink),
+                    &at => structure_from(plan, at, bytes, sink),
+                });
             // The diagnosis requires the structure to start at the first byte.
             let subject = Some(Subject::Structure(plan)).filter(|_| *at == 0);
             (tree, None, subject)
@@ -96,14 +99,14 @@ pub(crate) fn annotate_with(
     Some(Annotated { tree, decoded })
 }
 
-/// Decodes one request or response without diagnosing it.
+/// Decodes one request or response, or its outline, without diagnosing it.
 pub(crate) fn decode_message(
     catalogue: &'static Catalogue,
     claim: DecodeAs,
     framing: Framing<'_>,
     bytes: &[u8],
 ) -> (Tree, Decoded) {
-    decode_message_given(catalogue, claim, framing, Context::default(), bytes)
+    decode_message_given(catalogue, claim, framing, Context::default(), TreeBudget::USUAL, bytes)
 }
 
 /// Like [`decode_message`], with what the request says about the content of a response.
@@ -112,9 +115,10 @@ pub(crate) fn decode_message_given(
     claim: DecodeAs,
     framing: Framing<'_>,
     context: Context,
+    budget: TreeBudget<'_>,
     bytes: &[u8],
 ) -> (Tree, Decoded) {
-    Builder::build(bytes.to_vec(), |bytes, sink| match claim {
+    Builder::new(Vec::new()).decode_within(budget, bytes.to_vec(), |bytes, sink| match claim {
         DecodeAs::Requests => request(catalogue, framing, bytes, sink),
         DecodeAs::Responses { api, version } => {
             response_given(catalogue, framing, bytes, (api, version), context, sink)
@@ -151,13 +155,18 @@ pub(crate) fn prefix_premises<'a>(
 }
 
 /// Decodes and diagnoses standalone records, with the key and value formats of `topic`.
-pub(crate) fn records_tree(topic: Option<&str>, bytes: Vec<u8>, is_text_doubtful: bool) -> Tree {
-    let (mut tree, repairs) = examine_records(topic, bytes);
+pub(crate) fn records_tree(
+    topic: Option<&str>,
+    budget: TreeBudget<'static>,
+    bytes: Vec<u8>,
+    is_text_doubtful: bool,
+) -> Tree {
+    let (mut tree, repairs) = examine_records(topic, budget, bytes);
     let repairs = as_guesses(repairs, is_text_doubtful.then_some(Doubt::DoubtfulText));
     if !tree.problems().is_empty() {
         guess::apply(&mut tree, repairs, || {
             Box::new(|_, bytes| {
-                let (tree, repairs) = examine_records(topic, bytes.to_vec());
+                let (tree, repairs) = examine_records(topic, budget, bytes.to_vec());
                 (vec![tree], repairs)
             })
         });
@@ -165,8 +174,13 @@ pub(crate) fn records_tree(topic: Option<&str>, bytes: Vec<u8>, is_text_doubtful
     tree
 }
 
-fn examine_records(topic: Option<&str>, bytes: Vec<u8>) -> (Tree, Vec<Repair>) {
-    let (tree, ()) = Builder::build(bytes, |bytes, sink| topic_log(topic, bytes, sink));
+fn examine_records(
+    topic: Option<&str>,
+    budget: TreeBudget<'_>,
+    bytes: Vec<u8>,
+) -> (Tree, Vec<Repair>) {
+    let (tree, ()) = Builder::new(Vec::new())
+        .decode_within(budget, bytes, |bytes, sink| topic_log(topic, bytes, sink));
     // A corrupt size can look like mere truncation, which is not an error.
     let frame = tree.buffers().first();
     let suspect = frame.filter(|_| !tree.problems().is_empty());
@@ -234,13 +248,13 @@ pub(crate) fn apply_diagnosis(
     repairs: Vec<Repair>,
     tree: &mut Tree,
 ) {
-    let context = group_context(tree);
+    let (context, budget) = (group_context(tree), tree.budget());
     guess::apply(tree, repairs, || {
         // A fix may add a size prefix, which later steps must expect.
         let subject = Cell::new(subject);
         Box::new(move |fix, bytes| {
             let (trees, now) =
-                decode_repaired(catalogue, subject.get(), premises, context, fix, bytes);
+                decode_repaired(catalogue, subject.get(), premises, context, budget, fix, bytes);
             subject.set(now);
             let is_final =
                 fix.is_several || fix.is_partial || !trees.iter().any(Tree::needs_diagnosis);
@@ -268,6 +282,7 @@ fn decode_repaired(
     mut subject: Subject,
     premises: Premises<'_>,
     context: Context,
+    budget: TreeBudget<'_>,
     fix: &Fix,
     bytes: &[u8],
 ) -> (Vec<Tree>, Subject) {
@@ -277,8 +292,9 @@ fn decode_repaired(
             Builder::build(bytes.to_vec(), |bytes, sink| structure_from(plan, at, bytes, sink)).0
         }
         Subject::Message(claim, framing) => {
-            let decode =
-                |framing, bytes| decode_message_given(catalogue, claim, framing, context, bytes).0;
+            let decode = |framing, bytes| {
+                decode_message_given(catalogue, claim, framing, context, budget, bytes).0
+            };
             if fix.is_several {
                 let frames = split_messages(catalogue, claim, bytes).into_iter();
                 let frames = frames.filter_map(|frame| bytes.get(frame.range));

@@ -15,9 +15,11 @@ const MAX_SLIP: u64 = 2;
 /// Whether `edits` of the `sent` bytes, which give the message `result`, remove or overwrite only
 /// what is no value, is reported, or reappears.
 pub(super) fn keeps_values(edits: &[Edit], sent: &[u8], result: &Tree) -> bool {
+    let map = EditMap::new(edits);
+    let result = &*result.opening_edited(&map);
     let is_leaf = |&id: &NodeId| result.value(id).is_some() && result.span(id).len > 0;
     let leaves = Vec::from_iter(result.nodes_in(BufferId::FRAME).filter(is_leaf));
-    EditMap::new(edits).placed().iter().all(|placed| {
+    map.placed().iter().all(|placed| {
         let edit = placed.edit;
         let (old, new) = (sent.get(edit.range.clone()).unwrap_or_default(), &*edit.replacement);
         let (earlier, later) = leaves

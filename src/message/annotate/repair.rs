@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use super::preservation::keeps_values;
-use crate::message::tree::{NoRepair, NodeId, Recovery, RepairStep, Repaired, Tree};
+use crate::message::tree::{Batch, NoRepair, NodeId, Recovery, RepairStep, Repaired, Tree};
 use crate::protocol::decode::{
     Confidence, DiagnosisNote, Doubt, Edit, EditEffect, EditMap, Fix, Repair, diagnosis_note,
 };
@@ -112,7 +112,7 @@ impl Steps {
         };
         let fix = match self.remaining.first() {
             Some(best) => best.fix.clone()?,
-            None => Fix::of(Vec::from_iter(tree.nodes().filter_map(|id| checksum_edit(tree, id)))),
+            None => Fix::of(checksum_edits(tree)),
         };
         Edit::apply(&fix.edits, &self.bytes).map(|result| (fix, result))
     }
@@ -218,6 +218,17 @@ impl Step {
         });
         Ok(RepairStep { reason: self.reason(), changes: changes.collect() })
     }
+}
+
+fn checksum_edits(tree: &Tree) -> Vec<Edit> {
+    let mut edits = Vec::new();
+    for id in tree.nodes() {
+        edits.extend(checksum_edit(tree, id));
+        if tree.deferred(id).is_some_and(Batch::has_problems) {
+            edits.extend(tree.batch_header_tree(id).iter().flat_map(|it| checksum_edits(&it.tree)));
+        }
+    }
+    edits
 }
 
 /// The edit for node `id`, if it is a wrong checksum outside compressed data.

@@ -120,7 +120,11 @@ impl Comparison<'_> {
     }
 
     fn nodes(&mut self, from: NodeId, to: NodeId) {
+        let is_deferred = self.from.deferred(from).or(self.to.deferred(to)).is_some();
         let differ = match (self.from.value(from), self.to.value(to)) {
+            (None, None) if is_deferred => {
+                self.from.bytes(self.from.span(from)) != self.to.bytes(self.to.span(to))
+            }
             (Some(was), Some(is)) => {
                 !are_equal(was, is) && carries_data(self.to, to)
                     || is_wrong_checksum(self.from, from) != is_wrong_checksum(self.to, to)

@@ -6,10 +6,12 @@ mod bytes;
 mod compat;
 mod keys;
 mod messages;
+mod parts;
 mod versions;
 
 pub use bytes::{FieldLocation, LocationPair, location_pairs};
 pub use compat::*;
 pub(crate) use keys::key_fields;
 pub use messages::{Difference, differences};
+pub(crate) use parts::differences_in_parts;
 pub use versions::{Change, Encoding, FieldSignature, changes};

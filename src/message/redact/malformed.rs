@@ -43,6 +43,11 @@ pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Ve
     untrusted
 }
 
+/// The batches of an outline that must be open, because their errors can make later ones untrusted.
+pub(super) fn misaligned_batches(tree: &Tree) -> Vec<NodeId> {
+    tree.decoding_problems().filter(|found| may_misalign(found)).map(|found| found.node).collect()
+}
+
 /// Whether a message or batch is complete and valid, which confirms where it starts and ends.
 pub(crate) fn is_intact(tree: &Tree) -> bool {
     let mut problems = tree.problems().iter().map(|found| &found.problem);

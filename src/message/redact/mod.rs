@@ -17,10 +17,12 @@ pub(crate) use policy::is_public_text;
 pub(crate) use report::RedactionReport;
 pub(crate) use serialize::Serialized;
 
-use std::io;
+use std::{io, sync::Arc};
 
 use crate::message::tree::Tree;
-use crate::protocol::decode::Decoded;
+use crate::protocol::{decode::Decoded, wire::BufferId};
+use policy::Action;
+use rebuild::{Rebuilt, rebuild, redacted_buffers};
 
 /// The byte that replaces removed data.
 pub(crate) const FILLER: u8 = b'*';
@@ -35,36 +37,65 @@ pub(crate) enum Identification {
     AfterDamage,
 }
 
-/// A copy of `tree` without record contents, secrets and undecoded bytes.
+/// A copy of `tree` without record contents, secrets and undecoded bytes. The copy of an outline is an
+/// outline, whose batches are redacted when they are decoded.
 pub(crate) fn redact(
     tree: &Tree,
     identification: Identification,
     report: &mut RedactionReport,
 ) -> Tree {
-    let actions = actions(tree, identification, report);
-    let mut redacted = rebuild::rebuild(tree, &actions);
-    // Filler can match a schema, and would show as made-up fields.
-    redacted.keep_payloads_opaque();
+    let tree = tree.opening(&malformed::misaligned_batches(tree));
+    let outer = actions(&tree, identification, report);
+    let mut buffers = redacted_buffers(&tree, &outer, BufferId::FRAME).into_iter();
+    let mut frame = buffers.next().unwrap_or_default();
+    let nodes = tree.deferred_batches().map(|batch| batch.node);
+    for id in nodes.filter(|id| outer.get(id.idx()) == Some(&Action::Keep)) {
+        let span = tree.span(id);
+        if let (Some(batch), Some(target)) =
+            (tree.batch_alone(id), frame.get_mut(span.at..span.end()))
+        {
+            let inner = actions(&batch, Identification::Certain, report);
+            let buffers = redacted_buffers(&batch, &inner, BufferId::FRAME);
+            buffers.first().inspect(|bytes| target.copy_from_slice(bytes));
+        }
+    }
+    let Rebuilt { tree: mut redacted, batches } =
+        rebuild(&tree, &outer, frame.into(), buffers.collect());
+    if !batches.is_empty() {
+        redacted.derive_batches_from(
+            tree.into_owned(),
+            |id| batches.get(&id).copied(),
+            redact_batch,
+        );
+    }
     redacted
 }
 
-/// The wire bytes of what [`redact`] returns, without building that tree.
+/// Redacts the tree of one batch, whose message has been redacted to `frame`.
+fn redact_batch(batch: &Tree, frame: &Arc<Vec<u8>>) -> Tree {
+    let actions = actions(batch, Identification::Certain, &mut RedactionReport::default());
+    rebuild(batch, &actions, Arc::clone(frame), redacted_buffers(batch, &actions, BufferId(1))).tree
+}
+
+/// The wire bytes of what [`redact`] returns, without building that tree. The batches of an outline
+/// are redacted one at a time.
 pub(crate) fn redact_to_wire(
     tree: &Tree,
     identification: Identification,
     report: &mut RedactionReport,
 ) -> io::Result<Serialized> {
+    let tree = &*tree.opening(&malformed::misaligned_batches(tree));
     let actions = actions(tree, identification, report);
-    let mut buffers = rebuild::approved_bytes(tree, &actions);
-    rebuild::update_checksums(tree, &actions, &mut buffers);
-    serialize::serialize(tree, &actions, &buffers)
+    let buffers = redacted_buffers(tree, &actions, BufferId::FRAME);
+    let mut batch_to_wire = |batch: &Tree| redact_to_wire(batch, Identification::Certain, report);
+    serialize::serialize(tree, &actions, &buffers, &mut batch_to_wire)
 }
 
 fn actions(
     tree: &Tree,
     identification: Identification,
     report: &mut RedactionReport,
-) -> Vec<policy::Action> {
+) -> Vec<Action> {
     let untrusted = malformed::untrusted_nodes(tree, identification);
     let actions = policy::actions(tree, &untrusted);
     report.add(tree, &actions);

@@ -7,28 +7,34 @@ use crate::message::tree::{Builder, NodeId, Tree};
 use crate::protocol::event::{Code, Meaning, Node, Prefix, Problem, Role, Shape, Sink, Value};
 use crate::protocol::wire::{BufferId, Span};
 
-pub(super) fn rebuild(tree: &Tree, actions: &[Action]) -> Tree {
-    let mut buffers = approved_bytes(tree, actions);
-    let checksums = update_checksums(tree, actions, &mut buffers);
-    let buffers: Vec<Arc<Vec<u8>>> = buffers.into_iter().map(Arc::new).collect();
-    let frame = buffers.first().map(|frame| frame.to_vec()).unwrap_or_default();
-    let problems = problems(tree, actions);
-    let replay = Replay { tree, actions, buffers, checksums, problems };
-    let (redacted, ()) = Builder::with_cluster_of(tree).decode(frame, |_, sink| {
-        for (number, (bytes, original)) in
-            (0..=u16::MAX).zip(replay.buffers.iter().zip(tree.buffers()))
-        {
-            if let Some(source) = original.source {
-                sink.buffer(BufferId(number), source, bytes);
-            }
-        }
-        replay.node(NodeId::ROOT, sink);
-    });
-    redacted
+/// A redacted tree, and the node in it of each deferred batch that remains.
+pub(super) struct Rebuilt {
+    pub tree: Tree,
+    pub batches: HashMap<NodeId, NodeId>,
 }
 
-pub(super) fn approved_bytes(tree: &Tree, actions: &[Action]) -> Vec<Vec<u8>> {
-    let originals = tree.buffers().iter();
+/// Builds the redacted tree over `frame` and the decompressed `buffers`, which are redacted already.
+pub(super) fn rebuild(
+    tree: &Tree,
+    actions: &[Action],
+    frame: Arc<Vec<u8>>,
+    buffers: Vec<Vec<u8>>,
+) -> Rebuilt {
+    let buffers = Vec::from_iter([frame].into_iter().chain(buffers.into_iter().map(Arc::new)));
+    let mut sink = Builder::with_buffers_of(tree, &buffers);
+    let problems = problems(tree, actions);
+    let mut replay = Replay { tree, actions, buffers, problems, batches: HashMap::new() };
+    replay.node(NodeId::ROOT, &mut sink);
+    let mut redacted = sink.finish();
+    // Filler can match a schema, and would show as made-up fields.
+    redacted.keep_payloads_opaque();
+    Rebuilt { tree: redacted, batches: replay.batches }
+}
+
+/// The redacted bytes of the buffers from `first` on. Every CRC is replaced, because a short value could
+/// be guessed from it.
+pub(super) fn redacted_buffers(tree: &Tree, actions: &[Action], first: BufferId) -> Vec<Vec<u8>> {
+    let originals = tree.buffers().iter().skip(first.0.into());
     let mut buffers: Vec<_> = originals.map(|buffer| vec![FILLER; buffer.bytes.len()]).collect();
     for (id, &action) in tree.nodes().zip(actions) {
         let span = match action {
@@ -36,34 +42,28 @@ pub(super) fn approved_bytes(tree: &Tree, actions: &[Action]) -> Vec<Vec<u8>> {
             Action::Overwrite { prefix, .. } => Span { len: prefix, ..tree.span(id) },
             _ => continue,
         };
-        if let Some(target) = slice_mut(&mut buffers, span) {
+        if let Some(target) = slice_mut(&mut buffers, first, span) {
             target.copy_from_slice(tree.bytes(span));
         }
+    }
+    for (id, _) in tree.nodes().zip(actions).filter(|(_, action)| **action == Action::Keep) {
+        let bytes = checksummed(tree, id).and_then(|span| slice_mut(&mut buffers, first, span));
+        checksum(tree, id, bytes.unwrap_or_default());
     }
     buffers
 }
 
-fn slice_mut(buffers: &mut [Vec<u8>], span: Span) -> Option<&mut [u8]> {
-    buffers.get_mut(usize::from(span.buffer.0))?.get_mut(span.at..span.end())
+fn slice_mut(buffers: &mut [Vec<u8>], first: BufferId, span: Span) -> Option<&mut [u8]> {
+    buffers.get_mut(usize::from(span.buffer.0.checked_sub(first.0)?))?.get_mut(span.at..span.end())
 }
 
-/// Replaces every CRC, from which a short value could be guessed. Returns the new role and value.
-pub(super) fn update_checksums(
-    tree: &Tree,
-    actions: &[Action],
-    buffers: &mut [Vec<u8>],
-) -> HashMap<NodeId, (Role, u32)> {
-    let is_checksum = |node: &Node| matches!(node.role, Role::Checksum { .. });
-    let kept = tree
-        .nodes()
-        .zip(actions)
-        .filter(|&(id, action)| *action == Action::Keep && tree.node(id).is_some_and(is_checksum));
-    kept.filter_map(|(id, _)| {
-        let field = tree.span(id);
-        let to_batch_end = Span::new(field.buffer, field.at, tree.span(tree.parent(id)?).end());
-        Some((id, checksum(tree, id, slice_mut(buffers, to_batch_end)?)?))
-    })
-    .collect()
+/// If node `id` is a CRC, the bytes from it to the end of its batch.
+fn checksummed(tree: &Tree, id: NodeId) -> Option<Span> {
+    let Role::Checksum { .. } = tree.node(id)?.role else {
+        return None;
+    };
+    let field = tree.span(id);
+    Some(Span::new(field.buffer, field.at, tree.span(tree.parent(id)?).end()))
 }
 
 /// The problems by the innermost node that remains, without text that can quote removed bytes.
@@ -98,19 +98,19 @@ struct Replay<'a> {
     tree: &'a Tree,
     actions: &'a [Action],
     buffers: Vec<Arc<Vec<u8>>>,
-    checksums: HashMap<NodeId, (Role, u32)>,
     problems: HashMap<NodeId, Vec<Problem>>,
+    batches: HashMap<NodeId, NodeId>,
 }
 
 impl Replay<'_> {
-    fn node(&self, id: NodeId, sink: &mut Builder) {
+    fn node(&mut self, id: NodeId, sink: &mut Builder) {
         let (Some(node), Some(action)) = (self.tree.node(id), self.actions.get(id.idx())) else {
             return;
         };
         let span = self.tree.span(id);
         match (action, self.tree.value(id)) {
-            (Action::Keep, Some(value)) => match self.checksums.get(&id) {
-                Some(&(role, crc)) => sink.value(&Node { role, ..*node }, Value::Uint32(crc), span),
+            (Action::Keep, Some(value)) => match self.checksum(id) {
+                Some((role, crc)) => sink.value(&Node { role, ..*node }, Value::Uint32(crc), span),
                 None => sink.value(node, value, span),
             },
             (Action::Keep, None) => self.compound(id, node, sink),
@@ -119,9 +119,15 @@ impl Replay<'_> {
         }
     }
 
-    fn compound(&self, id: NodeId, node: &Node, sink: &mut Builder) {
+    /// The role and value of node `id` in the redacted bytes, if it is a CRC.
+    fn checksum(&self, id: NodeId) -> Option<(Role, u32)> {
+        checksum(self.tree, id, &mut self.bytes(checksummed(self.tree, id)?).to_vec())
+    }
+
+    fn compound(&mut self, id: NodeId, node: &Node, sink: &mut Builder) {
         let span = self.tree.span(id);
-        let is_discarded = |id: &NodeId| self.actions.get(id.idx()) == Some(&Action::Discard);
+        let actions = self.actions;
+        let is_discarded = |id: &NodeId| actions.get(id.idx()) == Some(&Action::Discard);
         let mut children = self.tree.children(id).peekable();
         let shape = match node.shape {
             // The version was read from a header that is discarded.
@@ -130,6 +136,7 @@ impl Replay<'_> {
             }
             shape => shape,
         };
+        self.batches.extend(self.tree.deferred(id).map(|_| (id, sink.next_id())));
         sink.enter(&Node { shape, ..*node }, span.buffer, span.at);
         while let Some(child) = children.next() {
             if is_discarded(&child) {

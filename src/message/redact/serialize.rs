@@ -18,12 +18,16 @@ pub(crate) struct Serialized {
     pub(crate) resized: Vec<(Range<usize>, usize)>,
 }
 
+/// Redacts a deferred batch, given as a message of its own.
+type RedactBatch<'a> = &'a mut dyn FnMut(&Tree) -> io::Result<Serialized>;
+
 pub(super) fn serialize(
     tree: &Tree,
     actions: &[Action],
     buffers: &[Vec<u8>],
+    redact_batch: RedactBatch<'_>,
 ) -> io::Result<Serialized> {
-    let mut serializer = Serializer { tree, actions, buffers, resized: Vec::new() };
+    let mut serializer = Serializer { tree, actions, buffers, redact_batch, resized: Vec::new() };
     let bytes = serializer.node(NodeId::ROOT)?.into_owned();
     let mut resized = serializer.resized;
     resized.sort_unstable_by_key(|(range, _)| range.start);
@@ -53,6 +57,7 @@ struct Serializer<'a> {
     tree: &'a Tree,
     actions: &'a [Action],
     buffers: &'a [Vec<u8>],
+    redact_batch: RedactBatch<'a>,
     resized: Vec<(Range<usize>, usize)>,
 }
 
@@ -60,10 +65,17 @@ impl<'a> Serializer<'a> {
     fn node(&mut self, id: NodeId) -> io::Result<Cow<'a, [u8]>> {
         let tree = self.tree;
         let span = tree.span(id);
-        if tree
-            .descendants(id)
-            .all(|inner| tree.span(inner).buffer == span.buffer || self.is(inner, Action::Skip))
+        if self.is(id, Action::Keep)
+            && let Some(batch) = tree.batch_alone(id)
         {
+            let Serialized { bytes, resized } = (self.redact_batch)(&batch)?;
+            let shifted =
+                |(it, len): (Range<usize>, _)| (span.at + it.start..span.at + it.end, len);
+            self.resized.extend(resized.into_iter().map(shifted));
+            return Ok(bytes.into());
+        }
+        let is_in_buffer = |id| tree.span(id).buffer == span.buffer && tree.deferred(id).is_none();
+        if tree.descendants(id).all(|inner| is_in_buffer(inner) || self.is(inner, Action::Skip)) {
             let buffer = self.buffers.get(usize::from(span.buffer.0));
             let bytes = buffer.and_then(|buffer| buffer.get(span.at..span.end()));
             return Ok(bytes.unwrap_or_default().into());

@@ -4,11 +4,13 @@ use std::sync::Arc;
 
 use uuid::Uuid;
 
-use super::{Buffer, Entry, NodeId, NodeProblem, Secrecy, Stored, Tree, secrets};
+use super::{Buffer, Entry, NodeId, NodeProblem, Secrecy, Stored, Tree, budget::weight, secrets};
 use crate::protocol::event::{
-    Code, Descend, FieldRef, Node, Problem, RejectedAt, Role, Severity, Shape, Sink, Value,
+    Code, Descend, FieldRef, Node, Problem, RecordSet, RejectedAt, Role, Section, Severity, Shape,
+    Sink, Value,
 };
 use crate::protocol::explain::{Cluster, ErrorCode, FactCollector, version_note};
+use crate::protocol::schema::secrets::secret_fields;
 use crate::protocol::wire::{BufferId, Span};
 
 /// Collects decoder events; [`Builder::finish`] returns the tree.
@@ -20,7 +22,37 @@ pub struct Builder {
     /// The innermost open message body.
     body: Body,
     listener: FactCollector,
+    depth: Depth,
+    n_decompressed: usize,
+    pub(super) skipped: Skipped,
 }
+
+/// How far a builder descends into records.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Depth {
+    All,
+    /// Batches are skipped once the tree is heavier than this.
+    BatchesUpTo(usize),
+    BatchHeaders,
+}
+
+/// The batches that a builder has skipped.
+#[derive(Debug, Default)]
+pub(super) struct Skipped {
+    /// The `records` fields whose batches can be skipped.
+    pub fields: Vec<(NodeId, RecordSet)>,
+    pub batches: Vec<SkippedBatch>,
+}
+
+#[derive(Debug)]
+pub(super) struct SkippedBatch {
+    pub node: NodeId,
+    pub field_idx: u32,
+    pub n_problems_before: usize,
+}
+
+/// Enough for the ancestors of a batch.
+const TYPICAL_DEPTH: usize = 8;
 
 /// The name and version of a message body.
 type Body = (&'static str, i16);
@@ -31,23 +63,28 @@ impl Builder {
         Builder {
             tree: Tree {
                 entries: Vec::new(),
-                buffers: vec![Buffer::new(Arc::new(bytes), None)],
+                buffers: vec![Buffer::new(Arc::new(bytes), None, 0)],
                 problems: Vec::new(),
                 causes: Default::default(),
                 secrets: Vec::new(),
                 gaps: Vec::new(),
                 secrecy: Secrecy::default(),
                 notes: Vec::new(),
-                own_cluster: Cluster::default(),
+                own_cluster: Arc::default(),
                 capture_cluster: None,
                 payloads: Default::default(),
                 repair: None,
                 choice: Default::default(),
                 diagnosis: Default::default(),
+                outline: Default::default(),
+                max_weight: usize::MAX,
             },
             open: Vec::new(),
             body: ("", 0),
             listener: FactCollector::default(),
+            depth: Depth::All,
+            n_decompressed: 0,
+            skipped: Skipped::default(),
         }
     }
 
@@ -56,8 +93,18 @@ impl Builder {
         Builder::new(Vec::new()).decode(bytes, decode)
     }
 
+    /// A builder for a copy of `tree` whose buffers have other `contents`.
+    pub(crate) fn with_buffers_of(tree: &Tree, contents: &[Arc<Vec<u8>>]) -> Builder {
+        let mut builder = Builder::with_cluster_of(tree);
+        let buffers = tree.buffers.iter().zip(contents);
+        builder.set_buffers(
+            buffers.map(|(it, bytes)| Buffer { bytes: Arc::clone(bytes), ..it.clone() }),
+        );
+        builder
+    }
+
     /// A builder for another message from the same capture as `tree`.
-    pub(crate) fn with_cluster_of(tree: &Tree) -> Builder {
+    fn with_cluster_of(tree: &Tree) -> Builder {
         tree.capture_cluster.clone().map_or_else(|| Builder::new(Vec::new()), Builder::with_cluster)
     }
 
@@ -76,9 +123,7 @@ impl Builder {
     ) -> (Tree, T) {
         let mut builder = self;
         let result = decode(&bytes, &mut builder);
-        if let Some(frame) = builder.tree.buffers.first_mut() {
-            frame.bytes = Arc::new(bytes);
-        }
+        builder.set_frame(bytes);
         (builder.finish(), result)
     }
 
@@ -88,8 +133,62 @@ impl Builder {
         self.tree
     }
 
+    /// A builder for about `n_nodes` of the message of `tree`.
+    pub(super) fn for_part_of(tree: &Tree, depth: Depth, n_nodes: usize) -> Builder {
+        let mut builder = Builder { depth, ..Builder::with_cluster_of(tree) };
+        builder.set_buffers(tree.buffers.first().cloned());
+        builder.tree.secrecy = tree.secrecy;
+        if depth == Depth::All {
+            builder.tree.entries.reserve(n_nodes + TYPICAL_DEPTH);
+        }
+        builder
+    }
+
+    pub(super) fn capture_cluster(&self) -> Option<Arc<Cluster>> {
+        self.tree.capture_cluster.clone()
+    }
+
+    pub(super) fn set_depth(&mut self, depth: Depth) {
+        self.depth = depth;
+    }
+
+    pub(super) fn set_frame(&mut self, bytes: Vec<u8>) {
+        if let Some(frame) = self.tree.buffers.first_mut() {
+            frame.bytes = Arc::new(bytes);
+        }
+    }
+
+    /// Takes over the buffers of another tree, before any event.
+    pub(super) fn set_buffers(&mut self, buffers: impl IntoIterator<Item = Buffer>) {
+        self.tree.buffers = buffers.into_iter().map(|it| Buffer { nodes: 0..0, ..it }).collect();
+    }
+
+    /// Like [`Builder::finish`], for a caller that finds the secrets itself.
+    pub(super) fn into_unmasked(self) -> Tree {
+        self.tree
+    }
+
+    /// Whether the content of the compound `id`, which starts at `at`, is left out.
+    fn skips(&mut self, id: NodeId, node: &Node, at: usize) -> bool {
+        let Depth::BatchesUpTo(max_weight) = self.depth else {
+            return self.depth == Depth::BatchHeaders && node.section == Section::Record;
+        };
+        let field = self.skipped.fields.last().map(|(field, _)| *field);
+        let is_skipped = matches!(node.role, Role::Batch | Role::Message)
+            && self.tree.parent(id) == field
+            && weight(self.tree.len(), at + self.n_decompressed) > max_weight;
+        if is_skipped {
+            self.skipped.batches.push(SkippedBatch {
+                node: id,
+                field_idx: self.skipped.fields.len().saturating_sub(1) as u32,
+                n_problems_before: self.tree.problems.len(),
+            });
+        }
+        is_skipped
+    }
+
     /// The id that the next node gets.
-    pub(super) fn next_id(&self) -> NodeId {
+    pub(crate) fn next_id(&self) -> NodeId {
         NodeId(self.tree.entries.len() as u32)
     }
 
@@ -135,7 +234,7 @@ impl Sink for Builder {
         if let Shape::Body { version } = node.shape {
             self.body = (node.name, version);
         }
-        Descend::Into
+        if self.skips(id, node, at) { Descend::Skip } else { Descend::Into }
     }
 
     fn value(&mut self, node: &Node, value: Value<'_>, span: Span) {
@@ -161,7 +260,7 @@ impl Sink for Builder {
             Role::NotCaptured => self.tree.gaps.push(span),
             role => {
                 if let Some(fact) = self.listener.value(role, value) {
-                    self.tree.own_cluster.learn(fact);
+                    Arc::make_mut(&mut self.tree.own_cluster).learn(fact);
                 }
             }
         }
@@ -195,6 +294,17 @@ impl Sink for Builder {
         self.problem(problem);
     }
 
+    #[allow(private_interfaces, reason = "as in the trait")]
+    fn record_set(&mut self, describe: &dyn Fn() -> RecordSet) {
+        // The rules for a message with credentials read all of its leaves.
+        if let (Depth::BatchesUpTo(..usize::MAX), Some(&(field, _))) =
+            (self.depth, self.open.last())
+            && secret_fields(self.body.0).is_none()
+        {
+            self.skipped.fields.push((field, describe()));
+        }
+    }
+
     fn topic_name(&self, id: Uuid) -> Option<&str> {
         self.tree.cluster().topic(id)
     }
@@ -202,7 +312,8 @@ impl Sink for Builder {
     fn buffer(&mut self, buffer: BufferId, source: Span, bytes: &Arc<Vec<u8>>) {
         // Buffers are numbered in order of arrival.
         debug_assert_eq!(usize::from(buffer.0), self.tree.buffers.len());
-        self.tree.buffers.push(Buffer::new(Arc::clone(bytes), Some(source)));
+        self.tree.buffers.push(Buffer::new(Arc::clone(bytes), Some(source), buffer.0.into()));
+        self.n_decompressed += bytes.len();
     }
 }
 

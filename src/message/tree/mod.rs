@@ -1,11 +1,14 @@
 //! The object tree of a decoded message, with lookups between nodes, bytes and field paths.
 //!
 //! Nodes are stored in an arena in wire order, so a parent precedes its children and a subtree is a
-//! contiguous range. The tree owns its bytes. [`Builder`] constructs it.
+//! contiguous range. The tree owns its bytes. [`Builder`] constructs it. Within this crate, the tree
+//! of a large message is an outline, whose batches are decoded when they are needed.
 
+mod budget;
 mod builder;
 mod causes;
 mod compat;
+mod outline;
 mod path;
 mod payloads;
 mod readings;
@@ -15,8 +18,10 @@ mod row_fault;
 mod secrets;
 mod undo;
 
+pub(crate) use budget::TreeBudget;
 pub use builder::Builder;
 pub use compat::*;
+pub(crate) use outline::{Batch, BatchTree, Renumbering};
 pub(crate) use readings::{MAX_READINGS, Reading, ReadingType, TypeGuess};
 pub(crate) use recovered::Recovery;
 pub(crate) use repair::{NoRepair, RepairStep, Repaired};
@@ -51,11 +56,13 @@ pub struct Buffer {
     pub source: Option<Span>,
     /// The smallest range of node indices that covers the nodes in this buffer.
     nodes: Range<u32>,
+    /// What outputs call it.
+    number: u32,
 }
 
 impl Buffer {
-    fn new(bytes: Arc<Vec<u8>>, source: Option<Span>) -> Buffer {
-        Buffer { bytes, source, nodes: 0..0 }
+    fn new(bytes: Arc<Vec<u8>>, source: Option<Span>, number: u32) -> Buffer {
+        Buffer { bytes, source, nodes: 0..0, number }
     }
 }
 
@@ -82,7 +89,7 @@ pub struct Tree {
     /// Remarks on how the bytes were obtained or identified, which are not problems.
     notes: Vec<String>,
     /// Cluster metadata learned from this message.
-    own_cluster: Cluster,
+    own_cluster: Arc<Cluster>,
     /// Cluster metadata learned from the whole capture.
     capture_cluster: Option<Arc<Cluster>>,
     payloads: payloads::Payloads,
@@ -90,6 +97,9 @@ pub struct Tree {
     repair: Option<Arc<Result<Repaired, NoRepair>>>,
     diagnosis: recovered::Diagnosis,
     choice: readings::Choice,
+    outline: outline::Outline,
+    /// The budget within which it was decoded.
+    max_weight: usize,
 }
 
 /// Whether outputs show or mask credentials.
@@ -210,7 +220,7 @@ impl Tree {
     }
 
     /// All descendants of a node, in wire order.
-    pub(crate) fn descendants(&self, id: NodeId) -> impl Iterator<Item = NodeId> + use<> {
+    pub(crate) fn descendants(&self, id: NodeId) -> impl ExactSizeIterator<Item = NodeId> + use<> {
         (id.0 + 1..self.subtree_end(id)).map(NodeId)
     }
 
@@ -324,12 +334,16 @@ impl Tree {
     }
 
     /// Whether any byte of `span` is secret, shown or not.
-    fn has_secret_in(&self, span: Span) -> bool {
+    pub(crate) fn has_secret_in(&self, span: Span) -> bool {
+        span.len > 0 && !self.secrets_in(span).is_empty()
+    }
+
+    /// The secrets that overlap `span`.
+    fn secrets_in(&self, span: Span) -> &[Span] {
         let secrets = &self.secrets;
-        let idx = secrets
-            .partition_point(|secret| (secret.buffer, secret.end()) <= (span.buffer, span.at));
-        let next = secrets.get(idx).filter(|secret| secret.buffer == span.buffer);
-        span.len > 0 && next.is_some_and(|secret| secret.at < span.end())
+        let first = secrets.partition_point(|it| (it.buffer, it.end()) <= (span.buffer, span.at));
+        let end = secrets.partition_point(|it| (it.buffer, it.at) < (span.buffer, span.end()));
+        secrets.get(first..end).unwrap_or_default()
     }
 
     /// The bytes of `span`, with an asterisk for each hidden one.

@@ -49,6 +49,9 @@ impl Tree {
 
     /// The path of the field that a problem refers to.
     pub fn problem_path(&self, found: &NodeProblem) -> String {
+        if let Some(path) = self.deferred_path(found) {
+            return path;
+        }
         let is_tag_wrapper = |id: NodeId| {
             self.node(id).is_some_and(|node| {
                 matches!(node.shape, Shape::TaggedFields { .. } | Shape::TaggedField { .. })

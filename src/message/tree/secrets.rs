@@ -6,7 +6,7 @@ use uuid::Uuid;
 
 use super::{NodeId, Stored, Tree};
 use crate::protocol::decode::Decoded;
-use crate::protocol::event::{Role, Section, Severity, Shape, Value};
+use crate::protocol::event::{Node, Role, Section, Severity, Shape, Value};
 use crate::protocol::schema::{
     config_secrets, connect_secrets,
     secrets::{
@@ -27,11 +27,91 @@ pub(crate) enum Awaited {
     NoSecret,
 }
 
+/// What is wrong anywhere in a message, which decides how much of Connect's records is masked.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Damage {
+    pub is_malformed: bool,
+    has_gaps: bool,
+    in_frame: ConfigTraces,
+}
+
+/// The signs of a Connect config in a buffer.
+#[derive(Clone, Copy, Debug, Default)]
+struct ConfigTraces {
+    first_secret: Option<usize>,
+    /// Whether undecoded bytes are part of one.
+    has_fragment: bool,
+}
+
+impl Damage {
+    /// Notes a leaf that is in no tree.
+    #[inline]
+    pub(super) fn note(&mut self, node: &Node, value: Value<'_>, span: Span) {
+        match (node.role, value) {
+            (Role::NotCaptured, _) => self.has_gaps = true,
+            (Role::Undecoded, Value::Bytes(bytes, _)) if span.buffer == BufferId::FRAME => {
+                self.in_frame.has_fragment |= connect_secrets::is_config_fragment(bytes);
+            }
+            _ => {}
+        }
+    }
+
+    /// Adds what the nodes of `tree` show.
+    pub(super) fn with(mut self, tree: &Tree) -> Damage {
+        self.is_malformed |= is_malformed(tree, NodeId::ROOT);
+        self.has_gaps |= tree.has_gaps();
+        if self.is_malformed || self.has_gaps {
+            let traces = ConfigTraces::of(tree, BufferId::FRAME);
+            let has_fragment = traces.has_fragment || self.in_frame.has_fragment;
+            self.in_frame = ConfigTraces { has_fragment, ..traces };
+        }
+        self
+    }
+}
+
+impl ConfigTraces {
+    fn of(tree: &Tree, buffer: BufferId) -> ConfigTraces {
+        let bytes = tree.buffers.get(usize::from(buffer.0)).map_or(&[][..], |it| &it.bytes);
+        let mut contents = undecoded_in(tree, buffer).filter_map(|id| tree.text_or_bytes(id));
+        ConfigTraces {
+            first_secret: connect_secrets::first_secret_value(bytes),
+            has_fragment: contents.any(connect_secrets::is_config_fragment),
+        }
+    }
+}
+
+/// Whether a leaf of a batch can lead [`find`] to a secret there, outside the metadata log and
+/// embedded structures.
+#[inline]
+pub(super) fn may_be_secret(node: &Node, value: Value<'_>) -> bool {
+    match (node.role, value) {
+        (Role::Secret | Role::Undecoded | Role::NotCaptured, _) => true,
+        (Role::Payload, Value::Bytes(bytes, _)) => {
+            connect_secrets::is_config_key(bytes) || is_secret_metadata_record(bytes)
+        }
+        _ => false,
+    }
+}
+
+/// If node `id` names the topic of the records after it, whether that is the metadata log.
+pub(super) fn names_metadata_log(tree: &Tree, id: NodeId) -> Option<bool> {
+    let node = tree.node(id)?;
+    let is_topic = matches!(node.role, Role::TopicName | Role::TopicId);
+    (is_topic && node.section != Section::Record).then(|| {
+        tree.text_or_bytes(id) == Some(METADATA_TOPIC)
+            || tree.value(id) == Some(Value::Uuid(METADATA_TOPIC_ID))
+    })
+}
+
 /// The secret bytes, sorted by buffer and offset. Length prefixes are not included.
 pub(super) fn find(tree: &Tree) -> Vec<Span> {
+    find_given(tree, Damage::default().with(tree), false)
+}
+
+/// Like [`find`], for a tree that has only a part of its message.
+pub(super) fn find_given(tree: &Tree, damage: Damage, mut in_metadata_log: bool) -> Vec<Span> {
     let mut leaves = Vec::new();
     let mut spans = Vec::new();
-    let mut in_metadata_log = false;
     for (id, entry) in tree.nodes().zip(&tree.entries) {
         let node = &entry.node;
         match (node.role, node.shape) {
@@ -39,9 +119,8 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
             (Role::Payload, _) if tree.text_or_bytes(id).is_some_and(is_secret_metadata_record) => {
                 leaves.push(id);
             }
-            (Role::TopicName | Role::TopicId, _) if node.section != Section::Record => {
-                in_metadata_log = tree.text_or_bytes(id) == Some(METADATA_TOPIC)
-                    || tree.value(id) == Some(Value::Uuid(METADATA_TOPIC_ID));
+            (Role::TopicName | Role::TopicId, _) => {
+                in_metadata_log = names_metadata_log(tree, id).unwrap_or(in_metadata_log);
             }
             (Role::Undecoded | Role::Payload, Shape::Leaf { .. }) if in_metadata_log => {
                 leaves.push(id)
@@ -65,8 +144,8 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
             leaves.push(id);
         }
     }
-    if tree.has_gaps() || is_malformed(tree, NodeId::ROOT) {
-        in_damaged_connect_records(tree, &mut spans);
+    if damage.has_gaps || damage.is_malformed {
+        in_damaged_connect_records(tree, damage, &mut spans);
     }
     if is_malformed(tree, NodeId::ROOT) || has_role(tree, &[Role::Undecoded]) {
         spans.extend(in_misidentified(tree));
@@ -76,7 +155,8 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
     spans.retain(|span| span.len > 0);
     // Compressed bytes reveal what they decompress to. Inner buffers have higher numbers.
     for (number, buffer) in tree.buffers.iter().enumerate().rev() {
-        if spans.iter().any(|span| usize::from(span.buffer.0) == number) {
+        if buffer.source.is_some() && spans.iter().any(|span| usize::from(span.buffer.0) == number)
+        {
             spans.extend(buffer.source);
         }
     }
@@ -110,21 +190,25 @@ fn in_record_value(tree: &Tree, id: NodeId, spans: &mut Vec<Span>) {
 
 /// After a gap or a wrong length, the rest of a Connect record is no longer beside its key. It can be
 /// in any undecoded piece of the buffer, and after a wrong length in any later field.
-fn in_damaged_connect_records(tree: &Tree, spans: &mut Vec<Span>) {
-    let is_misaligned = is_malformed(tree, NodeId::ROOT);
-    let is_undecoded =
-        |id: &NodeId| tree.node(*id).is_some_and(|node| node.role == Role::Undecoded);
-    for (buffer, data) in (0..).map(BufferId).zip(&tree.buffers) {
-        let pieces = || tree.nodes_in(buffer).filter(is_undecoded);
-        let start = connect_secrets::first_secret_value(&data.bytes);
-        let mut contents = pieces().filter_map(|id| tree.text_or_bytes(id));
-        if start.is_some() || contents.any(connect_secrets::is_config_fragment) {
-            spans.extend(pieces().map(|id| tree.value_span(id)));
+fn in_damaged_connect_records(tree: &Tree, damage: Damage, spans: &mut Vec<Span>) {
+    for (buffer, data) in tree.open_buffers() {
+        let ConfigTraces { first_secret, has_fragment } = if buffer == BufferId::FRAME {
+            damage.in_frame
+        } else {
+            ConfigTraces::of(tree, buffer)
+        };
+        if first_secret.is_some() || has_fragment {
+            spans.extend(undecoded_in(tree, buffer).map(|id| tree.value_span(id)));
         }
-        if let Some(start) = start.filter(|_| is_misaligned) {
+        if let (Some(start), true) = (first_secret, damage.is_malformed) {
             spans.push(Span::new(buffer, start, data.bytes.len()));
         }
     }
+}
+
+fn undecoded_in(tree: &Tree, buffer: BufferId) -> impl Iterator<Item = NodeId> {
+    let is_undecoded = |id: &NodeId| tree.node(*id).is_some_and(|it| it.role == Role::Undecoded);
+    tree.nodes_in(buffer).filter(is_undecoded)
 }
 
 fn in_message(tree: &Tree, message: NodeId, leaves: &mut Vec<NodeId>) {
@@ -268,6 +352,14 @@ impl Tree {
         let is_masked = |span: &Span| other.has_secret_in(*span);
         let leaves = self.nodes().filter(|&id| self.text_or_bytes(id).is_some());
         self.add_secrets(Vec::from_iter(leaves.map(|id| self.value_span(id)).filter(is_masked)));
+        let deferred = self.deferred_batches().flat_map(|it| other.secrets_in(self.span(it.node)));
+        self.add_secrets(deferred.copied().collect());
+        self.outline.mask_like(&other.outline);
+    }
+
+    /// Replaces the secrets of this reading only.
+    pub(super) fn set_secrets(&mut self, spans: Vec<Span>) {
+        self.secrets = disjoint(spans);
     }
 
     pub(super) fn add_secrets(&mut self, mut spans: Vec<Span>) {

@@ -5,7 +5,7 @@
 
 use std::{ops::Range, sync::Arc};
 
-use super::{Builder, NodeId, NodeProblem, RowFault, Tree, repair::leading_hex};
+use super::{Buffer, Builder, NodeId, NodeProblem, RowFault, Tree, repair::leading_hex};
 use crate::protocol::decode::{
     Edit, EditEffect, EditMap, EditSite, PlacedEdit, numbers_in, other_field,
 };
@@ -18,12 +18,13 @@ use crate::protocol::wire::{BufferId, Cursor, Span};
 /// The tree of `sent`, given the tree of what `edits` made of those bytes.
 pub(super) fn undo(edited: &Tree, edits: &[Edit], sent: &Arc<Vec<u8>>) -> Tree {
     let map = EditMap::new(edits);
-    let mut builder = Builder::new(sent.to_vec());
-    for (buffer, content) in (0..).map(BufferId).zip(&edited.buffers) {
-        if let Some(source) = content.source {
-            builder.buffer(buffer, map.span(source), &content.bytes);
-        }
-    }
+    let edited = &*edited.opening_edited(&map);
+    let mut builder = Builder::new(Vec::new());
+    let decompressed = edited.buffers.iter().skip(1).map(|buffer| Buffer {
+        source: buffer.source.map(|source| map.span(source)),
+        ..buffer.clone()
+    });
+    builder.set_buffers([Buffer::new(Arc::clone(sent), None, 0)].into_iter().chain(decompressed));
     let mut undo = Undo {
         edited,
         sent,
@@ -127,6 +128,9 @@ impl<'a> Undo<'a> {
             *len = map.span(tree.value_span(id)).len;
         }
         self.builder.enter(&node, BufferId::FRAME, self.at);
+        if tree.deferred(id).is_some() {
+            self.at = map.span(tree.span(id)).end();
+        }
         let mut children = Vec::from_iter(tree.children(id));
         let is_moved =
             |&child: &NodeId| map.insertion_of(tree.span(child)).is_some_and(Edit::is_move);
@@ -330,6 +334,12 @@ impl<'a> Undo<'a> {
         }
         tree.add_secrets(self.edited.secrets.iter().map(|&span| self.map.span(span)).collect());
         tree.diagnosis.faults = self.faults;
+        // A batch with faulty rows stays open, since its bytes alone do not give those rows.
+        tree.outline = self.edited.outline.copied(|id| {
+            let copy = self.copies.get(id.idx()).copied().flatten();
+            if self.edited.is_edited(id, self.map) { None } else { copy }
+        });
+        tree.max_weight = self.edited.max_weight;
         tree
     }
 }

@@ -48,8 +48,8 @@ pub use message::{
     structure, structure_from, undecoded, wrapped_request,
 };
 pub(crate) use message::{
-    control_value_format, has_response_context, other_field, response_context, response_given,
-    topic_log,
+    StoredEntry, control_value_format, has_response_context, other_field, response_context,
+    response_given, resume_entry, topic_log,
 };
 pub(crate) use search::{Anchors, uuid_as_text};
 pub(crate) use trial::is_plausible_value;

@@ -30,6 +30,7 @@ pub(crate) use units::{
     n_trailing_bytes, only_n_remain, times,
 };
 pub use value::{Prefix, Value};
+pub(crate) use walker::record_set::{self, RecordSet};
 pub use walker::{Stop, Walker};
 
 use std::sync::Arc;
@@ -73,6 +74,13 @@ pub trait Sink {
     /// buffer of `source`. A sink that needs the bytes clones the `Arc`.
     fn buffer(&mut self, buffer: BufferId, source: Span, bytes: &Arc<Vec<u8>>) {
         let _ = (buffer, source, bytes);
+    }
+    /// The batches of the innermost open compound follow. With the result of `describe`, one that the
+    /// sink skips can be decoded later.
+    #[doc(hidden)]
+    #[allow(private_interfaces, reason = "only sinks in this crate override it")]
+    fn record_set(&mut self, describe: &dyn Fn() -> RecordSet) {
+        let _ = describe;
     }
     /// Whether to decode the content of bytes fields. If not, they are delivered as plain values.
     fn wants_content(&self) -> bool {

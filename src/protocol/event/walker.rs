@@ -1,7 +1,10 @@
 //! The decoders' handle on a sink. It suppresses the events of skipped compounds, tracks capture
 //! gaps and converts read errors to problems.
 
-use std::{ops::Range, sync::Arc};
+mod buffers;
+pub(crate) mod record_set;
+
+use std::ops::Range;
 
 use uuid::Uuid;
 
@@ -10,6 +13,7 @@ use super::{
     Severity, Shape, Sink, Value, n_bytes, only_n_remain,
 };
 use crate::protocol::wire::{BufferId, Cursor, Fault, Span};
+pub(super) use buffers::DecompressionUsage;
 
 /// Decoding cannot continue in the current window. The problem has already been reported.
 #[derive(Debug)]
@@ -44,18 +48,6 @@ pub struct Walker<'s, S> {
     message: Option<(&'static str, i16)>,
     /// Whether the bytes being decoded are ones that a broker forwards without parsing them.
     is_forwarded: bool,
-}
-
-/// The resources used by decompression so far. Uncompressed data needs no accounting, because the
-/// message length bounds it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct DecompressionUsage {
-    /// Decompression buffers opened.
-    pub buffers: u16,
-    /// Total bytes in those buffers.
-    pub bytes: usize,
-    /// Nodes emitted from those buffers.
-    pub nodes: usize,
 }
 
 impl<'s, S: Sink> Walker<'s, S> {
@@ -117,53 +109,6 @@ impl<'s, S: Sink> Walker<'s, S> {
         let result = content(self);
         self.context = before;
         result
-    }
-
-    /// The resources used by decompression so far.
-    pub fn decompression_usage(&self) -> DecompressionUsage {
-        self.decompression_usage
-    }
-
-    /// Passes `bytes`, decompressed from `source`, to the sink. Returns `None` if the buffer ids
-    /// are exhausted.
-    pub fn open_buffer(&mut self, source: Span, bytes: &Arc<Vec<u8>>) -> Option<BufferId> {
-        let number = self.decompression_usage.buffers.checked_add(1)?;
-        self.decompression_usage.buffers = number;
-        Some(self.pass_buffer(BufferId(number), source, bytes))
-    }
-
-    /// Like [`Walker::open_buffer`], for any number of batches if the sink keeps no nodes. Once the ids
-    /// are exhausted, each `depth` of nesting reuses one of the last.
-    pub(crate) fn open_batch_buffer(
-        &mut self,
-        depth: u16,
-        source: Span,
-        bytes: &Arc<Vec<u8>>,
-    ) -> Option<BufferId> {
-        match self.open_buffer(source, bytes) {
-            None if !self.sink.keeps_nodes() => {
-                Some(self.pass_buffer(BufferId(u16::MAX - depth), source, bytes))
-            }
-            opened => opened,
-        }
-    }
-
-    fn pass_buffer(&mut self, buffer: BufferId, source: Span, bytes: &Arc<Vec<u8>>) -> BufferId {
-        self.decompression_usage.bytes = self.decompression_usage.bytes.saturating_add(bytes.len());
-        self.sink.buffer(buffer, source, bytes);
-        buffer
-    }
-
-    /// Notes that a batch starts. A sink that keeps no nodes has dropped the buffers of earlier ones.
-    pub(crate) fn start_batch(&mut self) {
-        if !self.sink.keeps_nodes() {
-            self.n_dropped_bytes = self.decompression_usage.bytes;
-        }
-    }
-
-    /// The decompressed bytes that the sink may still hold.
-    pub(crate) fn n_held_bytes(&self) -> usize {
-        self.decompression_usage.bytes - self.n_dropped_bytes
     }
 
     /// Whether the sink is skipping the current compound.

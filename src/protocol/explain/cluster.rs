@@ -121,6 +121,18 @@ impl Cluster {
         }
     }
 
+    /// Learns all that `other` knows.
+    pub(crate) fn merge(&mut self, other: &Cluster) {
+        for (&id, name) in &other.topics {
+            self.learn(ClusterFact::Topic { id, name });
+        }
+        for (&node, addresses) in &other.nodes {
+            for Address { host, port } in addresses {
+                self.learn(ClusterFact::Node { node, host, port: *port });
+            }
+        }
+    }
+
     /// Stores `fact`, unless it is already known or a limit has been reached.
     pub fn learn(&mut self, fact: ClusterFact<'_>) {
         if !self.would_learn(fact) {

@@ -67,6 +67,12 @@ pub(crate) fn secret_ranges(key: &[u8], value: &[u8]) -> Vec<Range<usize>> {
     is_config.then_some(0..value.len()).into_iter().collect()
 }
 
+/// Whether a record with this key can have secrets.
+#[inline]
+pub(crate) fn is_config_key(key: &[u8]) -> bool {
+    RECORD_TYPES.iter().any(|(prefix, _)| key.starts_with(prefix))
+}
+
 /// Whether a value that is not a JSON object is valid JSON nonetheless, perhaps after the header of a
 /// Schema Registry. Connect writes neither form.
 fn is_other_json(value: &[u8]) -> bool {

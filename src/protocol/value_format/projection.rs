@@ -11,7 +11,7 @@
 use std::ops::Range;
 
 /// The parts to keep of a value. The default keeps the value itself, but nothing inside it.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Projection {
     pub is_whole: bool,
     members: Vec<(String, Projection)>,

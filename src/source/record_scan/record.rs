@@ -10,7 +10,6 @@ use std::{
 use foldhash::fast::FixedState;
 
 use crate::message::tree::{NodeId, Tree};
-use crate::protocol::event::Role;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Endpoint;
 
@@ -367,10 +366,13 @@ pub(crate) fn is_same_record(a: &Record<'_>, b: &Record<'_>) -> bool {
     }
 }
 
-/// The node of the record with this [ordinal](Record::ordinal) in the tree of its message or batch.
+/// The node of the record with this [ordinal](Record::ordinal) in the tree of its message or batch,
+/// or of the deferred batch that has it.
 pub(crate) fn record_node(tree: &Tree, ordinal: u32) -> Option<NodeId> {
-    let is_record = |&id: &NodeId| {
-        tree.node(id).is_some_and(|node| matches!(node.role, Role::Record | Role::Message))
-    };
-    tree.nodes().filter(is_record).nth(ordinal as usize)
+    let mut end = 0;
+    let found = tree.record_ordinals().find(|(_, n_ordinals)| {
+        end += n_ordinals;
+        end > ordinal
+    });
+    found.map(|(id, _)| id)
 }

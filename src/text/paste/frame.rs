@@ -15,7 +15,7 @@ use super::{
 use crate::message::annotate::{
     apply_diagnosis, decode_message_given, prefix_premises, strict_plan,
 };
-use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree, TypeGuess};
+use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree, TreeBudget, TypeGuess};
 use crate::protocol::decode::{
     DecodeAs, Doubt, Framing, Premises, StructurePrefix, Subject, as_guesses, diagnose_given,
     sasl_token,
@@ -38,9 +38,14 @@ pub(super) struct FrameDecoder {
     pub catalogue: &'static Catalogue,
     /// Whether the paste has characters that may or may not be bytes.
     pub is_text_doubtful: bool,
+    pub budget: TreeBudget<'static>,
 }
 
 impl FrameDecoder {
+    pub(super) fn new(catalogue: &'static Catalogue) -> FrameDecoder {
+        FrameDecoder { catalogue, is_text_doubtful: false, budget: TreeBudget::USUAL }
+    }
+
     /// Decodes `bytes` as `ty`, without diagnosing them.
     pub(super) fn item(&self, ty: FrameType, bytes: &[u8], source: &SourceMap) -> PasteItem {
         let content = |name| decode_content(name, bytes.to_vec(), source.clone());
@@ -55,9 +60,12 @@ impl FrameDecoder {
                 PasteItem::new(tree, ItemKind::Structure(plan), source.clone())
             }
             FrameType::Content(name) => content(name),
-            FrameType::Records => {
-                PasteItem::records(bytes.to_vec(), source.clone(), self.is_text_doubtful)
-            }
+            FrameType::Records => PasteItem::records(
+                bytes.to_vec(),
+                source.clone(),
+                self.budget,
+                self.is_text_doubtful,
+            ),
             FrameType::SaslToken(Framing::Bare) => content("SaslToken"),
             FrameType::SaslToken(framing) => {
                 let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
@@ -94,7 +102,8 @@ impl FrameDecoder {
         bytes: &[u8],
         source: &SourceMap,
     ) -> PasteItem {
-        let (tree, header) = decode_message_given(self.catalogue, claim, framing, context, bytes);
+        let (tree, header) =
+            decode_message_given(self.catalogue, claim, framing, context, self.budget, bytes);
         PasteItem::new(tree, ItemKind::Message(header), source.clone())
     }
 

@@ -8,7 +8,7 @@ use super::{
     options::{Controls, Purpose},
 };
 use crate::message::annotate::records_tree;
-use crate::message::tree::{Builder, ReadingType, Tree};
+use crate::message::tree::{Builder, ReadingType, Tree, TreeBudget};
 use crate::protocol::decode::{Decoded, undecoded};
 use crate::protocol::schema::Plan;
 use crate::text::hextext::LineColumn;
@@ -31,6 +31,11 @@ pub(crate) trait PasteVisitor {
     /// What the items are needed for.
     fn purpose(&self) -> Purpose {
         Purpose::Display
+    }
+
+    /// The size from which the tree of an item is an outline.
+    fn budget(&self) -> TreeBudget<'static> {
+        TreeBudget::USUAL
     }
 
     /// Whether a note may quote the readable strings of bytes that were not recognised.
@@ -100,8 +105,13 @@ impl PasteItem {
     }
 
     /// Decodes `bytes` as record batches or message set entries, and diagnoses any problem.
-    pub(super) fn records(bytes: Vec<u8>, source: SourceMap, is_text_doubtful: bool) -> PasteItem {
-        let tree = records_tree(None, bytes, is_text_doubtful);
+    pub(super) fn records(
+        bytes: Vec<u8>,
+        source: SourceMap,
+        budget: TreeBudget<'static>,
+        is_text_doubtful: bool,
+    ) -> PasteItem {
+        let tree = records_tree(None, budget, bytes, is_text_doubtful);
         PasteItem { is_text_doubtful, ..PasteItem::new(tree, ItemKind::Records, source) }
     }
 
@@ -122,7 +132,12 @@ impl PasteItem {
         if matches!(self.kind, ItemKind::Records) {
             let bytes = self.tree.buffers().first().map(|frame| frame.bytes.to_vec());
             let secrecy = self.tree.secrecy();
-            self.tree = records_tree(Some(topic), bytes.unwrap_or_default(), self.is_text_doubtful);
+            self.tree = records_tree(
+                Some(topic),
+                self.tree.budget(),
+                bytes.unwrap_or_default(),
+                self.is_text_doubtful,
+            );
             self.tree.set_secrecy(secrecy);
             self.tree.set_topic(Some(topic));
         }

@@ -75,7 +75,7 @@ impl MessageDecoder<'_> {
         };
         MessageDecoder {
             catalogue,
-            frames: FrameDecoder { catalogue, is_text_doubtful: false },
+            frames: FrameDecoder::new(catalogue),
             claim,
             identifier: Identifier::new(api),
             correlator: PasteCorrelator::new(catalogue),

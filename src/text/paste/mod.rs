@@ -60,6 +60,8 @@ pub(crate) use rank::RankedInterpretation;
 pub(crate) use records::{DecodedItem, PastedRecords, has_records, is_batches};
 pub use trial::Fit;
 
+use crate::message::tree::TreeBudget;
+
 /// Maximum number of notes that [`DecodedPaste`] collects. A 1 MB paste can produce 100,000.
 const MAX_COLLECTED_NOTES: usize = 1000;
 
@@ -76,6 +78,10 @@ impl PasteVisitor for DecodedPaste {
     fn item(&mut self, item: PasteItem) -> Result<(), PasteError> {
         self.items.push(item);
         Ok(())
+    }
+
+    fn budget(&self) -> TreeBudget<'static> {
+        TreeBudget::WHOLE
     }
 
     fn note(&mut self, note: PasteNote) {

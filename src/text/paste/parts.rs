@@ -35,9 +35,11 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         options: PasteOptions,
         visitor: &'v mut V,
     ) -> Self {
+        let mut messages = MessageDecoder::new(catalogue, options.mode);
+        messages.frames.budget = visitor.budget();
         PartDecoder {
             mode: options.mode,
-            messages: MessageDecoder::new(catalogue, options.mode),
+            messages,
             visitor: WithSecrecy {
                 inner: visitor,
                 show_secrets: options.show_secrets,
@@ -152,7 +154,9 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
                 let items = decode_stated_requests(frames, stated, purpose, &chunk.bytes, &source);
                 return items.into_iter().try_for_each(|item| self.visitor.item(item));
             }
-            DecodeMode::Records => PasteItem::records(chunk.bytes, source, frames.is_text_doubtful),
+            DecodeMode::Records => {
+                PasteItem::records(chunk.bytes, source, frames.budget, frames.is_text_doubtful)
+            }
             DecodeMode::Content(name) => decode_content(name, chunk.bytes, source),
             DecodeMode::Structure { plan, lead, is_version_fixed } => decode_structure(
                 &frames,

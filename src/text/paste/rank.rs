@@ -249,7 +249,7 @@ fn trial_decode(catalogue: &'static Catalogue, mode: DecodeMode, bytes: &[u8]) -
         DecodeMode::Messages(claim) => first_message_error(catalogue, claim, bytes),
         DecodeMode::Request { api, version } => {
             let source = SourceMap::default();
-            let frames = FrameDecoder { catalogue, is_text_doubtful: false };
+            let frames = FrameDecoder::new(catalogue);
             let items =
                 decode_stated_requests(frames, (api, version), Purpose::Trial, bytes, &source);
             items.iter().find_map(|item| first_error(&item.tree))

@@ -11,6 +11,7 @@ use super::{
     },
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
 };
+use crate::message::tree::TreeBudget;
 use crate::protocol::decode::{Coverage, Framing};
 use crate::protocol::event::{Code, Problem, Role, Severity};
 use crate::protocol::schema::ApiKey;
@@ -31,7 +32,8 @@ pub(super) fn salvage_batches<V: PasteVisitor>(
         }
         let source = source.skip(run.start);
         let batches = bytes.get(run.clone()).unwrap_or_default();
-        let mut item = PasteItem::records(batches.to_vec(), source.clone(), false);
+        let mut item =
+            PasteItem::records(batches.to_vec(), source.clone(), TreeBudget::WHOLE, false);
         item.verdict = Some(Verdict::new(&[Scored {
             ty: FrameType::Records,
             score: Score::of(SIGNATURE, "a valid checksum"),

@@ -113,9 +113,11 @@ impl StatedRequest {
 
     fn message(&self, framing: Framing<'static>, bytes: &[u8], source: &SourceMap) -> PasteItem {
         let (api, version) = (self.api, self.version);
-        let (mut tree, decoded) = Builder::build(bytes.to_vec(), |bytes, sink| {
-            request_as(self.decoder.catalogue, framing, bytes, api, version, sink)
-        });
+        let (mut tree, decoded) = Builder::new(Vec::new()).decode_within(
+            self.decoder.budget,
+            bytes.to_vec(),
+            |bytes, sink| request_as(self.decoder.catalogue, framing, bytes, api, version, sink),
+        );
         if let Some(found) = header(framing, bytes).filter(|&found| found != (api, version)) {
             let at = header_offset(framing);
             tree.add_problem(Problem {

@@ -79,8 +79,7 @@ fn draw_panes(app: &App, screen: Screen, areas: &Areas, buffer: &mut Buffer) {
         Screen::Pastes => Some(app.pastes.label()),
         _ => app.list.has_batches().then_some("batch"),
     };
-    let has_selection = app.wanted_message().is_some();
-    app.panes.draw(ui, app.wanted_side(), label, has_selection, areas, buffer);
+    app.panes.draw(ui, app.wanted_side(), label, app.wanted_message(), areas, buffer);
     if let Some(tree) = app.noted_tree() {
         draw_notes(ui, tree, areas.notes, buffer);
     }

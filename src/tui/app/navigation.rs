@@ -184,12 +184,12 @@ impl App {
     }
 
     pub(super) fn seek_origin(&self) -> SeekOrigin {
-        let message = self.panes.message();
+        let cursor = self.panes.message().map(OpenMessage::cursor_address).unwrap_or_default();
         SeekOrigin {
             idx: self.list.selected_exchange().unwrap_or(0),
             side: self.wanted_side(),
-            byte: message.map_or(0, |message| message.byte),
-            buffer: message.map_or(0, |message| message.buffer().0),
+            byte: cursor.at,
+            buffer: cursor.buffer.0,
             members: self.list.listed(),
         }
     }

@@ -34,7 +34,7 @@ impl App {
         let is_placed = !self.search.is_new() && self.panes.loaded() == self.wanted_message();
         let message = self.panes.message_mut().filter(|_| is_pasted || is_placed)?;
         let nth = message.select_field_match(pattern, message.next_field_match(pattern, step)?)?;
-        let span = message.span();
+        let span = message.tree.address(&message.tree, message.span());
         match self.panes.loaded().filter(|_| !is_pasted) {
             Some((idx, side)) => self.search.set_hit(Hit { idx, side, span, nth }),
             None => self.report_pasted_match(nth),

@@ -405,6 +405,7 @@ impl App {
 
     fn go_to_path(&mut self, path: &str) -> Result<Effect, String> {
         let message = self.panes.message_mut().ok_or(NO_MESSAGE)?;
+        message.open_path(&path.to_lowercase());
         let field = message.find_field(path);
         message.select(field.ok_or_else(|| format!("the message has no field {path}"))?);
         self.layout.leave_list_for(Pane::Tree);

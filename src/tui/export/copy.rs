@@ -101,6 +101,9 @@ pub(crate) fn confirmed(text: String, label: &str) -> Result<(String, String), S
 }
 
 fn text(message: &OpenMessage, format: CopyFormat) -> Result<String, &'static str> {
+    if message.tree.is_outline() && matches!(format, CopyFormat::Json | CopyFormat::Annotated) {
+        return Err("this message exceeds the terminal clipboard limit; save to a file instead");
+    }
     match format {
         CopyFormat::Value => field_value(&message.tree, message.selected()),
         CopyFormat::Path => Ok(message.tree.path(message.selected())),

@@ -17,7 +17,7 @@ use super::{
     open_message::OpenMessage,
     scroll_marks::ScrollMarks,
 };
-use crate::analysis::model::range;
+use crate::analysis::model::range_in;
 use crate::output::render::{BYTES_PER_ROW, LEGEND, UNCAPTURED_BYTE, ascii, label_width};
 use crate::protocol::event::Section;
 use crate::tui::{
@@ -364,12 +364,16 @@ fn draw_header(
     area: Rect,
     buffer: &mut Buffer,
 ) -> Rect {
-    let n = message.tree.buffers().len();
+    let n = message.tree.n_buffers();
     let len = message.bytes().len();
     let key = |action| ui.keymap.name_of(action);
-    let text = match (n, message.buffer().0) {
+    let text = match (n, message.tree.buffer_number(message.buffer())) {
         _ if message.range().is_some() => {
-            format!("{} selected  {} copies", range(message.selection()), key(Action::Copy))
+            format!(
+                "{} selected  {} copies",
+                range_in(&message.tree, message.selection()),
+                key(Action::Copy)
+            )
         }
         _ if is_editing => {
             format!("bytes ({len})  editing, {} ends", key(Action::EndEditing))

@@ -3,6 +3,7 @@
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
+    cache::MessageId,
     draw_field::{self, FieldText},
     draw_grid, draw_inspector,
     draw_tree::{self, TreePane},
@@ -92,7 +93,7 @@ impl MessagePanes {
         ui: DrawContext<'_>,
         side: Side,
         label: Option<&str>,
-        has_selection: bool,
+        wanted: Option<MessageId>,
         areas: &Areas,
         buffer: &mut Buffer,
     ) {
@@ -102,7 +103,8 @@ impl MessagePanes {
             side,
             is_active: true,
             label,
-            is_loading: has_selection,
+            is_loading: wanted.is_some(),
+            stale: self.active_id.filter(|&id| wanted.is_some_and(|wanted| wanted != id)),
             is_loaded: self.loaded().is_some(),
         };
         draw_tree::draw(ui, &active, areas.tree, buffer);
@@ -113,6 +115,9 @@ impl MessagePanes {
             side: other_side,
             is_active: false,
             is_loaded: other.is_some(),
+            stale: other.map(|(id, _)| *id).filter(|(idx, _)| {
+                self.active_id.and(wanted).is_some_and(|(wanted, _)| wanted != *idx)
+            }),
             ..active
         };
         draw_tree::draw(ui, &other_pane, areas.other, buffer);

@@ -5,6 +5,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     ancestors::{SEPARATOR, ancestors_line},
+    cache::MessageId,
     open_message::OpenMessage,
     scroll_marks::ScrollMarks,
     tree_lines::TreeLines,
@@ -38,6 +39,8 @@ pub(super) struct TreePane<'a> {
     pub is_loading: bool,
     /// Whether loading has finished, so that no message means that it was not captured.
     pub is_loaded: bool,
+    /// Which message is shown, if it is no longer the selected one.
+    pub stale: Option<MessageId>,
 }
 
 pub(super) fn draw(ui: DrawContext<'_>, pane: &TreePane<'_>, area: Rect, buffer: &mut Buffer) {
@@ -69,6 +72,9 @@ pub(super) fn draw(ui: DrawContext<'_>, pane: &TreePane<'_>, area: Rect, buffer:
 fn title(ui: DrawContext<'_>, pane: &TreePane<'_>, message: &OpenMessage) -> String {
     let tree = &message.tree;
     let label = message.label.as_deref().or(pane.label).unwrap_or(pane.side.name());
+    if let Some((idx, side)) = pane.stale {
+        return format!("{label}: decoding ... (still showing {} {})", side.name(), idx + 1);
+    }
     let mut text = format!("{label}: {}", tree.name(NodeId::ROOT));
     if let Some(Shape::Message { version: version @ 0.. } | Shape::Body { version }) =
         tree.node(NodeId::ROOT).map(|root| root.shape)

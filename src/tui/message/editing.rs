@@ -19,7 +19,7 @@ use crate::message::tree::{NodeId, Secrecy, Tree};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Role, Section, Shape};
 use crate::protocol::schema::{Catalogue, Direction};
-use crate::protocol::wire::BufferId;
+use crate::protocol::wire::{BufferId, Span};
 use crate::text::paste::flags::DecodeFlags;
 use crate::tui::source::{SIZED_TOKEN_FLAGS, after_request, flags_of, with_flags};
 
@@ -176,12 +176,14 @@ impl OpenMessage {
         self.decoded = decoded;
         self.leaves = LeafIndex::new(&self.tree);
         self.faults = Faults::of(&self.tree, &self.leaves);
-        self.max_rows = self.max_rows.max(self.tree.len());
+        self.max_rows = self.max_rows.max(self.tree.n_whole_nodes());
         self.folding = Folding::new(&self.tree, FoldMode::BySize);
         self.problem = None;
         self.cursor = 0;
+        self.open_faulty_batch();
         view_state.apply(self);
         if was_in_frame {
+            self.open_address(Span::new(BufferId::FRAME, byte, byte));
             if let Some(id) = self.leaves.at(&self.tree, BufferId::FRAME, byte) {
                 self.select(id);
             }

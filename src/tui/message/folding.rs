@@ -7,7 +7,7 @@
 
 use std::collections::HashMap;
 
-use crate::message::tree::{NodeId, Tree};
+use crate::message::tree::{NodeId, Renumbering, Tree};
 use crate::protocol::event::{Role, Shape};
 use crate::protocol::wire::BufferId;
 
@@ -71,9 +71,7 @@ impl Folding {
         self.overrides.clear();
         self.unfolded.clear();
         self.unfolded.resize(tree.len().div_ceil(64), 0);
-        if mode == FoldMode::Unfolded
-            || (mode == FoldMode::BySize && tree.len() <= MAX_UNFOLDED_NODES)
-        {
+        if mode == FoldMode::Unfolded || (mode == FoldMode::BySize && !is_large(tree)) {
             self.unfolded.fill(u64::MAX);
             if mode == FoldMode::BySize && !tree.has_errors() && tree.faults().is_empty() {
                 let partitions = tree.nodes().filter(|&id| is_one_of_many_partitions(tree, id));
@@ -82,6 +80,25 @@ impl Folding {
         } else {
             self.unfold_top_levels(tree, mode);
         }
+        self.list_rows(tree);
+    }
+
+    /// The same state for `tree`, in which other batches are open.
+    pub(super) fn renumbered(&self, tree: &Tree, ids: &Renumbering) -> Folding {
+        let mut folding = Folding::new(tree, self.mode);
+        for (id, is_open) in self.overrides().map(|(id, is_open)| (ids.of(id), is_open)) {
+            if tree.deferred(id).is_none() {
+                folding.set_unfolded(id, is_open);
+                folding.overrides.insert(id, is_open);
+            }
+        }
+        folding.list_rows(tree);
+        folding
+    }
+
+    /// Derives the rows from the folds. A deferred batch is always folded.
+    fn list_rows(&mut self, tree: &Tree) {
+        tree.deferred_batches().for_each(|batch| self.set_unfolded(batch.node, false));
         self.rows = self.visible(tree, NodeId::ROOT);
         if !tree.is_empty() {
             self.rows.insert(0, NodeId::ROOT);
@@ -144,7 +161,7 @@ impl Folding {
 
     /// Unfolds a node and returns whether it was folded.
     pub(super) fn unfold(&mut self, tree: &Tree, id: NodeId) -> bool {
-        if self.is_unfolded(id) {
+        if self.is_unfolded(id) || tree.deferred(id).is_some() {
             return false;
         }
         self.set_unfolded(id, true);
@@ -205,6 +222,19 @@ impl Folding {
         }
         rows
     }
+}
+
+/// Whether `tree` starts with its deeper levels folded.
+pub(super) fn is_large(tree: &Tree) -> bool {
+    if tree.batches().len() > MAX_UNFOLDED_NODES {
+        return true;
+    }
+    // An open batch counts as it did while it was deferred, so that opening it changes no fold.
+    let batches = tree.batches().iter();
+    let n_shown =
+        batches.clone().map(|batch| 1 + tree.descendants(batch.node).len()).sum::<usize>();
+    let n_counted = batches.map(|batch| batch.n_nodes as usize).sum::<usize>();
+    tree.len() - n_shown + n_counted > MAX_UNFOLDED_NODES
 }
 
 /// Whether node `id` is a struct with a partition index, in a long array.

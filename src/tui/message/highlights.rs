@@ -1,7 +1,7 @@
 //! The fields and bytes of a message that are marked apart from the selection: those of a TCP
 //! segment, or those that differ from another message.
 
-use crate::message::tree::{NodeId, Tree};
+use crate::message::tree::{NodeId, Renumbering, Tree};
 use crate::protocol::wire::{BufferId, Span};
 
 #[derive(Debug, Default)]
@@ -10,6 +10,8 @@ pub(crate) struct Highlights {
     nodes: Vec<NodeId>,
     /// Ascending and disjoint.
     spans: Vec<Span>,
+    /// This message's node in each row of the table of differences.
+    pub linked: Vec<Option<NodeId>>,
     /// Whether the grid marks the first byte of each TCP segment.
     pub shows_segment_starts: bool,
 }
@@ -18,7 +20,12 @@ impl Highlights {
     pub(crate) fn new(mut nodes: Vec<NodeId>, mut spans: Vec<Span>) -> Highlights {
         nodes.sort_unstable();
         spans.sort_unstable_by_key(|span| (span.buffer, span.at));
-        Highlights { nodes, spans, shows_segment_starts: false }
+        Highlights { nodes, spans, ..Highlights::default() }
+    }
+
+    pub(super) fn renumber(&mut self, ids: &Renumbering) {
+        let nodes = self.nodes.iter_mut().chain(self.linked.iter_mut().flatten());
+        nodes.for_each(|id| *id = ids.of(*id));
     }
 
     pub(super) fn has_byte(&self, buffer: BufferId, at: usize) -> bool {

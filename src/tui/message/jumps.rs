@@ -24,7 +24,7 @@ impl OpenMessage {
         }
         let problem = self.current_problem().and(self.problem);
         let here = Stop { node: self.selected(), byte: self.byte, problem };
-        self.select_stop(step, |&stop| match step {
+        self.select_stop(step, &|&stop| match step {
             Step::Forward => stop > here,
             Step::Back => stop < here,
         })
@@ -32,15 +32,22 @@ impl OpenMessage {
 
     /// Like [`Self::select_next_problem`], from the start or the end of the message.
     pub(crate) fn select_first_problem(&mut self, step: Step) -> bool {
-        self.select_stop(step, |_| true)
+        self.select_stop(step, &|_| true)
     }
 
-    fn select_stop(&mut self, step: Step, is_ahead: impl Fn(&Stop) -> bool) -> bool {
+    fn select_stop(&mut self, step: Step, is_ahead: &dyn Fn(&Stop) -> bool) -> bool {
         let ahead = self.stops().into_iter().filter(is_ahead);
         let nearest = match step {
             Step::Forward => ahead.min(),
             Step::Back => ahead.max(),
         };
+        if let Some(Stop { node, .. }) = nearest
+            && let Some(ids) = self.open_batches(&[node])
+        {
+            let (batch, end) = (ids.of(node), self.tree.after(ids.of(node)));
+            return self
+                .select_stop(step, &|it| it.node >= batch && end.is_none_or(|end| it.node < end));
+        }
         if let Some(stop) = nearest {
             self.select_centred(stop.node);
             (self.byte, self.problem) = (stop.byte, stop.problem);
@@ -153,7 +160,8 @@ impl OpenMessage {
     /// Selects the next or previous match of `pattern`, wrapping around. Returns its one-based
     /// number and the number of matches.
     pub(crate) fn select_match(&mut self, pattern: &Pattern, step: Step) -> Option<(usize, usize)> {
-        let (spans, cursor) = (pattern.find_all(&self.tree), (self.buffer(), self.byte));
+        let (spans, cursor) = (pattern.find_all(&self.tree), self.cursor_address());
+        let cursor = (cursor.buffer, cursor.at);
         let mut starts = spans.iter().map(|span| (span.buffer, span.at));
         let nth = match step {
             Step::Forward => starts.position(|start| start > cursor).unwrap_or(0),

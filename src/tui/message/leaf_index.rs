@@ -85,7 +85,11 @@ impl LeafIndex {
         leaf.map(|(_, id)| id)
             .filter(|&id| tree.span(id).contains(buffer, at))
             // Fall back to a tree walk if the leaves do not tile the buffer.
-            .or_else(|| tree.at(buffer, at))
+            .or_else(|| self.has_leaves(buffer).then(|| tree.at(buffer, at))?)
+    }
+
+    fn has_leaves(&self, buffer: BufferId) -> bool {
+        self.buffers.get(usize::from(buffer.0)).is_some_and(|entry| !entry.leaves.is_empty())
     }
 
     /// The owner of each of the `len` bytes from `at`.

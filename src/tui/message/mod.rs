@@ -1,7 +1,9 @@
 //! The message panes: the object tree, the hex grid with its editor, and the data inspector.
 
 mod ancestors;
+mod batches;
 mod borrowing;
+mod buffers;
 mod byte_range;
 mod cache;
 mod choosing;
@@ -12,6 +14,7 @@ mod draw_inspector;
 mod draw_panes;
 mod draw_tree;
 mod edit_buffer;
+mod edit_mode;
 mod editing;
 mod faults;
 mod field_query;

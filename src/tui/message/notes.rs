@@ -4,7 +4,7 @@
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 
 use super::faults::{causes, root_cause};
-use crate::analysis::model::{Truncation, escape_str, escape_unquoted, range};
+use crate::analysis::model::{Truncation, escape_str, escape_unquoted, range_in};
 use crate::message::tree::Tree;
 use crate::output::render::{cut_to_width, problem_label, reading_lines, receiver_lines, wrap};
 use crate::protocol::event::Severity;
@@ -33,7 +33,8 @@ pub(crate) fn cause_lines(tree: &Tree, width: u16) -> Vec<(String, Option<Severi
 fn fault_lines(tree: &Tree, width: u16) -> impl Iterator<Item = (String, Option<Severity>)> {
     causes(tree).into_iter().flat_map(move |cause| {
         let (label, severity) = problem_label(tree, cause);
-        let text = format!("{label} {}: {}", range(cause.span), escape_str(&cause.message));
+        let text =
+            format!("{label} {}: {}", range_in(tree, cause.span), escape_str(&cause.message));
         wrap_anywhere(&text, width.into()).into_iter().map(move |line| (line, Some(severity)))
     })
 }

@@ -20,7 +20,7 @@ use crate::protocol::wire::{BufferId, Span};
 use crate::source::record_scan::record_node;
 use crate::source::session::{InferredNames, Origin};
 use crate::text::paste::EarlierRequest;
-use crate::tui::{DecodedMessage, Pattern, Step};
+use crate::tui::{DecodedMessage, Pattern};
 
 /// A message shown in the object tree and the hex grid.
 #[derive(Debug)]
@@ -58,6 +58,8 @@ pub(crate) struct OpenMessage {
     pub(super) grid_scroll: usize,
     /// Whether the cursor is to be centred the next time the panes scroll.
     pub(super) is_centring: bool,
+    /// The offsets of the open batches, the most recently used first.
+    pub(super) recent_batches: Vec<usize>,
     /// The last selection that the user did not make by moving the cursor.
     pub(super) placed: NodeId,
     /// The error code or the field at fault that was selected without being asked for.
@@ -100,7 +102,7 @@ impl OpenMessage {
             leaves,
             is_standalone: false,
             needed_widths: OnceLock::new(),
-            max_rows: tree.len(),
+            max_rows: tree.n_whole_nodes(),
             subject: None,
             inferred_names: Arc::default(),
             is_at_start: true,
@@ -118,6 +120,7 @@ impl OpenMessage {
             anchor: None,
             grid_scroll: 0,
             is_centring: false,
+            recent_batches: Vec::new(),
             placed: NodeId::ROOT,
             offered_error: None,
             problem: None,
@@ -130,6 +133,7 @@ impl OpenMessage {
             label: None,
             unedited_wording: Wording::Counted,
         };
+        message.open_faulty_batch();
         // The body is usually of more interest than the header.
         message.start_at(message.body().unwrap_or_default());
         message
@@ -170,9 +174,9 @@ impl OpenMessage {
 
     /// The cursor offset as `0x0012`, or as `1:0x0012` in a decompressed buffer.
     pub(crate) fn offset_label(&self) -> String {
-        match self.buffer() {
-            BufferId::FRAME => format!("0x{:04x}", self.byte),
-            BufferId(nth) => format!("{nth}:0x{:04x}", self.byte),
+        match self.tree.buffer_number(self.buffer()) {
+            0 => format!("0x{:04x}", self.byte),
+            nth => format!("{nth}:0x{:04x}", self.byte),
         }
     }
 
@@ -228,7 +232,8 @@ impl OpenMessage {
     }
 
     pub(crate) fn has_children(&self, id: NodeId) -> bool {
-        self.tree.children(id).any(|child| self.folding.is_listed(&self.tree, child))
+        self.tree.deferred(id).is_some()
+            || self.tree.children(id).any(|child| self.folding.is_listed(&self.tree, child))
     }
 
     /// Whether node `id` is the root or the body, which the title of the tree names.
@@ -283,14 +288,20 @@ impl OpenMessage {
     /// Moves the grid cursor to `at` in the current buffer and selects the innermost node there.
     pub(crate) fn select_byte(&mut self, at: usize) {
         let at = at.min(self.bytes().len().saturating_sub(1));
+        if self.buffer() == BufferId::FRAME {
+            self.open_address(Span::new(BufferId::FRAME, at, at));
+        }
         if let Some(id) = self.leaves.at(&self.tree, self.buffer(), at) {
             self.select(id);
         }
         self.byte = at;
     }
 
-    /// Selects and centres the innermost node at byte `at` of any buffer.
+    /// Selects and centres the innermost node at an address in any buffer.
     pub(crate) fn select_in(&mut self, buffer: BufferId, at: usize) {
+        let Some(Span { buffer, at, .. }) = self.open_address(Span::new(buffer, at, at)) else {
+            return;
+        };
         if let Some(id) = self.leaves.at(&self.tree, buffer, at) {
             self.select(id);
             (self.byte, self.is_centring) = (at, true);
@@ -311,14 +322,13 @@ impl OpenMessage {
     /// The ordinal of the record at the cursor, as [`record_node`] counts.
     pub(crate) fn selected_record(&self) -> Option<u32> {
         let record = self.record_around(self.selected())?;
-        let earlier = self.tree.nodes().take_while(|&id| id < record);
-        let roles = earlier.filter_map(|id| Some(self.tree.node(id)?.role));
-        u32::try_from(roles.filter(|role| matches!(role, Role::Record | Role::Message)).count())
-            .ok()
+        let earlier = self.tree.record_ordinals().take_while(|&(id, _)| id < record);
+        Some(earlier.map(|(_, n_ordinals)| n_ordinals).sum())
     }
 
     /// Selects and unfolds a record, and scrolls it to the top of the tree and grid.
     pub(super) fn select_record(&mut self, ordinal: u32) {
+        self.open_batches(record_node(&self.tree, ordinal).as_slice());
         let Some(record) = record_node(&self.tree, ordinal) else {
             return;
         };
@@ -338,7 +348,7 @@ impl OpenMessage {
     /// Folds or unfolds the selected node.
     pub(crate) fn toggle(&mut self) {
         let id = self.selected();
-        if !self.folding.unfold(&self.tree, id) {
+        if !self.unfold_node(id) {
             self.folding.fold(&self.tree, id);
         }
     }
@@ -346,9 +356,17 @@ impl OpenMessage {
     /// Unfolds the selected node or, if it is already unfolded, selects its first child.
     pub(crate) fn unfold(&mut self) {
         let id = self.selected();
-        if self.has_children(id) && !self.folding.unfold(&self.tree, id) {
+        if self.has_children(id) && !self.unfold_node(id) {
             self.select_row(self.cursor + 1);
         }
+    }
+
+    /// Unfolds a node and returns whether it was folded.
+    fn unfold_node(&mut self, id: NodeId) -> bool {
+        let was_folded = !self.is_unfolded(id);
+        let id = self.open_batch(id);
+        self.folding.unfold(&self.tree, id);
+        was_folded
     }
 
     /// Folds the selected node or, if it is folded or a leaf, selects its parent.
@@ -363,55 +381,21 @@ impl OpenMessage {
     }
 
     /// Unfolds everything or, if nothing is folded, folds everything below the body.
-    pub(crate) fn toggle_all(&mut self) {
-        let id = self.selected();
-        let is_open = |&id: &NodeId| self.is_unfolded(id) || !self.has_children(id);
+    /// Returns false if some batches stay folded, because they exceed the budget.
+    pub(crate) fn toggle_all(&mut self) -> bool {
+        let is_at_limit =
+            |id| self.folding.mode() == FoldMode::Unfolded && self.tree.deferred(id).is_some();
+        let is_open =
+            |&id: &NodeId| self.is_unfolded(id) || !self.has_children(id) || is_at_limit(id);
         let mode =
             if self.rows().iter().all(is_open) { FoldMode::Folded } else { FoldMode::Unfolded };
+        if mode == FoldMode::Unfolded {
+            self.open_batches_from_cursor();
+        }
+        let id = self.selected();
         self.folding.reset(&self.tree, mode);
         self.select_row(self.folding.row_of(&self.tree, id));
-    }
-
-    /// Selects the next or previous buffer, wrapping around. Returns false if there is only one.
-    pub(crate) fn select_buffer(&mut self, step: Step) -> bool {
-        let n = self.tree.buffers().len();
-        let current = usize::from(self.buffer().0);
-        let next = match step {
-            Step::Forward => (current + 1) % n.max(1),
-            Step::Back => (current + n).saturating_sub(1) % n.max(1),
-        };
-        let first =
-            u16::try_from(next).ok().and_then(|next| self.tree.nodes_in(BufferId(next)).next());
-        match first {
-            Some(id) if next != current => {
-                self.select(id);
-                true
-            }
-            _ => false,
-        }
-    }
-
-    /// Jumps from a compressed field to its decompressed bytes, or back. Returns false if the
-    /// selection is neither.
-    pub(crate) fn toggle_decompressed(&mut self) -> bool {
-        let span = self.span();
-        let current = usize::from(self.buffer().0);
-        let source = self.tree.buffers().get(current).and_then(|buffer| buffer.source);
-        let decompressed = self.tree.buffers().iter().position(|buffer| {
-            let source = buffer.source;
-            source.is_some_and(|source| source.len > 0 && span.covers(source))
-        });
-        let target = match (decompressed, source) {
-            (Some(inner), _) => u16::try_from(inner)
-                .ok()
-                .and_then(|inner| self.tree.nodes_in(BufferId(inner)).next()),
-            (None, Some(source)) => self.leaves.at(&self.tree, source.buffer, source.at),
-            (None, None) => None,
-        };
-        if let Some(id) = target {
-            self.select(id);
-        }
-        target.is_some()
+        mode == FoldMode::Folded || self.tree.deferred_batches().next().is_none()
     }
 
     /// Whether the user has moved the cursor to a field other than an error since the last call.
@@ -457,9 +441,10 @@ impl OpenMessage {
     /// The text or bytes that a search matched at the cursor, if a leaf is selected.
     fn match_at_cursor(&self) -> Option<Span> {
         let (_, spans) = self.matches.as_ref().filter(|(pattern, _)| !pattern.is_field())?;
+        let cursor = self.cursor_address();
         let found =
-            spans.binary_search_by_key(&(self.buffer(), self.byte), |it| (it.buffer, it.at));
-        spans.get(found.ok()?).copied().filter(|_| !self.has_children(self.selected()))
+            spans.binary_search_by_key(&(cursor.buffer, cursor.at), |it| (it.buffer, it.at));
+        self.tree.resolve(*spans.get(found.ok()?)?).filter(|_| !self.has_children(self.selected()))
     }
 }
 

@@ -3,14 +3,10 @@
 //! When request and response are side by side, the *active* one is the one that the keys and the
 //! status line apply to. Switching sides swaps it with the other.
 
-use ratatui::{
-    crossterm::event::KeyEvent,
-    layout::{Position, Rect},
-};
+use ratatui::layout::{Position, Rect};
 
 use super::{
     cache::{MessageCache, MessageId},
-    decode_as::decode_as,
     draw_grid,
     faults::root_cause,
     folding::FoldMode,
@@ -21,9 +17,8 @@ use super::{
     tree_options::TreeOptions,
     tree_window::TreeWindow,
 };
-use crate::message::annotate::Interpretation;
 use crate::message::tree::{NodeId, Secrecy};
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::wire::Span;
 use crate::tui::{DecodedMessage, Pane, Row, Side, Step, keys::Action, layout::Areas};
 
 /// The tree and grid panes. Methods that return a `&'static str` return a notice for the user.
@@ -33,9 +28,9 @@ pub(crate) struct MessagePanes {
     pub tree_options: TreeOptions,
     pub(super) active: Option<OpenMessage>,
     /// The identity of `active`, even after it has been invalidated; `None` for a pasted message.
-    active_id: Option<MessageId>,
+    pub(super) active_id: Option<MessageId>,
     /// The captured message that is loaded and up to date, or known not to have been captured.
-    loaded: Option<MessageId>,
+    pub(super) loaded: Option<MessageId>,
     /// The message most recently requested for the active pane.
     requested: Option<MessageId>,
     /// The exchange's list row at the time of loading. If the row changes, so has the exchange.
@@ -46,7 +41,7 @@ pub(crate) struct MessagePanes {
     is_other_stale: bool,
     requested_other: Option<MessageId>,
     pending: PendingJump,
-    cache: MessageCache,
+    pub(super) cache: MessageCache,
     /// Set in edit mode.
     pub(super) edit_cursor: Option<EditCursor>,
     pub(super) secrecy: Secrecy,
@@ -348,7 +343,11 @@ impl MessagePanes {
             Action::Left => message.select_byte(message.byte.saturating_sub(1)),
             Action::Right => message.select_byte(message.byte + 1),
             Action::Toggle => message.toggle(),
-            Action::ToggleAll => message.toggle_all(),
+            Action::ToggleAll if !message.toggle_all() => {
+                return Err(
+                    "only the batches from the cursor on are unfolded, as many as fit in memory",
+                );
+            }
             Action::NextBuffer if !message.select_buffer(Step::Forward) => return Err(NO_BUFFER),
             Action::PreviousBuffer if !message.select_buffer(Step::Back) => return Err(NO_BUFFER),
             Action::ThroughCodec if !message.toggle_decompressed() => {
@@ -395,86 +394,6 @@ impl MessagePanes {
                 message.toggle();
             }
         }
-    }
-}
-
-// Editing. After a change, the caller must have the message decoded again.
-impl MessagePanes {
-    pub(crate) fn is_editing(&self) -> bool {
-        self.edit_cursor.is_some()
-    }
-
-    /// Enters edit mode if possible. Returns the reason if not, or else any caveat.
-    pub(crate) fn start_editing(&mut self) -> Option<&'static str> {
-        let message = self.active.as_ref()?;
-        if message.buffer() != BufferId::FRAME {
-            return Some("decompressed data cannot be edited, only the message itself");
-        }
-        if message.has_holes() {
-            return Some("this message cannot be edited because some bytes were not captured");
-        }
-        self.edit_cursor = Some(EditCursor::START);
-        (!message.tree.hidden().is_empty()).then_some("secrets stay hidden while you edit them")
-    }
-
-    pub(crate) fn stop_editing(&mut self) {
-        self.edit_cursor = None;
-    }
-
-    /// Types a character in edit mode. Returns false if the key is not valid input.
-    pub(crate) fn type_key(&mut self, event: KeyEvent) -> bool {
-        let target = self.edit_cursor.as_mut().zip(self.active.as_mut());
-        target.is_some_and(|(cursor, message)| cursor.type_key(event, message))
-    }
-
-    /// Performs an action of edit mode and returns whether the bytes changed.
-    pub(crate) fn edit(&mut self, action: Action) -> bool {
-        match (&mut self.edit_cursor, &mut self.active) {
-            (Some(cursor), Some(message)) if action != Action::EndEditing => {
-                cursor.perform(action, message)
-            }
-            _ => {
-                self.stop_editing();
-                false
-            }
-        }
-    }
-
-    /// Gives the active message the interpretation that `line` describes, or returns text to paste.
-    pub(crate) fn decode_as(&mut self, line: &str) -> Result<Option<String>, String> {
-        let side = self.active_side();
-        let message = self.active.as_mut().ok_or("no message is open")?;
-        decode_as(message, line, side)
-    }
-
-    /// Shows the result of decoding `bytes` again, unless they have been edited since. `id` is
-    /// `None` for a pasted message.
-    pub(crate) fn set_redecoded(
-        &mut self,
-        id: Option<MessageId>,
-        bytes: &[u8],
-        decoded: DecodedMessage,
-    ) {
-        let secrecy = self.secrecy;
-        let message = match id {
-            Some(id) => self.find_mut(id),
-            None => self.active.as_mut().filter(|_| self.loaded.is_none()),
-        };
-        if let Some(message) = message.filter(|message| message.frame() == bytes) {
-            let DecodedMessage { mut tree, decoded, .. } = decoded;
-            if *message.interpretation() != Interpretation::Captured {
-                tree.show_strict();
-            }
-            let unedited = message.unedited.clone().filter(|_| message.is_unmodified());
-            let (tree, decoded) = unedited.unwrap_or_else(|| (tree.into_shown().into(), decoded));
-            message.replace_tree(tree, decoded, secrecy);
-        }
-    }
-
-    /// Whether any open or captured message has edited bytes.
-    pub(crate) fn has_edits(&self) -> bool {
-        let other = self.other.as_ref().and_then(|(_, message)| message.as_ref());
-        self.active.iter().chain(other).any(OpenMessage::is_edited) || self.cache.has_edits()
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::open_message::OpenMessage;
 use crate::message::tree::NodeId;
+use crate::protocol::event::{Code, Problem, Severity};
 use crate::protocol::wire::Span;
 
 /// Maximum number of marks of each kind looked up per frame; a scrollbar cannot show more.
@@ -18,6 +19,7 @@ impl ScrollMarks {
     pub(super) fn for_tree(message: &OpenMessage) -> ScrollMarks {
         ScrollMarks::collect(message, |span, node| {
             let node = node.or_else(|| message.leaves.at(&message.tree, span.buffer, span.at));
+            let node = node.or_else(|| Some(message.tree.batch_at(span)?.node));
             Some(message.folding.row_of(&message.tree, node.unwrap_or(NodeId::ROOT)))
         })
     }
@@ -34,7 +36,11 @@ impl ScrollMarks {
         message: &OpenMessage,
         row_of: impl Fn(Span, Option<NodeId>) -> Option<usize>,
     ) -> ScrollMarks {
-        let problems = message.tree.problems().iter().take(MAX_MARKS);
+        let problems = message.tree.problems().iter();
+        // A full fetch ends each partition with a partial batch.
+        let is_usual =
+            |it: &Problem| (it.severity, it.code) == (Severity::Note, Code::PartialBatch);
+        let problems = problems.filter(|found| !is_usual(&found.problem)).take(MAX_MARKS);
         let problems = problems.map(|found| (found.problem.span, message.node_of(found)));
         let faults = message.tree.faults().iter().take(MAX_MARKS);
         let problems = problems.chain(faults.map(|(id, fault)| (fault.span, *id)));

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::{
+    folding::is_large,
     leaf_index::LeafIndex,
     short_values::{MAX_VALUE_WIDTH, bytes_text, string_text, text_start},
     summary_line::Summary,
@@ -13,7 +14,9 @@ use super::{
 use crate::analysis::model::{escape, escape_str};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::cut_to_width;
-use crate::protocol::event::{Attributes, Meaning, Node, Role, Shape, Text, Value, ranges};
+use crate::protocol::event::{
+    Attributes, Meaning, Node, Role, Shape, Text, Value, counted, ranges,
+};
 use crate::protocol::explain::{self, ErrorCode};
 use crate::protocol::schema::secrets::HIDDEN;
 use crate::protocol::wire::Span;
@@ -59,6 +62,9 @@ pub(super) struct Summariser<'a> {
 impl<'a> Summariser<'a> {
     /// The summary of node `id`. `size` describes an array or bytes field: `3 elements`.
     pub(super) fn summary(self, id: NodeId, size: &str) -> Summary {
+        if let Some(summary) = self.within_batch(id, |inner, id| inner.summary(id, size)) {
+            return summary;
+        }
         let mut summary = Summary::default();
         let Some(node) = self.tree.node(id) else {
             return summary;
@@ -92,6 +98,21 @@ impl<'a> Summariser<'a> {
             }
         }
         summary
+    }
+
+    /// Calls `read` with the header of node `id`, if that is a deferred batch, or with all of it if it is
+    /// a single message.
+    fn within_batch<T>(
+        self,
+        id: NodeId,
+        read: impl FnOnce(Summariser<'_>, NodeId) -> T,
+    ) -> Option<T> {
+        let is_single =
+            self.tree.deferred(id)?.n_buffers() == 0 && self.tree.node(id)?.role == Role::Message;
+        let part =
+            if is_single { self.tree.batch_tree(id) } else { self.tree.batch_header_tree(id) }?;
+        let leaves = &LeafIndex::new(&part.tree);
+        Some(read(Summariser { tree: &part.tree, leaves, ..self }, part.node))
     }
 
     /// The first error code within node `id`, after the subject that it concerns unless the line
@@ -166,6 +187,10 @@ impl<'a> Summariser<'a> {
                 summary.n_facts += 1;
                 continue;
             }
+            if node.role == Role::Records && is_large(self.tree) && !self.is_unset(child, node) {
+                summary.details.insert(0, counted(self.tree.n_records(child), "record").into());
+                summary.n_facts += 1;
+            }
             let value = self.tree.value(child);
             let is_essential = match node.role {
                 Role::Offset { absolute } => {
@@ -219,7 +244,8 @@ impl<'a> Summariser<'a> {
 
     /// The offsets, record count and attributes of a batch.
     fn batch(self, id: NodeId) -> String {
-        let batch = self.batch_facts(id);
+        let batch = self.within_batch(id, |inner, id| inner.batch_facts(id));
+        let batch = batch.unwrap_or_else(|| self.batch_facts(id));
         let offsets = batch.offsets.map(|(first, last)| {
             if first == last {
                 format!("offset {first}")

@@ -10,10 +10,11 @@ use super::{
     open_message::OpenMessage, tree_options::TreeOptions, tree_window::TreeWindow,
     value_cell::ValueCell,
 };
-use crate::analysis::model::{Truncation, node_text};
-use crate::message::tree::NodeId;
+use crate::analysis::model::{Truncation, node_text, range};
+use crate::message::tree::{Batch, NodeId};
 use crate::output::render::{Names, NeededWidths, RowText, TreeColumn, TreeFormat};
 use crate::protocol::event::Role;
+use crate::protocol::wire::Span;
 use crate::tui::{
     Theme,
     widgets::{DrawContext, scrolled_line::Segment},
@@ -53,6 +54,17 @@ impl OpenMessage {
             })
         })
     }
+
+    /// The width of the longest offset and size that a row can have.
+    fn place_width(&self) -> usize {
+        let width = |number: usize, len: usize| {
+            let prefix = if number == 0 { 0 } else { number.ilog10() as usize + 2 };
+            prefix + range(Span { at: len, len, ..Span::default() }).len()
+        };
+        let open = self.tree.open_buffers().skip(1).map(|(_, buffer)| buffer.bytes.len());
+        let largest = open.chain(self.tree.batches().iter().map(Batch::n_decompressed)).max();
+        width(0, self.frame().len()).max(width(self.tree.n_buffers() - 1, largest.unwrap_or(0)))
+    }
 }
 
 impl<'m> TreeLines<'m> {
@@ -68,6 +80,7 @@ impl<'m> TreeLines<'m> {
         let mut columns = options.columns.clone();
         columns.retain(|&column| column != TreeColumn::Meaning || !window.describes_below);
         let mut format = TreeFormat::fitted(&columns, width, window.message.needed_widths());
+        format.make_room_for_places(window.message.place_width());
         if is_scrolled && !window.describes_below {
             format.extend_descriptions();
         }

@@ -50,6 +50,13 @@ impl ViewState {
 
     /// Applies the state to `message`, as far as it has the same nodes.
     pub(super) fn apply(&self, message: &mut OpenMessage) {
+        let unfolded = self.overrides.iter().filter(|(_, is_open)| *is_open).map(|(path, _)| path);
+        let paths = std::iter::once(&self.selected).chain(unfolded);
+        let mut wanted = Vec::from_iter(paths.map(|path| find(&message.tree, path).0));
+        if self.mode == FoldMode::Unfolded {
+            wanted.extend(message.tree.batches().iter().map(|batch| batch.node));
+        }
+        message.open_batches(&wanted);
         let start = message.selected();
         message.folding = Folding::new(&message.tree, self.mode);
         for (path, is_open) in &self.overrides {

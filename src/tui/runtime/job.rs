@@ -47,14 +47,17 @@ impl Job<'_> {
             }
             Effect::Count { pattern, from } => self.count(&pattern, from),
             Effect::Reread { idx, side, bytes, reading } => {
-                let page = exchanges.reread(idx, side, &bytes, &reading).map(Box::new);
+                let page = exchanges.reread_outline(idx, side, &bytes, &reading).map(Box::new);
                 (self.send)(Msg::Reread { idx, side, bytes, page });
             }
             Effect::Open { idx, side } => {
-                let page = exchanges.message(idx, side).map(Box::new);
-                (self.send)(Msg::Opened { idx, side, page });
+                let page = exchanges.outline(idx, side, self.stop).map(Box::new);
+                // No page would say that the message was not captured.
+                if page.is_some() || !(self.stop)() {
+                    (self.send)(Msg::Opened { idx, side, page });
+                }
             }
-            Effect::Decode(text) => (self.send)(Msg::Pasted(exchanges.pasted(&text))),
+            Effect::Decode(text) => (self.send)(Msg::Pasted(exchanges.pasted_outlines(&text))),
             Effect::Seek { from, target, step } => {
                 let found = exchanges.seek(&from, target, step, self.stop);
                 let found = found.ok_or_else(|| exchanges.absence(target, self.stop));

@@ -236,7 +236,7 @@ fn read_paste(exchanges: &dyn Exchanges, paste: &str) -> Reply {
     if let Some(input) = conversation.flatten() {
         return Reply::Conversation(input);
     }
-    let messages = exchanges.pasted(paste);
+    let messages = exchanges.pasted_outlines(paste);
     match messages.is_err().then(|| explain_log_numbers(text)) {
         Some(Some(lines)) => Reply::LogNumbers(lines),
         Some(None) if resembles_path(text) => Reply::Paths(text.to_owned()),

@@ -7,6 +7,7 @@ use super::{
     view::{View, ViewText},
 };
 use crate::message::annotate::Interpretation;
+use crate::message::tree::TreeBudget;
 use crate::protocol::schema::Catalogue;
 
 /// A source with no exchanges.
@@ -29,7 +30,17 @@ impl Exchanges for EmptySource {
         bytes: &[u8],
         interpretation: &Interpretation,
     ) -> Option<DecodedMessage> {
-        redecode_paste(Catalogue::current(), bytes, interpretation)
+        redecode_paste(Catalogue::current(), bytes, interpretation, TreeBudget::WHOLE)
+    }
+
+    fn reread_outline(
+        &self,
+        _: Option<usize>,
+        _: Side,
+        bytes: &[u8],
+        interpretation: &Interpretation,
+    ) -> Option<DecodedMessage> {
+        redecode_paste(Catalogue::current(), bytes, interpretation, TreeBudget::USUAL)
     }
 
     fn title(&self) -> String {
@@ -48,7 +59,11 @@ impl Exchanges for EmptySource {
             .unwrap_or_else(|| ViewText::plain("no capture", "no capture is open"))
     }
 
+    fn pasted_outlines(&self, text: &str) -> Result<Vec<DecodedMessage>, String> {
+        decode_paste(Catalogue::current(), text, TreeBudget::USUAL)
+    }
+
     fn pasted(&self, text: &str) -> Result<Vec<DecodedMessage>, String> {
-        decode_paste(Catalogue::current(), text)
+        decode_paste(Catalogue::current(), text, TreeBudget::WHOLE)
     }
 }

@@ -238,6 +238,31 @@ pub trait Exchanges: Sync {
         None
     }
 
+    /// Like [`Exchanges::message`], but a large message may be an outline. Also returns `None` once
+    /// `stop` returns true.
+    #[doc(hidden)]
+    fn outline(&self, idx: usize, side: Side, _stop: &dyn Fn() -> bool) -> Option<DecodedMessage> {
+        self.message(idx, side)
+    }
+
+    /// Like [`Exchanges::reread`], but a large message may be an outline.
+    #[doc(hidden)]
+    fn reread_outline(
+        &self,
+        idx: Option<usize>,
+        side: Side,
+        bytes: &[u8],
+        interpretation: &Interpretation,
+    ) -> Option<DecodedMessage> {
+        self.reread(idx, side, bytes, interpretation)
+    }
+
+    /// Like [`Exchanges::pasted`], but a large message may be an outline.
+    #[doc(hidden)]
+    fn pasted_outlines(&self, text: &str) -> Result<Vec<DecodedMessage>, String> {
+        self.pasted(text)
+    }
+
     /// Decodes `bytes` with the given interpretation, in the context of exchange `idx` if there is
     /// one. The result has no packet origins. Returns `None` if the interpretation is not
     /// supported.

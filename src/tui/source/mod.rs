@@ -7,6 +7,7 @@ mod empty;
 mod exchanges;
 mod field_match;
 mod message_search;
+mod messages;
 mod paste;
 mod pasted_input;
 mod pattern;
@@ -26,6 +27,7 @@ pub(super) use batch_columns::{BATCH_COLUMNS, BatchColumn};
 pub use empty::EmptySource;
 pub use exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target};
 pub use paste::messages_in;
+pub(crate) use paste::messages_within;
 pub(super) use paste::{
     SIZED_TOKEN_FLAGS, after_request, explain_log_numbers, flags_of, split_earlier, stated_mode,
     with_earlier, with_flags,

@@ -3,7 +3,7 @@
 
 use super::exchanges::DecodedMessage;
 use crate::message::annotate::{Annotated, Interpretation, annotate};
-use crate::message::tree::{Builder, Tree};
+use crate::message::tree::{Builder, Tree, TreeBudget};
 use crate::output::render::number_line;
 use crate::protocol::decode::{DecodeAs, Framing, sasl_token, undecoded};
 use crate::protocol::schema::{Catalogue, Direction};
@@ -72,7 +72,17 @@ pub(crate) fn flags_of(interpretation: &Interpretation) -> Option<&str> {
 /// Decodes the contents of a file, which may be text in any notation or raw bytes. Returns `None`
 /// if it contains no bytes to show.
 pub fn messages_in(catalogue: &'static Catalogue, content: &[u8]) -> Option<Vec<DecodedMessage>> {
-    let messages = collect(Paste::parse(catalogue, content, PasteOptions::default())).ok()?;
+    messages_within(catalogue, content, TreeBudget::WHOLE)
+}
+
+/// Like [`messages_in`], with an outline for each message that exceeds `budget`.
+pub(crate) fn messages_within(
+    catalogue: &'static Catalogue,
+    content: &[u8],
+    budget: TreeBudget<'static>,
+) -> Option<Vec<DecodedMessage>> {
+    let messages =
+        collect(Paste::parse(catalogue, content, PasteOptions::default()), budget).ok()?;
     (!messages.is_empty()).then_some(messages)
 }
 
@@ -83,12 +93,13 @@ pub fn messages_in(catalogue: &'static Catalogue, content: &[u8]) -> Option<Vec<
 pub(super) fn decode_paste(
     catalogue: &'static Catalogue,
     text: &str,
+    budget: TreeBudget<'static>,
 ) -> Result<Vec<DecodedMessage>, String> {
     let (earlier, text) = split_earlier(text);
     let (mode, text) = stated_mode(text).unwrap_or((DecodeMode::Auto, text));
     let paste = Paste::parse(catalogue, text.as_bytes(), options(mode));
-    let messages =
-        collect(paste.map(|paste| paste.after(earlier))).map_err(|error| error.to_string())?;
+    let messages = collect(paste.map(|paste| paste.after(earlier)), budget)
+        .map_err(|error| error.to_string())?;
     if messages.is_empty() {
         return Err("the pasted text contains no bytes".to_owned());
     }
@@ -114,6 +125,7 @@ pub(super) fn redecode_paste(
     catalogue: &'static Catalogue,
     bytes: &[u8],
     interpretation: &Interpretation,
+    budget: TreeBudget<'static>,
 ) -> Option<DecodedMessage> {
     let (flags, earlier) = match flags_of(interpretation).and_then(|it| it.split_once('\n')) {
         Some((flags, rest)) => (Some(flags), split_earlier(rest).0),
@@ -137,7 +149,7 @@ pub(super) fn redecode_paste(
         }
     };
     let paste = Paste::from_bytes(catalogue, bytes, options(mode));
-    let messages = match collect(paste.map(|paste| paste.after(earlier))) {
+    let messages = match collect(paste.map(|paste| paste.after(earlier)), budget) {
         Ok(messages) => messages,
         Err(error) => {
             let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
@@ -177,10 +189,13 @@ fn without_header(tree: Tree) -> DecodedMessage {
 }
 
 /// Decodes the best interpretation and attaches each note to the tree of its item.
-fn collect(paste: Result<Paste, PasteError>) -> Result<Vec<DecodedMessage>, PasteError> {
-    let mut collector = Collector::default();
+fn collect(
+    paste: Result<Paste, PasteError>,
+    budget: TreeBudget<'static>,
+) -> Result<Vec<DecodedMessage>, PasteError> {
+    let mut collector = Collector { items: Vec::new(), notes: Vec::new(), budget };
     paste?.visit_best(&mut collector)?;
-    let Collector { mut items, notes } = collector;
+    let Collector { mut items, notes, .. } = collector;
     for (n_before, note) in notes {
         // A hint follows or precedes its item. Other notes precede the first item they concern.
         let is_about_next = note.kind != NoteKind::Hint
@@ -208,8 +223,8 @@ fn collect(paste: Result<Paste, PasteError>) -> Result<Vec<DecodedMessage>, Past
     Ok(items.into_iter().map(message).collect())
 }
 
-#[derive(Default)]
 struct Collector {
+    budget: TreeBudget<'static>,
     items: Vec<PasteItem>,
     /// Each note with the number of items before it.
     notes: Vec<(usize, PasteNote)>,
@@ -221,6 +236,10 @@ impl PasteVisitor for Collector {
     fn item(&mut self, item: PasteItem) -> Result<(), PasteError> {
         self.items.push(item);
         Ok(())
+    }
+
+    fn budget(&self) -> TreeBudget<'static> {
+        self.budget
     }
 
     fn note(&mut self, note: PasteNote) {
@@ -251,12 +270,19 @@ mod tests {
     const RECORDS: &str = "0000000000000000 0000000e a7ec6803 00 00 ffffffff ffffffff";
 
     fn open(text: &str) -> OpenMessage {
-        OpenMessage::new(decode_paste(Catalogue::current(), text).unwrap().remove(0))
+        OpenMessage::new(
+            decode_paste(Catalogue::current(), text, TreeBudget::USUAL).unwrap().remove(0),
+        )
     }
 
     fn redecoded(message: &OpenMessage) -> OpenMessage {
         let interpretation = message.redecode_interpretation(true);
-        let decoded = redecode_paste(Catalogue::current(), message.frame(), &interpretation);
+        let decoded = redecode_paste(
+            Catalogue::current(),
+            message.frame(),
+            &interpretation,
+            TreeBudget::USUAL,
+        );
         OpenMessage::new(decoded.unwrap())
     }
 

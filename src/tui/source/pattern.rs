@@ -1,9 +1,14 @@
 //! Search patterns and their matches within a message.
 
+use std::{iter, ops::Range, sync::Arc};
+
+use memchr::arch::all::packedpair::Pair;
+
 use super::{exchanges::Side, field_match::matches_field};
 use crate::analysis::model::scalar_text;
-use crate::message::tree::{NodeId, Tree};
-use crate::protocol::explain;
+use crate::message::tree::{BatchTree, NodeId, Tree};
+use crate::protocol::event::{Descend, DynSink, Node, Problem, Sink, Value};
+use crate::protocol::explain::{self, ClusterLookup};
 use crate::protocol::value_format::Literal;
 use crate::protocol::wire::{BufferId, Span};
 
@@ -93,8 +98,43 @@ impl Pattern {
     }
 
     fn is_literally_in(&self, bytes: &[u8]) -> bool {
+        self.ranges_in(bytes).next().is_some()
+    }
+
+    /// Where the text or byte sequence is in `bytes`.
+    fn ranges_in<'a>(&'a self, bytes: &'a [u8]) -> impl Iterator<Item = Range<usize>> {
         let (len, is_match) = self.window_test();
-        bytes.windows(len.max(1)).any(is_match)
+        let anchor = self.anchor();
+        let mut from = 0;
+        let starts = iter::from_fn(move || {
+            let start = from
+                + match anchor {
+                    Some((idx, [one, other])) => {
+                        memchr::memchr2(one, other, bytes.get(from + idx..)?)?
+                    }
+                    None => 0,
+                };
+            from = start + 1;
+            Some((start, bytes.get(start..start + len.max(1))?))
+        });
+        starts.filter(move |(_, window)| is_match(window)).map(move |(start, _)| start..start + len)
+    }
+
+    /// The index of a rare byte that every match has, and that byte in both cases.
+    fn anchor(&self) -> Option<(usize, [u8; 2])> {
+        match self {
+            Pattern::Text(text) => {
+                let idx = Pair::new(text.as_bytes()).map_or(0, |pair| pair.index1().into());
+                let byte = text.as_bytes().get(idx)?;
+                Some((idx, [*byte, byte.to_ascii_uppercase()]))
+            }
+            Pattern::Bytes(wanted) => {
+                let known =
+                    wanted.iter().enumerate().filter_map(|(idx, byte)| Some((idx, (*byte)?)));
+                known.max_by_key(|(_, byte)| *byte).map(|(idx, byte)| (idx, [byte; 2]))
+            }
+            Pattern::Path(_) => None,
+        }
     }
 
     /// What a key or value must have for its bytes or its decoded form to match.
@@ -127,45 +167,53 @@ impl Pattern {
 
     /// All matches in a message, in document order.
     pub fn find_all(&self, tree: &Tree) -> Vec<Span> {
-        let mut matches = Vec::new();
-        match self {
-            Pattern::Path(_) => matches.extend(self.fields(tree).iter().map(|&id| tree.span(id))),
-            Pattern::Text(_) | Pattern::Bytes(_) => {
-                let (len, is_match) = self.window_test();
-                scan_buffers(tree, len, &mut matches, is_match);
+        if self.is_field() {
+            return self.field_addresses(tree);
+        }
+        let mut finder = Finder::new(self, tree);
+        finder.add_matches(tree, NodeId::ROOT);
+        let n_outer = finder.matches.len();
+        for batch in tree.deferred_batches() {
+            finder.has_candidate = false;
+            tree.replay(batch, &mut DynSink(&mut finder));
+            if let Some(part) =
+                finder.has_candidate.then(|| tree.opaque_batch_tree(batch.node)).flatten()
+            {
+                finder.add_matches(&part.tree, part.node);
+            }
+            if finder.matches.len() - n_outer >= MAX_MATCHES {
+                break;
             }
         }
-        if let Pattern::Text(text) = self {
-            matches.extend(self.as_hex().iter().flat_map(|hex| hex.find_all(tree)));
-            let has_digit = text.contains(|c: char| c.is_ascii_digit());
-            let shown = tree.nodes().filter(|&id| self.is_in_shown_value(tree, id, has_digit));
-            matches.extend(shown.take(MAX_MATCHES).map(|id| tree.span(id)));
-            matches.sort_by_key(|span| (span.buffer, span.at));
-            matches.dedup_by_key(|span| (span.buffer, span.at));
-            drop_compressed_copies(tree, &mut matches);
-            matches.truncate(MAX_MATCHES);
+        finder.finish()
+    }
+
+    fn field_addresses(&self, tree: &Tree) -> Vec<Span> {
+        let mut found = Vec::new();
+        for id in tree.nodes() {
+            if self.matches_field(tree, id) {
+                found.push(tree.address(tree, tree.span(id)));
+            }
+            if let Some(BatchTree { tree: part, node }) = tree.batch_tree(id) {
+                let fields = part.descendants(node).filter(|&id| self.matches_field(&part, id));
+                found.extend(fields.map(|id| tree.address(&part, part.span(id))));
+            }
+            if found.len() >= MAX_MATCHES {
+                break;
+            }
         }
-        matches
+        found.truncate(MAX_MATCHES);
+        found
     }
 
-    /// Whether the pattern is in text that the tree derives from the bytes of node `id`: the name of
-    /// an error code or a topic id, say, or with `has_digit` a number.
-    fn is_in_shown_value(&self, tree: &Tree, id: NodeId, has_digit: bool) -> bool {
-        let Some((node, value)) = tree.node(id).zip(tree.value(id)) else {
-            return false;
-        };
-        let is_in = |text: &str| self.is_literally_in(text.as_bytes());
-        let is_match = explain::meaning(node, &value, tree.cluster()).is_some_and(|it| is_in(&it))
-            || has_digit && scalar_text(value).is_some_and(|it| is_in(&it));
-        is_match && !tree.is_hidden(id) && !tree.is_syntax(id) && !tree.is_missing(id)
+    pub(crate) fn matches_field(&self, tree: &Tree, id: NodeId) -> bool {
+        matches!(self, Pattern::Path(part) if matches_field(tree, id, part))
     }
 
-    /// The nodes that a field pattern matches, in the order of [`Pattern::find_all`].
+    /// The nodes that a field pattern matches, in the order of [`Pattern::find_all`]. Those of
+    /// deferred batches are not among them.
     pub(crate) fn fields(&self, tree: &Tree) -> Vec<NodeId> {
-        let Pattern::Path(part) = self else {
-            return Vec::new();
-        };
-        tree.nodes().filter(|&id| matches_field(tree, id, part)).take(MAX_MATCHES).collect()
+        tree.nodes().filter(|&id| self.matches_field(tree, id)).take(MAX_MATCHES).collect()
     }
 
     pub(crate) fn is_field(&self) -> bool {
@@ -192,36 +240,106 @@ impl Pattern {
     }
 }
 
-/// Removes the matches in compressed bytes whose decompressed form matches too. Codecs copy literal
-/// text, so those would only repeat the decoded fields. `matches` is sorted.
-fn drop_compressed_copies(tree: &Tree, matches: &mut Vec<Span>) {
-    let buffers = matches.chunk_by(|a, b| a.buffer == b.buffer).filter_map(<[Span]>::first);
-    let sources = buffers.filter_map(|span| tree.buffers().get(usize::from(span.buffer.0))?.source);
-    let sources: Vec<Span> = sources.collect();
-    matches.retain(|&span| !sources.iter().any(|source| source.covers(span)));
-}
-
 fn ignores_case(text: &str) -> bool {
     !text.chars().any(char::is_uppercase)
 }
 
-/// Tests every window of `len` bytes in every buffer, skipping hidden secrets.
-fn scan_buffers(
-    tree: &Tree,
-    len: usize,
-    matches: &mut Vec<Span>,
-    is_match: impl Fn(&[u8]) -> bool,
-) {
-    for (number, buffer) in (0..).zip(tree.buffers()) {
-        let id = BufferId(number);
-        for (at, bytes) in buffer.bytes.windows(len.max(1)).enumerate() {
-            if is_match(bytes) && !(at..at + len).any(|at| tree.hides(id, at)) {
-                matches.push(Span::new(id, at, at + len));
-                if matches.len() == MAX_MATCHES {
-                    return;
-                }
-            }
+/// Collects the matches of text or bytes. As a sink, it tells whether a deferred batch is worth opening.
+struct Finder<'a> {
+    pattern: &'a Pattern,
+    as_hex: Option<Pattern>,
+    /// Whether the pattern can be part of a number or a UUID.
+    is_numeric: bool,
+    message: &'a Tree,
+    cluster: ClusterLookup<'a>,
+    matches: Vec<Span>,
+    /// The compressed bytes whose decompressed form has a match.
+    sources: Vec<Span>,
+    has_candidate: bool,
+}
+
+impl<'a> Finder<'a> {
+    fn new(pattern: &'a Pattern, message: &'a Tree) -> Finder<'a> {
+        let is_numeric = matches!(pattern, Pattern::Text(text)
+            if text.contains(|c: char| c.is_ascii_digit())
+                && text.chars().all(|c| c.is_ascii_hexdigit() || "-.".contains(c)));
+        Finder {
+            pattern,
+            as_hex: pattern.as_hex(),
+            is_numeric,
+            message,
+            cluster: message.cluster(),
+            matches: Vec::new(),
+            sources: Vec::new(),
+            has_candidate: false,
         }
+    }
+
+    fn literals(&self) -> impl Iterator<Item = &Pattern> {
+        iter::once(self.pattern).chain(&self.as_hex)
+    }
+
+    /// Adds the matches at and below `root` in `part`, which is the message or the tree of a batch.
+    /// Hidden secrets are skipped.
+    fn add_matches(&mut self, part: &Tree, root: NodeId) {
+        let mut found = Vec::new();
+        // The frame is searched once, with the message.
+        let buffers = part.open_buffers().skip(usize::from(root != NodeId::ROOT));
+        for literal in self.literals() {
+            let spans = buffers.clone().flat_map(|(id, buffer)| {
+                literal.ranges_in(&buffer.bytes).map(move |it| Span::new(id, it.start, it.end))
+            });
+            found.extend(spans.filter(|&span| !part.hides_any(span)).take(MAX_MATCHES));
+        }
+        let shown = iter::once(root).chain(part.descendants(root)).filter(|&id| {
+            part.node(id).zip(part.value(id)).is_some_and(|(node, it)| self.is_in_value(node, it))
+                && !(part.is_hidden(id) || part.is_syntax(id) || part.is_missing(id))
+        });
+        found.extend(shown.take(MAX_MATCHES).map(|id| part.span(id)));
+        let buffers = found.chunk_by(|a, b| a.buffer == b.buffer).filter_map(<[Span]>::first);
+        let sources = buffers.filter_map(|it| part.buffers().get(usize::from(it.buffer.0))?.source);
+        self.sources.extend(sources.map(|span| self.message.address(part, span)));
+        self.matches.extend(found.iter().map(|&span| self.message.address(part, span)));
+    }
+
+    /// Whether the pattern is in text that the tree derives from a value: the name of an error code or
+    /// a topic id, say, or a number.
+    fn is_in_value(&self, node: &Node, value: Value<'_>) -> bool {
+        let is_in = |text: &str| self.pattern.is_literally_in(text.as_bytes());
+        matches!(self.pattern, Pattern::Text(_))
+            && (explain::meaning(node, &value, self.cluster).is_some_and(|it| is_in(&it))
+                || self.is_numeric && scalar_text(value).is_some_and(|it| is_in(&it)))
+    }
+
+    fn finish(self) -> Vec<Span> {
+        let Finder { pattern, mut matches, sources, .. } = self;
+        matches.sort_by_key(|span| (span.buffer, span.at));
+        matches.dedup_by_key(|span| (span.buffer, span.at));
+        if let Pattern::Text(_) = pattern {
+            // Codecs copy literal text, so a match in compressed bytes would repeat a decoded field.
+            matches.retain(|&span| !sources.iter().any(|source| source.covers(span)));
+        }
+        matches.truncate(MAX_MATCHES);
+        matches
+    }
+}
+
+impl Sink for Finder<'_> {
+    fn enter(&mut self, _: &Node, _: BufferId, _: usize) -> Descend {
+        if self.has_candidate { Descend::Skip } else { Descend::Into }
+    }
+
+    fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
+        self.has_candidate = self.has_candidate || self.is_in_value(node, value);
+    }
+
+    fn leave(&mut self, _: usize) {}
+
+    fn problem(&mut self, _: Problem) {}
+
+    fn buffer(&mut self, _: BufferId, _: Span, bytes: &Arc<Vec<u8>>) {
+        let is_in_bytes = self.literals().any(|literal| literal.is_literally_in(bytes));
+        self.has_candidate |= is_in_bytes;
     }
 }
 

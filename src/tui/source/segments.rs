@@ -25,7 +25,7 @@ use super::{
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::QueryError;
 use crate::message::annotate::{Annotated, Interpretation};
-use crate::message::tree::{Builder, Tree};
+use crate::message::tree::{Builder, Tree, TreeBudget};
 use crate::protocol::decode::topic_log;
 use crate::protocol::event::{DAY, MILLISECOND};
 use crate::protocol::records::Overview;
@@ -165,7 +165,7 @@ impl Exchanges for SegmentSource<'_> {
         interpretation: &Interpretation,
     ) -> Option<DecodedMessage> {
         let Some(idx) = idx.filter(|_| *interpretation == Interpretation::Captured) else {
-            return redecode_paste(Catalogue::current(), bytes, interpretation);
+            return redecode_paste(Catalogue::current(), bytes, interpretation, TreeBudget::WHOLE);
         };
         let topic = self.index.get(idx)?.partition.topic.as_deref();
         let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
@@ -295,6 +295,6 @@ impl Exchanges for SegmentSource<'_> {
     }
 
     fn pasted(&self, text: &str) -> Result<Vec<DecodedMessage>, String> {
-        decode_paste(Catalogue::current(), text)
+        decode_paste(Catalogue::current(), text, TreeBudget::WHOLE)
     }
 }

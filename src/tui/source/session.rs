@@ -9,19 +9,21 @@ use super::{
     capture_views::capture_view,
     exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target},
     message_search,
-    paste::{decode_paste, flags_of, redecode_paste},
+    messages::{Messages, direction},
+    paste::decode_paste,
     pattern::{Hit, Pattern},
     query::{Query, QueryResult, SLOWEST_FIRST},
     tables::{build::with_input, model::Tone},
     view::{View, ViewText},
 };
 use crate::analysis::history::waits::is_intended_wait;
-use crate::analysis::model::{ExchangeFields, escape_user_input};
+use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{
-    Column, Filter, Info, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
+    Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
 };
 use crate::analysis::trouble::Verdicts;
 use crate::message::annotate::Interpretation;
+use crate::message::tree::TreeBudget;
 use crate::output::render::{ColumnCells, ExchangeRow, cut_to_width};
 use crate::protocol::event::DAY;
 use crate::protocol::schema::{Catalogue, Direction};
@@ -33,6 +35,7 @@ use crate::source::session::{self, Exchange, Index, Session, TcpTrouble};
 pub struct SessionSource<'s> {
     session: &'s Session,
     catalogue: &'static Catalogue,
+    messages: Messages<'s>,
     failed: AtomicBool,
 }
 
@@ -44,13 +47,6 @@ const DECODING_QUERY_BATCH: usize = 256;
 
 /// Maximum cell width. No column is wider, and a list of records can reach a megabyte.
 const MAX_CELL_WIDTH: usize = 500;
-
-fn direction(side: Side) -> Direction {
-    match side {
-        Side::Request => Direction::Request,
-        Side::Response => Direction::Response,
-    }
-}
 
 /// The number of leading exchanges that have not changed since only `examined` were indexed. On
 /// live input, the others received their response after a query had seen them.
@@ -98,7 +94,12 @@ pub(super) fn list_row(session: &Session, index: &Index, exchange: &Exchange) ->
 impl<'s> SessionSource<'s> {
     /// Creates a source that reads from `session`.
     pub fn new(session: &'s Session, catalogue: &'static Catalogue) -> SessionSource<'s> {
-        SessionSource { session, catalogue, failed: AtomicBool::new(false) }
+        SessionSource {
+            session,
+            catalogue,
+            messages: Messages::new(session, catalogue),
+            failed: AtomicBool::new(false),
+        }
     }
 
     /// Records that the indexing thread panicked.
@@ -167,8 +168,8 @@ impl<'s> SessionSource<'s> {
 
     /// The index does not record which side has a problem, so this decodes the message.
     fn has_problems(&self, exchange: &Exchange, side: Side) -> bool {
-        let message = || self.session.decode_message(self.catalogue, exchange, direction(side));
-        exchange.problems > 0 && message().is_some_and(|it| !it.tree.problems().is_empty())
+        let tree = || self.session.outline(exchange, direction(side));
+        exchange.problems > 0 && tree().is_some_and(|tree| !tree.problems().is_empty())
     }
 }
 
@@ -233,15 +234,11 @@ impl Exchanges for SessionSource<'_> {
     }
 
     fn message(&self, idx: usize, side: Side) -> Option<DecodedMessage> {
-        let exchange = self.session.index().exchange(idx + 1)?;
-        self.session.open_message(self.catalogue, &exchange, direction(side)).map(|opened| {
-            DecodedMessage {
-                tree: opened.tree.with_payloads(),
-                decoded: opened.decoded,
-                origins: opened.gathered.origins,
-                files: self.session.capture().names().map(str::to_owned).collect(),
-            }
-        })
+        self.messages.open(idx, side, TreeBudget::WHOLE)
+    }
+
+    fn outline(&self, idx: usize, side: Side, stop: &dyn Fn() -> bool) -> Option<DecodedMessage> {
+        self.messages.open(idx, side, TreeBudget { stop, ..TreeBudget::USUAL })
     }
 
     fn reread(
@@ -251,13 +248,17 @@ impl Exchanges for SessionSource<'_> {
         bytes: &[u8],
         interpretation: &Interpretation,
     ) -> Option<DecodedMessage> {
-        let Some(idx) = idx.filter(|_| flags_of(interpretation).is_none()) else {
-            return redecode_paste(self.catalogue, bytes, interpretation);
-        };
-        let exchange = self.session.index().exchange(idx + 1)?;
-        self.session
-            .reread(self.catalogue, &exchange, direction(side), bytes, interpretation)
-            .map(DecodedMessage::from_annotated)
+        self.messages.reread(idx, side, bytes, interpretation, TreeBudget::WHOLE)
+    }
+
+    fn reread_outline(
+        &self,
+        idx: Option<usize>,
+        side: Side,
+        bytes: &[u8],
+        interpretation: &Interpretation,
+    ) -> Option<DecodedMessage> {
+        self.messages.reread(idx, side, bytes, interpretation, TreeBudget::USUAL)
     }
 
     fn seek(
@@ -336,39 +337,7 @@ impl Exchanges for SessionSource<'_> {
     }
 
     fn places(&self, idx: usize, side: Side, pattern: &Pattern) -> Vec<Span> {
-        let exchange = self.session.index().exchange(idx + 1);
-        let opened = exchange.and_then(|exchange| match exchange.problems {
-            0 => self.session.decode_message(self.catalogue, &exchange, direction(side)),
-            // The diagnosis decides which fields are shown, and which bytes are masked.
-            _ => self.session.open_message(self.catalogue, &exchange, direction(side)),
-        });
-        let places =
-            opened.map_or_else(Vec::new, |opened| pattern.find_in(opened.tree.into_shown()));
-        // The list shows the names of TCP trouble, so a search finds them.
-        let trouble = match pattern {
-            Pattern::Text(text) if places.is_empty() => TcpTrouble::abbreviated(text),
-            _ => None,
-        };
-        let is_affected = trouble.zip(exchange).is_some_and(|(trouble, exchange)| {
-            self.session.index().has_tcp_trouble(&exchange, direction(side), trouble)
-        });
-        // A match in `info` counts for the last message, unless the request has the text itself.
-        let is_in_info = |exchange: &Exchange| {
-            let last = if exchange.response.is_some() { Side::Response } else { Side::Request };
-            let text = || {
-                let (session, index) = (self.session, &self.session.index());
-                Info::of(ExchangeFields { session, index, exchange }).text()
-            };
-            side == last
-                && pattern.is_in(text().as_bytes())
-                && (side == Side::Request || self.places(idx, Side::Request, pattern).is_empty())
-        };
-        let is_text = matches!(pattern, Pattern::Text(_)) && places.is_empty();
-        if is_affected || is_text && exchange.as_ref().is_some_and(is_in_info) {
-            vec![Hit::ROW]
-        } else {
-            places
-        }
+        self.messages.places(idx, side, pattern)
     }
 
     fn choose(
@@ -488,8 +457,12 @@ impl Exchanges for SessionSource<'_> {
         capture_view(self.session, view, members, width, stop, progress)
     }
 
+    fn pasted_outlines(&self, text: &str) -> Result<Vec<DecodedMessage>, String> {
+        decode_paste(self.catalogue, text, TreeBudget::USUAL)
+    }
+
     fn pasted(&self, text: &str) -> Result<Vec<DecodedMessage>, String> {
-        decode_paste(self.catalogue, text)
+        decode_paste(self.catalogue, text, TreeBudget::WHOLE)
     }
 
     fn title(&self) -> String {

@@ -4,16 +4,76 @@ use kafscope::{
     decode::log,
     event::{Code, Severity},
     records::Codec,
+    render::{self, DecodedAs, JsonLine, Palette, Parts, Truncation},
+    tui::{Exchanges, Side},
 };
 use serde_json::json;
 
 use crate::support::{
     audit::Audit,
     batch_builder::{Batch, compress, message, number},
-    capture_builder::{Traffic, values},
+    capture_builder::{Traffic, lines, values},
+    full_fetch::{N_PARTITIONS, full_fetch},
     payload::hex,
+    program::kafscope,
     random::Random,
+    tui_shop::source,
 };
+
+/// Compares `show`, `diff` and a filter on an outline with the whole tree.
+#[test]
+#[ignore = "slow"]
+fn the_commands_omit_nothing_of_a_large_fetch() {
+    let (traffic, other) = (full_fetch("needle"), full_fetch("thread"));
+    let whole = source(&traffic).message(0, Side::Response).unwrap();
+    assert!(whole.tree.len() > 100_000);
+    let head = DecodedAs::Message(whole.decoded.as_ref().unwrap());
+    let line = JsonLine { shows_tree: true, ..JsonLine::new(&whole.tree, &head) };
+    let json = traffic.run(&["show", "--filter=true", "--response", "--json", "--tree"]).stdout;
+    assert!(json.trim_end() == serde_json::to_string(&line).unwrap());
+    let mut text = String::new();
+    render::message(&mut text, &whole.tree, Parts::All, Truncation::Wide, Palette::Plain, |_| None)
+        .unwrap();
+    assert!(traffic.run(&["show", "--filter=true", "--response", "--wide"]).stdout.contains(&text));
+
+    let tree = traffic.run(&["show", "--filter=true", "--response", "--only", "tree"]).stdout;
+    assert_eq!(tree.matches("HighWatermark ").count(), N_PARTITIONS);
+    assert!(tree.contains("... 10 more batches with 2000 records"));
+    let n_omitted = 2000 * N_PARTITIONS - tree.matches("-- Record[").count();
+    assert!(tree.contains(&format!("\n... {n_omitted} more records; use --wide")));
+
+    let grids = traffic.run(&["show", "--filter=true", "--response", "--only", "grid"]).stdout;
+    assert_eq!(grids.matches(" bytes, decompressed from ").count(), 5 * N_PARTITIONS);
+
+    // Each record reads a member of its batch, which must not be decoded again for that.
+    let filter = "body.Responses[0].Partitions.all(p, p.Records.all(b, \
+                  b.records.all(r, r.offset >= b.base_offset)))";
+    assert_eq!(traffic.json(&["list", "--filter", filter]).len(), 1);
+    let filter = "body.Responses[0].Partitions.exists(p, p.Records.exists(b, \
+                  b.base_offset == 1800 && b.records.exists(r, r.key == b'needle')))";
+    let n_listed = |traffic: &Traffic| traffic.json(&["list", "--filter", filter]).len();
+    assert_eq!((n_listed(&traffic), n_listed(&other)), (1, 0));
+
+    let folder = tempfile::tempdir().unwrap();
+    let [from, to] = [("a.pcap", &traffic), ("b.pcap", &other)].map(|(name, traffic)| {
+        let path = folder.path().join(name);
+        std::fs::write(&path, traffic.file()).unwrap();
+        path.to_str().unwrap().to_owned()
+    });
+    let differences = lines(&kafscope(&["diff", &from, &to, "--json"], ""));
+    let paths = values(&differences, "difference", "path");
+    assert!(paths.contains(&&json!("Responses[0].Partitions[5].Records[9].records[199].key")));
+    assert!(
+        paths.iter().all(|path| path.as_str().unwrap().contains("[5].Records[9]")),
+        "{paths:?}"
+    );
+
+    let batch = Batch::new(0, 0).record(0, None, None, &[]);
+    let small = folder.path().join("c.pcap");
+    std::fs::write(&small, fetch(1, &batch, &batch).file()).unwrap();
+    let added = kafscope(&["diff", small.to_str().unwrap(), "1", &from, "1"], "").stdout;
+    assert!(added.contains("Records[9]") && added.contains("base_offset 1800"), "{added}");
+}
 
 /// A capture of one Fetch response with `n_batches` copies of `batch`, the last of which is `last`.
 fn fetch(n_batches: usize, batch: &Batch, last: &Batch) -> Traffic {

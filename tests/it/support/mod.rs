@@ -8,6 +8,7 @@ pub(crate) mod corruptions;
 pub(crate) mod encoder_bugs;
 pub(crate) mod export;
 pub(crate) mod filter;
+pub(crate) mod full_fetch;
 pub(crate) mod html_checker;
 pub(crate) mod id_traffic;
 pub(crate) mod network_scene;

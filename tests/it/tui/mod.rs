@@ -11,6 +11,7 @@ mod habits;
 mod header;
 mod help;
 mod info;
+mod large_messages;
 mod layers;
 mod linked;
 mod navigation;

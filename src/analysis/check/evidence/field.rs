@@ -7,7 +7,7 @@ use super::Place;
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Code, Role, Shape, Value};
 use crate::protocol::schema::Direction;
-use crate::protocol::wire::Span;
+use crate::protocol::wire::{BufferId, Span};
 use crate::source::record_scan::record_node;
 use crate::source::session::Exchange;
 
@@ -213,6 +213,28 @@ impl FieldRef {
         self.target.find(tree, &scopes).or_else(anywhere).or_else(|| nearest(tree, &scopes))
     }
 
+    /// The deferred batch of `tree` that must be open for the field to be found.
+    pub(crate) fn batch(&self, tree: &Tree) -> Option<NodeId> {
+        if !tree.is_outline() {
+            return None;
+        }
+        let split = self.within.iter().position(|within| *within == Within::Batches);
+        let (outer, inner) = self.within.split_at(split.unwrap_or(self.within.len()));
+        let scopes = narrowed(tree, outer, NodeId::ROOT);
+        let is_held =
+            matches!(self.target, Target::Holding(..)) && !self.target.is_in(tree, &scopes);
+        if split.is_none() && !is_held {
+            return self.find(tree).filter(|&id| tree.deferred(id).is_some());
+        }
+        let has_field = |tree: &Tree, batch| self.target.is_in(tree, &narrowed(tree, inner, batch));
+        subtrees(tree, &scopes).filter(|&id| tree.is_entry(id)).find(|&id| {
+            match tree.opaque_batch_tree(id) {
+                Some(part) => has_field(&part.tree, part.node),
+                None => has_field(tree, id),
+            }
+        })
+    }
+
     /// The side and path of the field that [`Self::find`] finds.
     pub(super) fn place(&self, tree: &Tree, structs: &StructIndex) -> Option<Place> {
         Some(Place::Field { side: self.side, path: tree.path(self.find_with(tree, structs)?) })
@@ -299,7 +321,21 @@ impl Within {
     }
 }
 
+/// The structs at or below `scope` that all of `selectors` select.
+fn narrowed(tree: &Tree, selectors: &[Within], scope: NodeId) -> Vec<NodeId> {
+    let selectors = selectors.iter().filter(|within| **within != Within::Batches);
+    selectors.fold(vec![scope], |scopes, within| within.narrow(tree, &scopes).unwrap_or(scopes))
+}
+
 impl Target {
+    /// Whether `scopes` have the field itself, and not only one of its name.
+    fn is_in(self, tree: &Tree, scopes: &[NodeId]) -> bool {
+        self.find(tree, scopes).is_some_and(|id| match self {
+            Target::Holding(_, value) => tree.value(id).and_then(int) == Some(value),
+            _ => true,
+        })
+    }
+
     fn find(self, tree: &Tree, scopes: &[NodeId]) -> Option<NodeId> {
         let is_named =
             |id, names: &[&str]| tree.node(id).is_some_and(|node| names.contains(&node.name));
@@ -325,7 +361,12 @@ impl Target {
             Target::Problem(code, span) => {
                 let mut same_code =
                     tree.problems().iter().filter(|found| found.problem.code == code);
-                let exact = same_code.clone().find(|found| Some(found.problem.span) == span);
+                // A streaming decode gives the highest id to all buffers beyond it.
+                let streamed = |span: Span| {
+                    let id = u16::try_from(tree.buffer_number(span.buffer)).unwrap_or(u16::MAX);
+                    Span { buffer: BufferId(id), ..span }
+                };
+                let exact = same_code.clone().find(|it| Some(streamed(it.problem.span)) == span);
                 let found = exact.or_else(|| same_code.next())?;
                 let Span { buffer, at, .. } = found.problem.span;
                 // If a message ends early at its top level, its last field is cited.

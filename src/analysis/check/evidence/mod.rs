@@ -123,6 +123,14 @@ impl Evidence {
             .collect()
     }
 
+    /// The deferred batch of `tree` that must be open for its field to be found.
+    pub(crate) fn batch(&self, tree: &Tree) -> Option<NodeId> {
+        match &self.pointer {
+            Pointer::Field(field) => field.batch(tree),
+            Pointer::Segment(_) => None,
+        }
+    }
+
     pub(super) fn renumber(&mut self, exchange: Renumbering<'_>, connection: Renumbering<'_>) {
         self.n = self.n.and_then(exchange);
         self.connection = self.connection.and_then(connection);

@@ -8,9 +8,11 @@ use foldhash::HashMap;
 use super::{Evidence, FieldRef, Place, Pointer, field::StructIndex, segment::packets};
 use crate::message::tree::Tree;
 use crate::parallel::map_in_order;
-use crate::protocol::schema::Catalogue;
 use crate::source::log_segment::Logs;
 use crate::source::session::{Index, Session};
+
+/// The batches of an outline that are opened at once.
+const MAX_OPEN_BATCHES: usize = 16;
 
 /// The fields to find in one message, each with the index of the evidence that cites it.
 type Wanted<'e> = Vec<(usize, &'e FieldRef)>;
@@ -77,9 +79,7 @@ pub(crate) fn places(
     find_fields(
         messages,
         |(exchange, side)| exchange.message(*side).map_or(0, |message| message.captured as usize),
-        |(exchange, side)| {
-            Some(session.decode_message(Catalogue::current(), exchange, *side)?.tree)
-        },
+        |(exchange, side)| session.outline(exchange, *side),
         &mut places,
     );
     places
@@ -101,6 +101,17 @@ fn fields_by<'e, K: Ord>(
     wanted
 }
 
+fn places_in(tree: &Tree, wanted: &Wanted<'_>) -> Vec<(usize, Option<Place>)> {
+    let mut places = Vec::new();
+    for fields in wanted.chunks(if tree.is_outline() { MAX_OPEN_BATCHES } else { usize::MAX }) {
+        let tree =
+            tree.opening(&Vec::from_iter(fields.iter().filter_map(|(_, it)| it.batch(tree))));
+        let structs = StructIndex::of(&tree);
+        places.extend(fields.iter().map(|&(idx, field)| (idx, field.place(&tree, &structs))));
+    }
+    places
+}
+
 fn find_fields<'w, M: Sync>(
     messages: impl Iterator<Item = (M, &'w Wanted<'w>)>,
     size: impl Fn(&M) -> usize,
@@ -108,10 +119,7 @@ fn find_fields<'w, M: Sync>(
     places: &mut [Option<Place>],
 ) {
     let find = |(message, wanted): &(M, &'w Wanted<'w>)| {
-        let tree = decode(message);
-        let structs = tree.as_ref().map(StructIndex::of).unwrap_or_default();
-        let place = |field: &FieldRef| field.place(tree.as_ref()?, &structs);
-        wanted.iter().map(|&(idx, field)| (idx, place(field))).collect::<Vec<_>>()
+        decode(message).map(|tree| places_in(&tree, wanted)).unwrap_or_default()
     };
     // The result is ignored because the callback that stores the paths never fails.
     let _ = map_in_order(

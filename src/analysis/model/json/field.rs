@@ -7,7 +7,7 @@ use serde_json::{Value as Json, json};
 
 use super::{
     content,
-    records::{Record, batch, message},
+    records::{Entry, Record},
     value::{JsonObject, Member, NodeValue},
 };
 use crate::analysis::model::hex::hex;
@@ -33,8 +33,7 @@ impl Serialize for FieldJson<'_> {
         }
         match (node.role, node.shape) {
             (Role::Records, _) => NodeValue(tree, id).serialize(serializer),
-            (Role::Batch, _) => batch(tree, id).serialize(serializer),
-            (Role::Message, _) => message(tree, id).serialize(serializer),
+            (Role::Batch | Role::Message, _) => Entry(tree, id).serialize(serializer),
             (Role::Record, _) => ReadableRecord::at(tree, id).serialize(serializer),
             (_, Shape::Array { len: Some(_), .. }) => {
                 let elements = tree.children(id).filter(|&child| index(tree, child).is_some());

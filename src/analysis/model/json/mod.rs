@@ -6,10 +6,11 @@ mod records;
 mod tree;
 mod value;
 
-use serde::ser::{Serialize, SerializeMap, Serializer};
+use serde::ser::{Serialize, SerializeMap, SerializeSeq, Serializer};
 use serde_json::{Map, Value as Json, json};
 
 pub(crate) use self::field::{FieldJson, data_children};
+pub(crate) use self::records::{DEFERRED_BATCH, Entry};
 use self::{
     records::Batches,
     value::{JsonObject, Member, UNDECODED},
@@ -109,7 +110,7 @@ impl Serialize for JsonLine<'_> {
         if let Some(recovered) = tree.recovered() {
             line.serialize_entry("recovered", &value(recovered, self.head))?;
         }
-        if embedded(tree).next().is_some() {
+        if has_embedded(tree) {
             line.serialize_entry("embedded", &EmbeddedList(tree))?;
         }
         if !tree.hidden().is_empty() {
@@ -235,23 +236,45 @@ fn undecoded(tree: &Tree, id: NodeId) -> Option<NodeId> {
     })
 }
 
-/// The structures embedded in bytes fields, in wire order.
-fn embedded(tree: &Tree) -> impl Iterator<Item = NodeId> {
-    tree.nodes().filter(|&id| {
-        id != NodeId::ROOT
-            && tree.node(id).is_some_and(|node| {
-                matches!(node.shape, Shape::Content { .. })
-                    && !matches!(node.role, Role::Records | Role::Compressed)
-            })
-            && !tree.is_interpreted(id)
-    })
+/// Whether node `id` is a structure that is embedded in a bytes field.
+fn is_embedded(tree: &Tree, id: NodeId) -> bool {
+    id != NodeId::ROOT
+        && tree.node(id).is_some_and(|node| {
+            matches!(node.shape, Shape::Content { .. })
+                && !matches!(node.role, Role::Records | Role::Compressed)
+        })
+        && !tree.is_interpreted(id)
 }
 
+fn has_embedded(tree: &Tree) -> bool {
+    let mut parts = tree.deferred_batches().filter_map(|batch| tree.batch_tree(batch.node));
+    tree.nodes().any(|id| is_embedded(tree, id)) || parts.any(|part| has_embedded(&part.tree))
+}
+
+/// The embedded structures in wire order.
 struct EmbeddedList<'a>(&'a Tree);
+
+impl EmbeddedList<'_> {
+    fn add_to<L: SerializeSeq>(&self, list: &mut L) -> Result<(), L::Error> {
+        let tree = self.0;
+        for id in tree.nodes() {
+            if is_embedded(tree, id) {
+                list.serialize_element(&Embedded(tree, id))?;
+            } else if tree.deferred(id).is_some() {
+                tree.batch_tree(id)
+                    .iter()
+                    .try_for_each(|it| EmbeddedList(&it.tree).add_to(list))?;
+            }
+        }
+        Ok(())
+    }
+}
 
 impl Serialize for EmbeddedList<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_seq(embedded(self.0).map(|id| Embedded(self.0, id)))
+        let mut list = serializer.serialize_seq(None)?;
+        self.add_to(&mut list)?;
+        list.end()
     }
 }
 
@@ -392,7 +415,7 @@ fn problem(tree: &Tree, found: &NodeProblem, places: Option<&[LineColumn]>) -> J
     });
     if let Some(object) = json.as_object_mut() {
         if problem.span.buffer != BufferId::FRAME {
-            object.insert("buffer".into(), problem.span.buffer.0.into());
+            object.insert("buffer".into(), tree.buffer_number(problem.span.buffer).into());
         }
         if let Some(confidence) = tree.confidence_of(problem) {
             object.insert("confidence".into(), confidence.name().into());

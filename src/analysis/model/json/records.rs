@@ -3,13 +3,17 @@
 //! Records have absolute offsets and timestamps; a stored delta appears only if it disagrees.
 //! Legacy message set entries are presented as batches too, so consumers need not know the format.
 
-use serde::ser::{Serialize, Serializer};
+use serde::ser::{Serialize, SerializeSeq, Serializer};
 use serde_json::Value as Json;
 
 use super::value::{JsonObject, Member, UNDECODED};
-use crate::message::tree::{NodeId, Tree};
+use crate::message::tree::{BatchTree, NodeId, Tree};
 use crate::protocol::event::{Role, Shape, Value};
 use crate::protocol::explain;
+
+/// The newtype that a serialiser which is not human-readable gets for a deferred batch. It holds the
+/// offset of the batch, which [`Entry`] serialises on demand.
+pub(crate) const DEFERRED_BATCH: &str = "deferred batch";
 
 /// The batches in a node of role [`Role::Records`].
 pub(super) struct Batches<'a>(pub(super) &'a Tree, pub(super) NodeId);
@@ -25,16 +29,42 @@ impl Serialize for Batches<'_> {
         for child in tree.children(id).filter(is_unread) {
             rest.get_or_insert_with(|| JsonObject::new(tree)).add_unread(child);
         }
-        let batches = tree.children(id).filter_map(|child| match role(tree, child) {
-            Role::Batch => Some(batch(tree, child)),
-            Role::Message => Some(message(tree, child)),
-            _ => None,
-        });
-        serializer.collect_seq(batches.chain(rest))
+        let mut batches = serializer.serialize_seq(None)?;
+        for child in tree.children(id).filter(|&child| tree.is_entry(child)) {
+            batches.serialize_element(&Entry(tree, child))?;
+        }
+        rest.iter().try_for_each(|rest| batches.serialize_element(rest))?;
+        batches.end()
     }
 }
 
-pub(super) fn batch(tree: &Tree, id: NodeId) -> JsonObject<'_> {
+/// A batch or a message set entry.
+pub(crate) struct Entry<'a>(pub &'a Tree, pub NodeId);
+
+impl Serialize for Entry<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let &Entry(tree, id) = self;
+        if tree.deferred(id).is_some() && !serializer.is_human_readable() {
+            return serializer.serialize_newtype_struct(DEFERRED_BATCH, &tree.span(id).at);
+        }
+        match opened(tree, id) {
+            Some(part) => entry(&part.tree, part.node).serialize(serializer),
+            None => entry(tree, id).serialize(serializer),
+        }
+    }
+}
+
+/// The tree of a deferred batch. Keys and values are written as hex, so their fields matter only for
+/// how a secret is masked.
+fn opened(tree: &Tree, id: NodeId) -> Option<BatchTree> {
+    if tree.hides_any(tree.span(id)) { tree.batch_tree(id) } else { tree.opaque_batch_tree(id) }
+}
+
+fn entry(tree: &Tree, id: NodeId) -> JsonObject<'_> {
+    if role(tree, id) == Role::Batch { batch(tree, id) } else { message(tree, id) }
+}
+
+fn batch(tree: &Tree, id: NodeId) -> JsonObject<'_> {
     let mut members = JsonObject::new(tree);
     let base_timestamp = base_timestamp(tree, id);
     for child in tree.children(id) {
@@ -250,7 +280,7 @@ pub(super) fn headers<S: Serializer>(
 }
 
 /// A legacy message set entry as a batch: its fields, then the messages in it.
-pub(super) fn message(tree: &Tree, id: NodeId) -> JsonObject<'_> {
+fn message(tree: &Tree, id: NodeId) -> JsonObject<'_> {
     let mut members = JsonObject::new(tree);
     let mut messages = EntryMessages::default();
     let compressed = messages.add(tree, id);

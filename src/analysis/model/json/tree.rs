@@ -16,6 +16,9 @@ pub(super) struct Subtree<'a>(pub(super) &'a Tree, pub(super) NodeId);
 impl Serialize for Subtree<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let &Subtree(tree, id) = self;
+        if let Some(part) = tree.batch_tree(id) {
+            return Subtree(&part.tree, part.node).serialize(serializer);
+        }
         let Some(columns) = node_text(tree, id, Wording::Counted, Truncation::Wide) else {
             return serializer.serialize_unit();
         };
@@ -36,7 +39,7 @@ impl Serialize for Subtree<'_> {
         node.serialize_entry("text", &columns.value)?;
         node.serialize_entry("offset", &span.at)?;
         node.serialize_entry("size", &span.len)?;
-        node.serialize_entry("buffer", &span.buffer.0)?;
+        node.serialize_entry("buffer", &tree.buffer_number(span.buffer))?;
         node.serialize_entry("about", &columns.meaning)?;
         node.serialize_entry("children", &Children(tree, id))?;
         node.end()

@@ -1,36 +1,125 @@
 //! Converts values to CEL values by serialising them, so that a filter sees what JSON output has.
 
-use std::{collections::HashMap, fmt::Display};
+use std::{
+    collections::HashMap,
+    fmt::Display,
+    sync::{Arc, OnceLock},
+};
 
+use cel::ExecutionError;
 use cel::common::{
-    types::{CelBool, CelDouble, CelInt, CelList, CelMap, CelMapKey, CelNull, CelString, CelUInt},
-    value::Val,
+    traits::Indexer,
+    types::{
+        CelBool, CelDouble, CelInt, CelList, CelMap, CelMapKey, CelNull, CelString, CelUInt,
+        MAP_TYPE, Type,
+    },
+    value::{CowVal, Val},
 };
 use serde::ser::{Error as _, Impossible, Serialize, SerializeMap, SerializeSeq, Serializer};
 use serde_json::Error;
 
 use super::long_number::LongNumber;
+use crate::analysis::model::{DEFERRED_BATCH, Entry, body_value};
+use crate::message::tree::{NodeId, Tree};
 use crate::protocol::value_format::LONG_NUMBER;
+use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::Projection;
 
 type Converted = Result<Box<dyn Val>, Error>;
 
 /// Converts a value recursively. Whole numbers become CEL integers.
 pub(super) fn to_cel(value: impl Serialize) -> Box<dyn Val> {
-    project_to_cel(value, Projection::whole())
+    Converter { projection: Projection::whole(), is_element: false, outline: None }.convert(value)
 }
 
-/// Converts the members of `value` that `projection` keeps. A value that is not made of maps,
-/// sequences and scalars becomes null.
-pub(super) fn project_to_cel(value: impl Serialize, projection: &Projection) -> Box<dyn Val> {
-    let converted = value.serialize(Converter { projection, is_element: false });
-    converted.unwrap_or_else(|_| Box::new(CelNull))
+/// Converts the members of a message's body that `projection` keeps.
+pub(super) fn body_to_cel(tree: Option<&Arc<Tree>>, projection: &Projection) -> Box<dyn Val> {
+    let outline = tree.filter(|tree| tree.is_outline());
+    let converter = Converter { projection, is_element: false, outline };
+    converter.convert(tree.map(|tree| body_value(tree)))
+}
+
+/// A deferred batch, which is decoded when a member is first read. A comprehension reads from a copy
+/// of each element, so only one batch is kept at a time.
+#[derive(Debug)]
+struct BatchVal {
+    outline: Arc<Tree>,
+    id: NodeId,
+    projection: Arc<Projection>,
+    members: OnceLock<Box<dyn Val>>,
+}
+
+impl Indexer for BatchVal {
+    fn get<'b, 'v>(&'b self, idx: &dyn Val) -> Result<CowVal<'b, 'v>, ExecutionError>
+    where
+        Self: 'v,
+    {
+        let members = self.members.get_or_init(|| {
+            let converter =
+                Converter { projection: &self.projection, is_element: true, outline: None };
+            converter.convert(Entry(&self.outline, self.id))
+        });
+        members.as_indexer().ok_or_else(|| ExecutionError::no_such_key(DEFERRED_BATCH))?.get(idx)
+    }
+
+    fn steal<'v>(self: Box<Self>, idx: &dyn Val) -> Result<Box<dyn Val + 'v>, ExecutionError>
+    where
+        Self: 'v,
+    {
+        self.get(idx).map(CowVal::into_owned)
+    }
+}
+
+impl Val for BatchVal {
+    fn get_type(&self) -> &Type {
+        &MAP_TYPE
+    }
+
+    fn cel_type() -> &'static Type {
+        &MAP_TYPE
+    }
+
+    fn as_indexer<'b, 'v>(&'b self) -> Option<&'b (dyn Indexer + 'v)>
+    where
+        Self: 'v,
+    {
+        Some(self)
+    }
+
+    fn clone_as_boxed<'v>(&self) -> Box<dyn Val + 'v>
+    where
+        Self: 'v,
+    {
+        let (outline, projection) = (Arc::clone(&self.outline), Arc::clone(&self.projection));
+        Box::new(BatchVal { outline, id: self.id, projection, members: OnceLock::new() })
+    }
 }
 
 #[derive(Clone, Copy)]
 struct Converter<'p> {
     projection: &'p Projection,
     is_element: bool,
+    /// The tree of the value, if it has deferred batches.
+    outline: Option<&'p Arc<Tree>>,
+}
+
+impl Converter<'_> {
+    /// A value that is not made of maps, sequences and scalars becomes null.
+    fn convert(self, value: impl Serialize) -> Box<dyn Val> {
+        value.serialize(self).unwrap_or_else(|_| Box::new(CelNull))
+    }
+
+    fn deferred_batch(self, offset: &(impl Serialize + ?Sized)) -> Option<BatchVal> {
+        let at = usize::try_from(serde_json::to_value(offset).ok()?.as_u64()?).ok()?;
+        let outline = Arc::clone(self.outline?);
+        let id = outline.batch_at(Span::new(BufferId::FRAME, at, at))?.node;
+        Some(BatchVal {
+            outline,
+            id,
+            projection: Arc::new(self.projection.clone()),
+            members: OnceLock::new(),
+        })
+    }
 }
 
 macro_rules! scalars {
@@ -89,6 +178,11 @@ impl<'p> Serializer for Converter<'p> {
         serialize_struct_variant(Name, u32, Name, usize) -> Never;
     }
 
+    /// Asks for [`DEFERRED_BATCH`] if only named members of a batch are read.
+    fn is_human_readable(&self) -> bool {
+        self.outline.is_none() || !self.is_element || self.projection.is_whole()
+    }
+
     fn serialize_u64(self, value: u64) -> Converted {
         match i64::try_from(value) {
             Ok(value) => self.serialize_i64(value),
@@ -113,6 +207,9 @@ impl<'p> Serializer for Converter<'p> {
     }
 
     fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: Name, value: &T) -> Converted {
+        if name == DEFERRED_BATCH {
+            return Ok(Box::new(self.deferred_batch(value).ok_or_else(|| Error::custom(name))?));
+        }
         if name == LONG_NUMBER
             && let Some(number) = LongNumber::parse(&serde_json::to_string(value)?)
         {
@@ -132,12 +229,13 @@ impl<'p> Serializer for Converter<'p> {
     }
 
     fn serialize_seq(self, _: Option<usize>) -> Result<ListConverter<'p>, Error> {
-        Ok(ListConverter { projection: self.projection, elements: Vec::new() })
+        Ok(ListConverter { element: Converter { is_element: true, ..self }, elements: Vec::new() })
     }
 
     fn serialize_map(self, _: Option<usize>) -> Result<MapConverter<'p>, Error> {
         Ok(MapConverter {
             projection: if self.is_element { self.projection } else { self.projection.of_struct() },
+            outline: self.outline,
             key: String::new(),
             members: HashMap::new(),
         })
@@ -145,7 +243,7 @@ impl<'p> Serializer for Converter<'p> {
 }
 
 struct ListConverter<'p> {
-    projection: &'p Projection,
+    element: Converter<'p>,
     elements: Vec<Box<dyn Val>>,
 }
 
@@ -154,8 +252,7 @@ impl SerializeSeq for ListConverter<'_> {
     type Error = Error;
 
     fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Error> {
-        self.elements
-            .push(value.serialize(Converter { projection: self.projection, is_element: true })?);
+        self.elements.push(value.serialize(self.element)?);
         Ok(())
     }
 
@@ -166,6 +263,7 @@ impl SerializeSeq for ListConverter<'_> {
 
 struct MapConverter<'p> {
     projection: &'p Projection,
+    outline: Option<&'p Arc<Tree>>,
     /// The map key whose value will be serialised next.
     key: String,
     members: HashMap<CelMapKey<'static>, Box<dyn Val>>,
@@ -186,7 +284,11 @@ impl SerializeMap for MapConverter<'_> {
     fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Error> {
         if let Some(projection) = self.projection.member(&self.key) {
             let key = CelMapKey::String(CelString::from(std::mem::take(&mut self.key)));
-            let value = value.serialize(Converter { projection, is_element: false })?;
+            let value = value.serialize(Converter {
+                projection,
+                is_element: false,
+                outline: self.outline,
+            })?;
             self.members.insert(key, value);
         }
         Ok(())

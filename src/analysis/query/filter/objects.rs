@@ -1,6 +1,6 @@
 //! CEL objects for the nested fields of an exchange. Message bodies are decoded on first access.
 
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use cel::{
     ExecutionError,
@@ -12,10 +12,10 @@ use cel::{
 };
 
 use super::{
-    convert::{project_to_cel, to_cel},
+    convert::{body_to_cel, to_cel},
     variables::EvalState,
 };
-use crate::analysis::model::{ExchangeField, body_value, embedded_values};
+use crate::analysis::model::{ExchangeField, embedded_values};
 use crate::analysis::query::body::{body_plan, decode, may_have};
 use crate::message::tree::Tree;
 use crate::protocol::schema::Direction;
@@ -24,7 +24,7 @@ use crate::protocol::schema::Direction;
 #[derive(Debug)]
 pub(super) struct LazyContent {
     direction: Direction,
-    tree: OnceLock<Option<Tree>>,
+    tree: OnceLock<Option<Arc<Tree>>>,
     body: OnceLock<Box<dyn Val>>,
     embedded: OnceLock<Box<dyn Val>>,
 }
@@ -41,7 +41,7 @@ impl LazyContent {
 
     /// The fields of the body that the filter reads.
     fn body(&self, state: &EvalState<'_>) -> &(dyn Val + 'static) {
-        let convert = || project_to_cel(self.tree(state).map(body_value), &state.reads.body);
+        let convert = || body_to_cel(self.tree(state), &state.reads.body);
         &**self.body.get_or_init(convert)
     }
 
@@ -50,7 +50,7 @@ impl LazyContent {
             // Keys and values are decoded in a copy of the tree, so that a filter that reads only
             // the body decodes no keys or values.
             Some(tree) => {
-                let mut tree = tree.clone();
+                let mut tree = Tree::clone(tree);
                 tree.decode_payload_parts(&state.reads.embedded);
                 to_cel(embedded_values(&tree))
             }
@@ -58,8 +58,8 @@ impl LazyContent {
         })
     }
 
-    fn tree(&self, state: &EvalState<'_>) -> Option<&Tree> {
-        let decode = || decode(state.fields, self.direction, &state.reads.body);
+    fn tree(&self, state: &EvalState<'_>) -> Option<&Arc<Tree>> {
+        let decode = || decode(state.fields, self.direction, &state.reads.body).map(Arc::new);
         self.tree.get_or_init(decode).as_ref()
     }
 }

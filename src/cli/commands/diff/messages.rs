@@ -10,7 +10,7 @@ use std::{
 };
 
 use anyhow::anyhow;
-use serde_json::json;
+use serde_json::{Value as Json, json};
 
 use crate::analysis::model::{Truncation, Wording, node_text};
 use crate::cli::{
@@ -20,8 +20,8 @@ use crate::cli::{
         indexing, input, input_kind::Sniffed, output::Output, paste_input::PasteInput, screen,
     },
 };
-use crate::message::compare::differences;
-use crate::message::tree::{NodeId, Secrecy, Tree};
+use crate::message::compare::{Difference, differences_in_parts};
+use crate::message::tree::{NodeId, Secrecy, Tree, TreeBudget};
 use crate::output::render::{ExchangeRow, differences_text, enclosing_keys, reflowed};
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::source::session::{Exchange, Session};
@@ -144,51 +144,61 @@ fn compare(
             message.name
         ));
     }
-    let mut list = differences(&from.tree, &to.tree);
-    list.retain(|difference| {
-        let path = |tree: &Tree, id: Option<NodeId>| id.map(|id| tree.path(id));
-        let path = path(&to.tree, difference.to).or_else(|| path(&from.tree, difference.from));
-        !path.is_some_and(|path| is_ignored(args, &path))
-    });
-    if list.is_empty() {
-        return Ok(false);
+    let names = [from.name.as_str(), &to.name];
+    let mut has_differences = false;
+    for mut part in differences_in_parts(&from.tree, &to.tree) {
+        let trees = [&*part.from, &*part.to];
+        part.differences.retain(|it| !path(trees, it).is_some_and(|path| is_ignored(args, &path)));
+        if part.differences.is_empty() {
+            continue;
+        }
+        if args.json {
+            for difference in &part.differences {
+                output.json(&difference_json(names, trees, difference))?;
+            }
+        } else {
+            let (palette, cut) = (output.palette(), screen::truncation(args.wide));
+            let title = palette.title();
+            output.stream(|out| {
+                reflowed(out, cut, |out| {
+                    if !has_differences {
+                        names
+                            .iter()
+                            .try_for_each(|name| writeln!(out, "{title}{name}{title:#}"))?;
+                    }
+                    differences_text(out, trees, &part.differences, cut, palette)
+                })
+            })?;
+        }
+        has_differences = true;
     }
-    if !args.json {
-        let (palette, cut) = (output.palette(), screen::truncation(args.wide));
-        let title = palette.title();
-        output.stream(|out| {
-            reflowed(out, cut, |out| {
-                writeln!(out, "{title}{}{title:#}", from.name)?;
-                writeln!(out, "{title}{}{title:#}", to.name)?;
-                differences_text(out, [&from.tree, &to.tree], &list, cut, palette)
-            })
-        })?;
+    if has_differences && !args.json {
         output.line("")?;
-        return Ok(true);
     }
-    for difference in list {
-        let side = |tree: &Tree, id: Option<NodeId>| {
-            let columns = node_text(tree, id?, Wording::Counted, Truncation::Wide)?;
-            let span = tree.span(id?);
-            Some(json!({
-                "value": columns.value, "buffer": span.buffer.0, "offset": span.at,
-                "size": span.len,
-            }))
-        };
-        let path = difference
-            .to
-            .map(|id| to.tree.path(id))
-            .or_else(|| difference.from.map(|id| from.tree.path(id)));
-        output.json(&json!({
-            "type": "difference",
-            "messages": [from.name, to.name],
-            "path": path,
-            "key": enclosing_keys([&from.tree, &to.tree], &difference, Truncation::Wide),
-            "from": side(&from.tree, difference.from),
-            "to": side(&to.tree, difference.to),
-        }))?;
-    }
-    Ok(true)
+    Ok(has_differences)
+}
+
+fn path([from, to]: [&Tree; 2], difference: &Difference) -> Option<String> {
+    difference.to.map(|id| to.path(id)).or_else(|| difference.from.map(|id| from.path(id)))
+}
+
+fn difference_json(names: [&str; 2], [from, to]: [&Tree; 2], difference: &Difference) -> Json {
+    let side = |tree: &Tree, id: Option<NodeId>| {
+        let columns = node_text(tree, id?, Wording::Counted, Truncation::Wide)?;
+        let span = tree.span(id?);
+        Some(json!({
+            "value": columns.value, "buffer": tree.buffer_number(span.buffer), "offset": span.at,
+            "size": span.len,
+        }))
+    };
+    json!({
+        "type": "difference",
+        "messages": names,
+        "path": path([from, to], difference),
+        "key": enclosing_keys([from, to], difference, Truncation::Wide),
+        "from": side(from, difference.from),
+        "to": side(to, difference.to),
+    })
 }
 
 /// Whether `--ignore` names the full path or its last component.
@@ -273,7 +283,12 @@ fn pair_captured_messages(
         for &direction in directions(args) {
             let named = |session: &Session, path: &Path, exchange: Option<Exchange>| {
                 let exchange = exchange?;
-                let opened = session.open_message(Catalogue::current(), &exchange, direction)?;
+                let opened = session.open_within(
+                    Catalogue::current(),
+                    &exchange,
+                    direction,
+                    TreeBudget::USUAL,
+                )?;
                 let mut tree = opened.tree;
                 if args.show_secrets {
                     tree.set_secrecy(Secrecy::Show);

@@ -76,7 +76,13 @@ pub(super) fn run(
             document.open(out, &title, &[Fact::new("From", &source)])?;
             budget.note().iter().try_for_each(|note| document.paragraph(out, note))?;
             for (stored, tree) in trees {
-                document.message(out, &section(args, &stored, &tree), 2, budget.limit(false))?;
+                document.message(
+                    out,
+                    &section(args, &stored, &tree),
+                    2,
+                    budget.limit(false),
+                    &[],
+                )?;
             }
             if let Some(note) = &omitted {
                 document.paragraph(out, note)?;

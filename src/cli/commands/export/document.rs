@@ -4,6 +4,7 @@ use std::fmt::{self, Write};
 
 use crate::analysis::model::Truncation;
 use crate::cli::args::ExportFormat;
+use crate::message::tree::NodeId;
 use crate::output::render::{
     Fact, MessageSection,
     html::{self, Budget, Demand, Fold, Limit, ListRow, page},
@@ -107,9 +108,10 @@ impl Document {
         sheet: &MessageSection<'_>,
         level: u8,
         limit: Limit,
+        cited: &[NodeId],
     ) -> fmt::Result {
         match self {
-            Document::Html => html::limited_message(out, sheet, level, limit),
+            Document::Html => html::limited_message(out, sheet, level, limit, cited),
             Document::Markdown => markdown::message(out, sheet, level.into()),
             Document::Svg(svg) => {
                 svg.message(sheet);

@@ -194,7 +194,7 @@ fn write(
                 (format!("m{number}"), message.title.clone())
             };
             let sheet = message.sheet(anchor, title, args.truncation());
-            document.message(out, &sheet, 2, budget.limit(false))?;
+            document.message(out, &sheet, 2, budget.limit(false), &[])?;
         }
         if n_omitted > 0 {
             document.paragraph(out, &omitted_note(n_omitted))?;

@@ -6,7 +6,7 @@ use crate::analysis::model::escape_unquoted;
 use crate::cli::{args::ExportArgs, support::output::Output};
 use crate::protocol::event::counted;
 use crate::protocol::schema::{
-    ApiKey, Catalogue, Direction, connect_secrets::may_contain_secrets, secrets::carries_secrets,
+    ApiKey, Direction, connect_secrets::may_contain_secrets, secrets::carries_secrets,
     token_secrets::has_secret,
 };
 use crate::source::session::{
@@ -185,8 +185,6 @@ fn exposes_secrets(session: &Session, index: &Index, exchange: &Exchange) -> boo
                     || is_doubtful && has_secret(&frame)
             });
         is_candidate
-            && session
-                .decode_message(Catalogue::current(), exchange, direction)
-                .is_some_and(|message| !message.tree.hidden().is_empty())
+            && session.outline(exchange, direction).is_some_and(|tree| !tree.hidden().is_empty())
     })
 }

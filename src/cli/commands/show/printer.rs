@@ -17,7 +17,7 @@ use crate::cli::{
     args::ShowArgs,
     support::output::{Output, stream},
 };
-use crate::message::tree::Secrecy;
+use crate::message::tree::{Secrecy, TreeBudget};
 use crate::output::render::{ExchangeRow, Palette, message, provenance, reflowed, write_json};
 use crate::parallel::write_in_order_on;
 use crate::protocol::schema::{Catalogue, Direction};
@@ -157,7 +157,7 @@ impl Printer<'_> {
         for direction in self.directions() {
             let segments = self.segments.get(&(exchange.n, direction));
             let catalogue = Catalogue::current();
-            match self.session.open_message(catalogue, exchange, direction) {
+            match self.session.open_within(catalogue, exchange, direction, TreeBudget::USUAL) {
                 Some(mut opened) => {
                     opened.tree.decode_payloads();
                     if let Some(number) = args.reading {

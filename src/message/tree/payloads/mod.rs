@@ -5,6 +5,8 @@
 
 mod splicer;
 
+use std::sync::Arc;
+
 use super::{Builder, Entry, NodeId, Stored, Tree};
 use crate::protocol::event::{Prefix, Role, Section, Shape, Value, Walker};
 use crate::protocol::records::Payload;
@@ -24,12 +26,14 @@ const SYNTAX: &str = "syntax";
 pub(super) struct Payloads {
     /// Whether the pass has run, or must not.
     is_final: bool,
+    /// What the pass has decoded, for the batches of an outline that are opened later.
+    request: Option<(Arc<Projection>, Purpose)>,
     /// The topic of records that follow no topic field.
     topic: Option<String>,
     /// Sorted by node.
     details: Vec<(NodeId, Detail)>,
     /// Sorted by node.
-    values: Vec<(NodeId, PayloadValue)>,
+    values: Vec<(NodeId, Arc<PayloadValue>)>,
 }
 
 /// What replaces the leaf of a key, value or header.
@@ -40,7 +44,7 @@ enum Expansion {
 }
 
 /// What the fields are for. Filters see no interpretations.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Purpose {
     Display,
     Filter,
@@ -65,6 +69,20 @@ pub(crate) struct PayloadValue {
     pub json: Result<ExactJson, String>,
 }
 
+impl Payloads {
+    /// The same state for another arena.
+    pub(super) fn without_nodes(&self) -> Payloads {
+        let (request, topic) = (self.request.clone(), self.topic.clone());
+        Payloads { is_final: self.is_final, request, topic, ..Payloads::default() }
+    }
+
+    /// Gives `copy`, the last node so far, what `from` has for node `id`.
+    pub(super) fn copy_node(&mut self, from: &Payloads, id: NodeId, copy: NodeId) {
+        self.details.extend(lookup(&from.details, id).map(|it| (copy, it.clone())));
+        self.values.extend(lookup(&from.values, id).map(|it| (copy, Arc::clone(it))));
+    }
+}
+
 impl Tree {
     /// Whether node `id` is only punctuation or white space between the members of a JSON value.
     pub(crate) fn is_syntax(&self, id: NodeId) -> bool {
@@ -85,6 +103,14 @@ impl Tree {
         }
     }
 
+    /// Decodes the keys and values of a batch of `topic` as `outline` has.
+    pub(super) fn decode_payloads_as_part_of(&mut self, outline: &Tree, topic: Option<&str>) {
+        self.set_topic(topic.or(outline.payloads.topic.as_deref()));
+        if let Some((kept, purpose)) = &outline.payloads.request {
+            self.expand_payloads(kept, *purpose);
+        }
+    }
+
     /// The same for a filter: the fields that `kept` does not keep may be omitted.
     pub(crate) fn decode_payload_parts(&mut self, kept: &Projection) {
         self.expand_payloads(kept, Purpose::Filter);
@@ -93,6 +119,9 @@ impl Tree {
     fn expand_payloads(&mut self, kept: &Projection, purpose: Purpose) {
         if std::mem::replace(&mut self.payloads.is_final, true) {
             return;
+        }
+        if self.is_outline() {
+            self.payloads.request = Some((Arc::new(kept.clone()), purpose));
         }
         let found = find(self, kept, purpose);
         if !found.is_empty() {
@@ -147,7 +176,7 @@ impl Tree {
 
     /// The value of a decoded key or value.
     pub(crate) fn payload_value(&self, id: NodeId) -> Option<&PayloadValue> {
-        lookup(&self.payloads.values, id)
+        lookup(&self.payloads.values, id).map(Arc::as_ref)
     }
 
     /// Whether the children of a key, value or header are only displayed, and have no JSON value.
@@ -204,6 +233,7 @@ impl Tree {
                 [buffer.nodes.start, buffer.nodes.end].map(|old| new_id(&moved, old as usize).0);
             buffer.nodes = start..end;
         }
+        self.outline.renumber(|id| new_id(&moved, id.idx()));
         self.buffers.append(&mut splicer.buffers);
         self.entries = splicer.entries;
         self.payloads.details = splicer.details;
@@ -224,10 +254,8 @@ fn find(tree: &Tree, kept: &Projection, purpose: Purpose) -> Vec<(NodeId, Expans
     let mut topic = tree.payloads.topic.as_deref();
     for (id, Entry { node, .. }) in tree.nodes().zip(&tree.entries) {
         match (node.role, tree.value(id)) {
-            (Role::TopicName | Role::TopicId, _) if node.section == Section::Record => {}
-            (Role::TopicName, Some(Value::String(name, _))) => topic = str::from_utf8(name).ok(),
-            (Role::TopicId, Some(Value::Uuid(uuid))) if !uuid.is_nil() => {
-                topic = tree.cluster().topic(uuid);
+            (Role::TopicName | Role::TopicId, _) => {
+                topic = topic_named_by(tree, id).unwrap_or(topic)
             }
             (Role::Payload, Some(Value::Bytes(bytes, _))) => {
                 let may_interpret = purpose == Purpose::Display
@@ -285,6 +313,15 @@ fn find(tree: &Tree, kept: &Projection, purpose: Purpose) -> Vec<(NodeId, Expans
         }
     }
     found
+}
+
+/// If node `id` gives the topic of the records after it, the name of that topic as far as it is known.
+pub(super) fn topic_named_by(tree: &Tree, id: NodeId) -> Option<Option<&str>> {
+    match (tree.node(id).filter(|node| node.section != Section::Record)?.role, tree.value(id)?) {
+        (Role::TopicName, Value::String(name, _)) => Some(str::from_utf8(name).ok()),
+        (Role::TopicId, Value::Uuid(uuid)) if !uuid.is_nil() => Some(tree.cluster().topic(uuid)),
+        _ => None,
+    }
 }
 
 /// Whether all bytes of a node were captured and none is secret. Secrets that are shown count too,

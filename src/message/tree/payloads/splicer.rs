@@ -16,7 +16,7 @@ use crate::protocol::wire::{BufferId, Span};
 pub(super) struct Splicer {
     pub entries: Vec<Entry>,
     pub details: Vec<(NodeId, Detail)>,
-    pub values: Vec<(NodeId, PayloadValue)>,
+    pub values: Vec<(NodeId, Arc<PayloadValue>)>,
     /// The decompressed keys and values, which follow the tree's `n_old_buffers`.
     pub buffers: Vec<Buffer>,
     n_old_buffers: usize,
@@ -188,7 +188,7 @@ impl Splicer {
             is_guess: decoded.is_guess,
             json: decoded.data.map(|field| ExactJson::of(field.content)),
         };
-        self.values.push((parent, value));
+        self.values.push((parent, Arc::new(value)));
     }
 
     /// Adds the compressed bytes, which stop at `end`, and their content in a new buffer.
@@ -220,7 +220,7 @@ impl Splicer {
         self.close(content, self.next_id());
         self.buffers.push(Buffer {
             nodes: inner.0..self.next_id().0,
-            ..Buffer::new(Arc::clone(inflated), Some(source))
+            ..Buffer::new(Arc::clone(inflated), Some(source), self.origin.0.0.into())
         });
     }
 

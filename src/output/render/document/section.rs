@@ -57,6 +57,15 @@ impl<'a> MessageSection<'a> {
         }
     }
 
+    /// The same section for another tree of its message.
+    pub(super) fn with_tree<'t>(&self, tree: &'t Tree) -> MessageSection<'t>
+    where
+        'a: 't,
+    {
+        let (title, facts, anchor) = (self.title.clone(), self.facts.clone(), self.anchor.clone());
+        MessageSection { tree, title, facts, anchor, ..*self }
+    }
+
     /// The line and column of a problem's first byte, if known.
     pub(super) fn source(&self, found: &NodeProblem) -> Option<String> {
         let place = problem_position(found, self.places)?;

@@ -152,6 +152,9 @@ fn sections_up_to(tree: &Tree, buffer: BufferId, len: usize) -> Vec<Section> {
             // Children follow their parents, so the innermost node wins.
             run.fill(node.section);
         }
+        for (section, span) in tree.deferred(id).into_iter().flat_map(|it| tree.sections_of(it)) {
+            sections.get_mut(span.at..span.end().min(len)).unwrap_or_default().fill(section);
+        }
     }
     sections
 }

@@ -60,19 +60,15 @@ fn section_runs(tree: &Tree, buffer: BufferId) -> Vec<(Section, Span)> {
     if is_unidentified(tree, buffer) {
         return runs;
     }
+    let mut add = |(section, span): (Section, Span)| match runs.last_mut() {
+        Some((last, run)) if *last == section && run.end() == span.at => run.len += span.len,
+        _ => runs.extend((span.len > 0).then_some((section, span))),
+    };
     for id in tree.nodes_in(buffer) {
-        let span = tree.span(id);
-        let (Some(node), Some(_)) = (tree.node(id), tree.value(id)) else {
-            continue;
-        };
-        if span.len == 0 {
-            continue;
-        }
-        match runs.last_mut() {
-            Some((section, run)) if *section == node.section && run.end() == span.at => {
-                run.len += span.len;
-            }
-            _ => runs.push((node.section, span)),
+        if let (Some(node), Some(_)) = (tree.node(id), tree.value(id)) {
+            add((node.section, tree.span(id)));
+        } else if let Some(batch) = tree.deferred(id) {
+            tree.sections_of(batch).into_iter().for_each(&mut add);
         }
     }
     runs

@@ -9,6 +9,7 @@ mod object_tree;
 mod problems;
 pub mod provenance;
 mod readings;
+mod rows;
 mod tree_format;
 mod tree_row;
 
@@ -23,15 +24,16 @@ pub use object_tree::object_tree;
 pub use problems::problems;
 pub(crate) use problems::{problem_label, receiver_lines};
 pub(crate) use readings::reading_lines;
+pub(crate) use rows::{Row, Rows, opened_for_rows};
 pub(crate) use tree_format::{NeededWidths, TreeColumn, TreeFormat};
 pub(crate) use tree_row::{EQUALS, RowText, ValueText};
 
 use std::fmt::{self, Write};
 
-use crate::analysis::model::{Truncation, Wording, range};
-use crate::message::tree::{NodeProblem, Tree};
+use crate::analysis::model::{Truncation, Wording, range_in};
+use crate::message::tree::{Batch, BatchTree, Buffer, NodeProblem, Tree};
 use crate::output::render::text::{Palette, fitted_width, reflowed};
-use crate::protocol::event::{Code, Severity, n_bytes};
+use crate::protocol::event::{Code, Severity, counted, n_bytes};
 use crate::protocol::wire::BufferId;
 
 /// Which parts of a message to print.
@@ -63,7 +65,7 @@ pub fn message(
     palette: Palette,
     source: impl Fn(&NodeProblem) -> Option<String>,
 ) -> fmt::Result {
-    let tree = tree.shown();
+    let tree = &*opened_for_rows(tree.shown(), object_tree::MAX_ROWS);
     let (shown, consequences) = match truncation {
         Truncation::Wide => (Vec::from_iter(tree.problems()), None),
         _ => (tree.independent_problems().map(|(_, found)| found).collect(), tree.consequences()),
@@ -91,7 +93,7 @@ pub fn message(
             if !legend.is_empty() {
                 writeln!(out, "{legend}")?;
             }
-            decompressed(out, tree, truncation, palette)?;
+            decompressed(out, tree, parts, truncation, palette)?;
         }
         if parts == Parts::All && !(diagnosis.is_empty() && readings.is_empty()) {
             writeln!(out)?;
@@ -115,29 +117,68 @@ pub fn message(
     })
 }
 
-/// Writes the grids of the decompressed buffers.
+/// Writes the grids of the decompressed buffers. Below a truncated tree, only the batches that have rows
+/// have a grid.
 fn decompressed(
     out: &mut impl Write,
     tree: &Tree,
+    parts: Parts,
     truncation: Truncation,
     palette: Palette,
 ) -> fmt::Result {
     let frame = tree.buffers().first();
     let frame = frame.map_or(0, |buffer| buffer.bytes.len());
-    let mut budget = WIDE_BUDGET_BASE + WIDE_BUDGET_PER_BYTE * frame;
-    for (number, buffer) in (0..).zip(tree.buffers()) {
-        let Some(source) = buffer.source else {
-            continue;
+    let mut grids = BufferGrids {
+        truncation,
+        palette,
+        budget: WIDE_BUDGET_BASE + WIDE_BUDGET_PER_BYTE * frame,
+    };
+    let mut open = tree.open_buffers().map(|(id, _)| id).peekable();
+    let deferred = tree.deferred_batches();
+    if truncation == Truncation::Wide || parts == Parts::Grid {
+        for batch in deferred {
+            while let Some(id) =
+                open.next_if(|&id| tree.buffer_number(id) <= batch.n_buffers_before())
+            {
+                grids.write(out, tree, id)?;
+            }
+            if let Some(BatchTree { tree, .. }) = tree.batch_tree(batch.node) {
+                tree.open_buffers().try_for_each(|(id, _)| grids.write(out, &tree, id))?;
+            }
+        }
+        return open.try_for_each(|id| grids.write(out, tree, id));
+    }
+    open.try_for_each(|id| grids.write(out, tree, id))?;
+    match deferred.map(Batch::n_buffers).sum::<u32>() {
+        0 => Ok(()),
+        n_more => {
+            writeln!(out, "\n... {}; use --wide to show them", counted(n_more, "more buffer"))
+        }
+    }
+}
+
+/// Writes grids of decompressed bytes until their `budget` is spent.
+struct BufferGrids {
+    truncation: Truncation,
+    palette: Palette,
+    budget: usize,
+}
+
+impl BufferGrids {
+    fn write(&mut self, out: &mut impl Write, tree: &Tree, id: BufferId) -> fmt::Result {
+        let BufferGrids { truncation, palette, .. } = *self;
+        let Some(Buffer { bytes, source: Some(source), .. }) =
+            tree.buffers().get(usize::from(id.0))
+        else {
+            return Ok(());
         };
-        let (id, size) = (BufferId(number), buffer.bytes.len());
-        let source = range(source);
+        let (number, size, source) = (tree.buffer_number(id), bytes.len(), range_in(tree, *source));
         writeln!(out, "\nbuffer {number}: {size} bytes, decompressed from {source}")?;
         if size > MAX_GRID_BYTES && truncation != Truncation::Wide {
-            writeln!(out, "more than {MAX_GRID_BYTES} bytes; use --wide to show them")?;
-            continue;
+            return writeln!(out, "more than {MAX_GRID_BYTES} bytes; use --wide to show them");
         }
-        let shown = size.min(budget);
-        budget -= shown;
+        let shown = size.min(self.budget);
+        self.budget -= shown;
         if shown > 0 {
             grid::grid_up_to(out, tree, id, shown, truncation, palette)?;
             writeln!(out, "{}", legend(tree, id, palette))?;
@@ -146,6 +187,6 @@ fn decompressed(
             let rest = n_bytes((size - shown) as u64);
             writeln!(out, "{rest} more omitted; use --json to see them")?;
         }
+        Ok(())
     }
-    Ok(())
 }

@@ -5,6 +5,7 @@ use std::fmt;
 use unicode_width::UnicodeWidthStr;
 
 use super::{
+    rows::{Row, Rows},
     tree_format::{NeededWidths, TreeColumn, TreeFormat},
     tree_row::{RowText, ValueText},
 };
@@ -12,7 +13,7 @@ use crate::analysis::model::{
     MAX_WHOLE_STRING_BYTES, MisreadRegion, Truncation, Wording, escape, full_meaning, node_text,
     value_label,
 };
-use crate::message::tree::{NodeId, Tree};
+use crate::message::tree::{BatchTree, NodeId, Tree};
 use crate::output::render::{
     names::Names,
     text::{Palette, fitted_width, split_to_width, wrap},
@@ -21,7 +22,7 @@ use crate::protocol::event::{Severity, Value};
 
 /// Rows shown without `--wide`. A megabyte of records yields a million nodes, and rows are buffered
 /// until the column widths are known. With `--wide`, the widths are measured on this many rows.
-const MAX_ROWS: usize = 50_000;
+pub(super) const MAX_ROWS: usize = 50_000;
 
 /// Writes the tree, one row per node. The number of rows is limited except with [`Truncation::Wide`].
 ///
@@ -37,8 +38,13 @@ pub fn object_tree(
     if tree.is_empty() {
         return Ok(());
     }
-    let mut rows = TreeWriter {
+    let rows = match truncation {
+        Truncation::Short | Truncation::Fit(_) => Rows::select(tree, MAX_ROWS, &[]),
+        Truncation::Wide => Rows::all(tree),
+    };
+    let mut writer = TreeWriter {
         tree,
+        rows: &rows,
         misread: MisreadRegion::of(tree),
         wording,
         truncation,
@@ -47,42 +53,41 @@ pub fn object_tree(
         buffered: Vec::new(),
         format: None,
     };
-    rows.visit(NodeId::ROOT, &mut Vec::new())?;
-    let shown = rows.buffered.len();
-    match rows.format {
-        Some(_) => Ok(()),
-        None => rows.measure_and_write(),
-    }?;
-    match tree.len().saturating_sub(shown) {
-        more if more > 0 && truncation != Truncation::Wide => {
-            writeln!(out, "... {more} more nodes; use --wide to show them")
-        }
-        _ => Ok(()),
-    }
+    writer.visit(NodeId::ROOT, &mut Vec::new())?;
+    writer.measure_and_write()?;
+    rows.omitted().map_or(Ok(()), |more| writeln!(out, "... {more}; use --wide to show them"))
 }
 
 /// Buffers the first rows to measure the columns, then streams the rest.
 struct TreeWriter<'t, 'o, W> {
     tree: &'t Tree,
+    rows: &'t Rows<'t>,
     misread: Option<MisreadRegion>,
     wording: Wording,
     truncation: Truncation,
     palette: Palette,
     out: &'o mut W,
-    buffered: Vec<(NodeId, RowText)>,
+    buffered: Vec<Line>,
     format: Option<TreeFormat>,
+}
+
+#[expect(clippy::large_enum_variant, reason = "nearly all lines are nodes")]
+enum Line {
+    Node(NodeId, RowText),
+    /// The levels of some nodes that have no row, and what they are.
+    Omitted(Vec<bool>, String),
 }
 
 impl<W: fmt::Write> TreeWriter<'_, '_, W> {
     /// Visits nodes depth first. Recursion is bounded by the schema's nesting, not by the input.
     fn visit(&mut self, id: NodeId, levels: &mut Vec<bool>) -> fmt::Result {
-        if self.buffered.len() == MAX_ROWS {
-            match self.truncation {
-                Truncation::Short | Truncation::Fit(_) => return Ok(()),
-                Truncation::Wide => self.measure_and_write()?,
-            }
+        if self.buffered.len() == MAX_ROWS && self.truncation == Truncation::Wide {
+            self.measure_and_write()?;
         }
-        let tree = self.tree;
+        let (tree, rows) = (self.tree, self.rows);
+        if let Some(part) = tree.batch_tree(id) {
+            return self.visit_batch(&part, levels);
+        }
         let Some(text) = node_text(tree, id, self.wording, self.truncation) else {
             return Ok(());
         };
@@ -93,15 +98,37 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
         }
         match self.format {
             Some(_) => self.write(id, &row)?,
-            None => self.buffered.push((id, row)),
+            None => self.buffered.push(Line::Node(id, row)),
         }
-        let mut children = tree.children(id).peekable();
+        let mut children = rows.children(id).peekable();
         while let Some(child) = children.next() {
             levels.push(children.peek().is_some());
-            self.visit(child, levels)?;
+            match child {
+                Row::Node(child) => self.visit(child, levels)?,
+                Row::Omitted(_, text) => {
+                    self.buffered.extend(text.map(|text| Line::Omitted(levels.clone(), text)));
+                }
+            }
             levels.pop();
         }
         Ok(())
+    }
+
+    /// Streams the rows of a deferred batch.
+    fn visit_batch(&mut self, part: &BatchTree, levels: &mut Vec<bool>) -> fmt::Result {
+        self.measure_and_write()?;
+        let mut writer = TreeWriter {
+            tree: &part.tree,
+            rows: &Rows::all(&part.tree),
+            misread: None,
+            wording: self.wording,
+            truncation: self.truncation,
+            palette: self.palette,
+            out: &mut *self.out,
+            buffered: Vec::new(),
+            format: self.format.clone(),
+        };
+        writer.visit(part.node, levels)
     }
 
     /// Whether the description of `id` is wrapped instead of being cut to the terminal's width.
@@ -110,16 +137,34 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
             && (self.wording == Wording::Sample || self.tree.fault(id).is_some())
     }
 
+    /// Fixes the format, unless that has been done, and writes the buffered lines.
     fn measure_and_write(&mut self) -> fmt::Result {
-        let rows = std::mem::take(&mut self.buffered);
+        if self.format.is_some() {
+            return Ok(());
+        }
+        let lines = std::mem::take(&mut self.buffered);
+        let rows = lines.iter().filter_map(|line| match line {
+            Line::Node(_, row) => Some(row),
+            Line::Omitted(..) => None,
+        });
         let mut needed = NeededWidths::default();
-        rows.iter().for_each(|(_, row)| needed.add(row));
+        rows.clone().for_each(|row| needed.add(row));
         self.format = Some(match fitted_width(self.truncation) {
-            Some(width) => TreeFormat::fitted(&TreeColumn::ALL, width, Some(needed))
-                .with_room_for(rows.iter().map(|(_, row)| row)),
+            Some(width) => {
+                TreeFormat::fitted(&TreeColumn::ALL, width, Some(needed)).with_room_for(rows)
+            }
             None => TreeFormat::uncut(needed),
         });
-        rows.iter().try_for_each(|(id, row)| self.write(*id, row))
+        lines.iter().try_for_each(|line| match line {
+            Line::Node(id, row) => self.write(*id, row),
+            Line::Omitted(levels, text) => self.write_omitted(levels, text),
+        })
+    }
+
+    fn write_omitted(&mut self, levels: &[bool], text: &str) -> fmt::Result {
+        let branch = self.format.as_ref().map(|it| it.printed_branch(levels)).unwrap_or_default();
+        let dim = self.palette.dim();
+        writeln!(self.out, "{dim}{branch}... {text}{dim:#}")
     }
 
     fn write(&mut self, id: NodeId, row: &RowText) -> fmt::Result {

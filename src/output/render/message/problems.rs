@@ -3,7 +3,7 @@
 use std::fmt::{self, Write};
 
 use super::grid::UNCAPTURED_BYTE;
-use crate::analysis::model::{Truncation, escape_str, range};
+use crate::analysis::model::{Truncation, escape_str, range_in};
 use crate::message::tree::{NodeProblem, Tree};
 use crate::output::render::text::Palette;
 use crate::protocol::event::{Code, Problem, Severity};
@@ -36,7 +36,7 @@ pub(super) fn fitted_problems<'a>(
         let is_diagnosis = problem.code == Code::Diagnosis;
         let label = if is_diagnosis { Severity::Note } else { problem.severity }.name();
         let path = tree.problem_path(found);
-        write!(out, "{style}{label}{style:#} [{}] {}", problem.code, range(problem.span),)?;
+        write!(out, "{style}{label}{style:#} [{}] {}", problem.code, range_in(tree, problem.span))?;
         if let Some(source) = source(found) {
             write!(out, " ({source})")?;
         }

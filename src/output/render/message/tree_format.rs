@@ -277,6 +277,29 @@ impl TreeFormat {
         TreeFormat { columns: placed, indentation, cuts: true, max_depth: None }
     }
 
+    /// Widens the offsets and sizes to `width` at the cost of the values, if they would lose digits.
+    pub(crate) fn make_room_for_places(&mut self, width: usize) {
+        let [value, place] =
+            [TreeColumn::Value, TreeColumn::Place].map(|column| self.cells(column));
+        let Some((value, place)) = value.zip(place) else {
+            return;
+        };
+        // A space and the brackets can be dropped.
+        let least = width.saturating_sub(3);
+        if least <= place.len() {
+            return;
+        }
+        let spare = value.len().saturating_sub(MIN_VALUE_WIDTH);
+        let gained = (width - place.len()).min(spare.max(least - place.len())).min(value.len() - 1);
+        for edge in self.columns.iter_mut().flat_map(|(_, it)| [&mut it.start, &mut it.end]) {
+            if (value.end..=place.start).contains(edge) {
+                *edge -= gained;
+            } else if (place.end..=value.start).contains(edge) {
+                *edge += gained;
+            }
+        }
+    }
+
     /// Lets the descriptions run past the right edge, for horizontal scrolling.
     pub(crate) fn extend_descriptions(&mut self) {
         let end = self.columns.last().map_or(0, |(_, cells)| cells.end + GAP);

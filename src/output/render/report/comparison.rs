@@ -236,7 +236,10 @@ impl DifferenceText {
             (Some((path, text)), _) | (_, Some((path, text))) => (path.clone(), text.range.clone()),
             (None, None) => Default::default(),
         };
-        let [was, is] = [was, is].map(|it| it.map(|(_, text)| value(text.value)));
+        let [was, mut is] = [was, is].map(|it| it.map(|(_, text)| value(text.value)));
+        if was == is && difference.to.is_some_and(|id| to.deferred(id).is_some()) {
+            is = is.map(|identity| format!("{identity}, with other bytes"));
+        }
         let key = enclosing_keys([from, to], difference, truncation);
         DifferenceText { path, key, was, is, range }
     }
@@ -277,17 +280,23 @@ fn named_values(
 fn described(tree: &Tree, id: NodeId, truncation: Truncation) -> Option<(String, NodeText)> {
     let mut described = node_text(tree, id, Wording::Counted, truncation)?;
     if tree.node(id)?.index.is_some() && tree.value(id).is_none() {
-        // An array element is identified by its key, or else by its first value.
-        let first = tree.children(id).find(|&child| tree.value(child).is_some());
-        described.value = named_values(tree, key_fields(tree, id), truncation)
-            .or_else(|| named_values(tree, first, truncation))
-            .or(described.value);
+        described.value = identity(tree, id, truncation).or(described.value);
     }
     let path = match tree.path(id) {
         path if path.is_empty() => described.name.clone(),
         path => path,
     };
     Some((path, described))
+}
+
+/// An array element is identified by its key, or else by its first value.
+fn identity(tree: &Tree, id: NodeId, truncation: Truncation) -> Option<String> {
+    if let Some(part) = tree.batch_header_tree(id) {
+        return identity(&part.tree, part.node, truncation);
+    }
+    let first = tree.children(id).find(|&child| tree.value(child).is_some());
+    named_values(tree, key_fields(tree, id), truncation)
+        .or_else(|| named_values(tree, first, truncation))
 }
 
 /// A compound has no value of its own, so only its presence is reported.

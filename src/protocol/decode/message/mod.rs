@@ -18,10 +18,10 @@ mod tagged;
 
 pub use embedded::{content, undecoded};
 pub(crate) use other_field::other_field;
+pub(crate) use records::{StoredEntry, control_value_format, resume_entry, topic_log};
 pub use records::{
     broker_rejects_records, count_records, count_records_in_pieces, log, metadata_log, record_set,
 };
-pub(crate) use records::{control_value_format, topic_log};
 pub use sasl_token::sasl_token;
 pub use structure::{structure, structure_from};
 

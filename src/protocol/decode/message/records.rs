@@ -1,13 +1,15 @@
 //! Decodes `records` fields and logs, and interprets the keys and values of control records and
 //! internal topics.
 
+use std::ops::Range;
+
 use super::{
     embedded::{IdentifiedContent, identify},
     field::int32_or_compact,
 };
 use crate::protocol::event::{
-    Code, Context, FieldRef, Meaning, Node, Problem, RejectedAt, Role, Section, Severity, Shape,
-    Sink, Stop, Topic, Value, Walker, n_bytes,
+    Code, Context, FieldRef, Meaning, Node, Problem, RecordSet, RejectedAt, Role, Section,
+    Severity, Shape, Sink, Stop, Topic, Value, Walker, n_bytes,
 };
 use crate::protocol::payload::{self, ContentFormat, Structure, StructurePrefix};
 use crate::protocol::records::{
@@ -93,9 +95,40 @@ fn read<S: Sink>(source: Source, topic: Topic, bytes: &[u8], sink: &mut S) {
         about: "",
     };
     let _ = walker.compound(&node, &mut cursor, |walker, cursor| {
+        walker.start_record_set(source, topic, cursor);
         RecordSetReader::new(source, &InternalRecords { topic }).read(walker, cursor);
         Ok(())
     });
+}
+
+/// A batch or message set entry that a sink has skipped.
+pub(crate) struct StoredEntry {
+    /// Its bytes in the message.
+    pub range: Range<usize>,
+    /// The offset in the message from which the spans are to count.
+    pub origin: usize,
+    pub index: u32,
+    pub previous_magic: i8,
+    /// The bytes that the earlier entries of the message decompress to.
+    pub n_decompressed: usize,
+}
+
+/// Decodes one entry of `set`, as the decode of all of `message` would.
+pub(crate) fn resume_entry<S: Sink>(
+    set: &RecordSet,
+    entry: StoredEntry,
+    message: &[u8],
+    sink: &mut S,
+) {
+    let StoredEntry { range, origin, index, previous_magic, n_decompressed } = entry;
+    let mut cursor =
+        Cursor::new(message.get(origin..range.end).unwrap_or_default(), BufferId::FRAME);
+    if cursor.take(range.start - origin).is_ok() {
+        let mut walker = Walker::resume(sink, set, range, origin, n_decompressed);
+        let interpreter = InternalRecords { topic: set.topic };
+        let reader = RecordSetReader::new(set.source, &interpreter);
+        reader.read_entry(&mut walker, set.end, index, previous_magic, &mut cursor);
+    }
 }
 
 impl<S: Sink> Walker<'_, S> {
@@ -187,6 +220,7 @@ impl<S: Sink> Walker<'_, S> {
         self.compound_from(&compound, length_span.at, content, |walker, content| {
             walker.content_length(node.section, prefix, length, length_span);
             walker.check_produced(length, &walker.captured(content));
+            walker.start_record_set(source, topic, content);
             RecordSetReader::new(source, &InternalRecords { topic }).read(walker, content);
             Ok(())
         })

@@ -25,21 +25,11 @@ use super::{
     limits,
     plausible::{MIN_MESSAGE_V0_LEN, displaced_magic, min_size},
 };
+pub use crate::protocol::event::record_set::Source;
 use crate::protocol::event::{
     Code, FieldRef, Meaning, Node, Role, Section, Severity, Sink, Stop, Value, Walker, n_bytes,
 };
 use crate::protocol::wire::{BufferId, Cursor, Span};
-
-/// Where the records come from, which determines what counts as an error.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Source {
-    /// A Fetch response. Brokers truncate the last batch at the fetch size limit.
-    Fetch,
-    /// A Produce request. Batches must be complete and have consecutive offset deltas.
-    Produce,
-    /// Part of a log, which may end anywhere.
-    Log,
-}
 
 /// Decodes records into a sink.
 pub struct RecordSetReader<'i, S> {
@@ -60,13 +50,24 @@ impl<'i, S: Sink> RecordSetReader<'i, S> {
             cursor.finish();
             return;
         }
-        let set = EntryReader {
-            source: self.source,
-            interpreter: self.interpreter,
-            message_len: cursor.end(),
-            depth: 0,
-        };
-        set.entries(walker, None, cursor);
+        self.top_level(cursor.end()).entries(walker, None, cursor);
+    }
+
+    /// Decodes entry `index`, which fills the window, of a field that ends at `field_end`.
+    pub(crate) fn read_entry(
+        &self,
+        walker: &mut Walker<'_, S>,
+        field_end: usize,
+        index: u32,
+        previous_magic: i8,
+        cursor: &mut Cursor<'_>,
+    ) {
+        let magic = magic_of(cursor.rest()).unwrap_or(previous_magic);
+        let _ = self.top_level(field_end).entry(walker, index, magic, None, cursor);
+    }
+
+    fn top_level(&self, message_len: usize) -> EntryReader<'i, S> {
+        EntryReader { source: self.source, interpreter: self.interpreter, message_len, depth: 0 }
     }
 }
 

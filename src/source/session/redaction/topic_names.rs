@@ -71,11 +71,9 @@ pub(super) fn naming_exchanges(
 }
 
 fn trees(session: &Session, exchange: &Exchange) -> impl Iterator<Item = Tree> {
-    let catalogue = session.options.catalogue;
     [Direction::Request, Direction::Response]
         .into_iter()
-        .filter_map(move |direction| session.decode_message(catalogue, exchange, direction))
-        .map(|message| message.tree)
+        .filter_map(move |direction| session.outline(exchange, direction))
 }
 
 fn topic_ids(tree: &Tree) -> impl Iterator<Item = Uuid> {

@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::reassembly::ReassembledMessage;
 use crate::message::annotate::is_suspect;
 use crate::message::redact::RedactionReport;
-use crate::message::tree::{Awaited, Builder, Tree};
+use crate::message::tree::{Awaited, Builder, Tree, TreeBudget};
 use crate::protocol::decode::{
     Decoded, Framing, has_response_context, request, response, response_context, response_given,
     sasl_token,
@@ -38,7 +38,19 @@ impl Session {
         exchange: &Exchange,
         direction: Direction,
     ) -> Option<DecodedMessage> {
-        let mut message = self.decode_message(catalogue, exchange, direction)?;
+        self.open_within(catalogue, exchange, direction, TreeBudget::WHOLE)
+    }
+
+    /// Like [`Session::open_message`], as an outline if it exceeds `budget`. Also returns `None` if the
+    /// budget stops the decode.
+    pub(crate) fn open_within(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+        budget: TreeBudget<'_>,
+    ) -> Option<DecodedMessage> {
+        let mut message = self.decode_within(catalogue, exchange, direction, budget)?;
         if !self.is_redacting && is_suspect(message.gathered.framing(), &message.tree) {
             let bytes = &message.gathered.bytes;
             self.diagnose(catalogue, exchange, direction, bytes, &mut message.tree);
@@ -53,10 +65,29 @@ impl Session {
         exchange: &Exchange,
         direction: Direction,
     ) -> Option<DecodedMessage> {
+        self.decode_within(catalogue, exchange, direction, TreeBudget::WHOLE)
+    }
+
+    /// The undiagnosed tree of a message, or its outline if it is large.
+    pub(crate) fn outline(&self, exchange: &Exchange, direction: Direction) -> Option<Tree> {
+        Some(
+            self.decode_within(self.options.catalogue, exchange, direction, TreeBudget::USUAL)?
+                .tree,
+        )
+    }
+
+    /// Like [`Session::open_within`], without the diagnosis.
+    pub(crate) fn decode_within(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+        budget: TreeBudget<'_>,
+    ) -> Option<DecodedMessage> {
         if self.is_redacting {
-            self.redacted_message(exchange, direction, &mut RedactionReport::default())
+            self.redacted_message(exchange, direction, budget, &mut RedactionReport::default())
         } else {
-            self.decode_original(catalogue, exchange, direction)
+            self.decode_original(catalogue, exchange, direction, budget)
         }
     }
 
@@ -66,12 +97,17 @@ impl Session {
         catalogue: &'static Catalogue,
         exchange: &Exchange,
         direction: Direction,
+        budget: TreeBudget<'_>,
     ) -> Option<DecodedMessage> {
         let message = exchange.message(direction)?;
         let gathered = self.bytes(message);
         let framing = gathered.framing();
         let bytes = gathered.bytes.clone();
-        let (mut tree, decoded) = self.decode_bytes(catalogue, exchange, direction, framing, bytes);
+        let (mut tree, decoded) =
+            self.decode_bytes(catalogue, exchange, direction, framing, budget, bytes);
+        if (budget.stop)() {
+            return None;
+        }
         if direction == Direction::Request && exchange.is_accepted() {
             tree.set_accepted();
         }
@@ -88,6 +124,7 @@ impl Session {
         exchange: &Exchange,
         direction: Direction,
         framing: Framing<'_>,
+        budget: TreeBudget<'_>,
         bytes: Vec<u8>,
     ) -> (Tree, Option<Decoded>) {
         let builder = Builder::with_cluster(self.cluster());
@@ -100,7 +137,7 @@ impl Session {
             }
             (_, None, _) => {
                 let (mut tree, decoded) =
-                    decode_orphan(catalogue, exchange, framing, bytes, builder);
+                    decode_orphan(catalogue, exchange, framing, budget, bytes, builder);
                 tree.mask_as_guess(if exchange.response.is_some_and(|it| it.may_be_secret) {
                     Awaited::Secret
                 } else {
@@ -109,14 +146,15 @@ impl Session {
                 (tree, decoded)
             }
             (_, Some(_), Direction::Request) => {
-                let (tree, decoded) =
-                    builder.decode(bytes, |bytes, sink| request(catalogue, framing, bytes, sink));
+                let (tree, decoded) = builder.decode_within(budget, bytes, |bytes, sink| {
+                    request(catalogue, framing, bytes, sink)
+                });
                 (tree, Some(decoded))
             }
             (_, Some((key, version)), Direction::Response) => {
                 let version = exchange.response_version.unwrap_or(version);
                 let context = self.response_context(catalogue, exchange).unwrap_or_default();
-                let (tree, decoded) = builder.decode(bytes, |bytes, sink| {
+                let (tree, decoded) = builder.decode_within(budget, bytes, |bytes, sink| {
                     response_given(catalogue, framing, bytes, (ApiKey(key), version), context, sink)
                 });
                 (tree, Some(decoded))
@@ -143,6 +181,7 @@ fn decode_orphan(
     catalogue: &'static Catalogue,
     exchange: &Exchange,
     framing: Framing<'_>,
+    budget: TreeBudget<'_>,
     bytes: Vec<u8>,
     builder: Builder,
 ) -> (Tree, Option<Decoded>) {
@@ -153,8 +192,9 @@ fn decode_orphan(
     let (api, version) = candidates
         .first()
         .map_or((ApiKey::UNKNOWN, -1), |candidate| (candidate.api, candidate.version));
-    let (mut tree, decoded) = builder
-        .decode(bytes, |bytes, sink| response(catalogue, framing, bytes, api, version, sink));
+    let (mut tree, decoded) = builder.decode_within(budget, bytes, |bytes, sink| {
+        response(catalogue, framing, bytes, api, version, sink)
+    });
     let names: Vec<String> = candidates
         .iter()
         .take(MAX_LISTED_CANDIDATES)

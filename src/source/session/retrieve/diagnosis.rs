@@ -1,7 +1,7 @@
 //! Diagnoses a message with the other half of its exchange, and with nothing else of its capture.
 
 use crate::message::annotate::{add_diagnosis_given, add_diagnosis_problems, is_suspect};
-use crate::message::tree::Tree;
+use crate::message::tree::{Tree, TreeBudget};
 use crate::protocol::decode::{Anchors, DecodeAs, Framing, Premises, Subject};
 use crate::protocol::event::{
     Code, Descend, FieldRef, Node, Problem, RejectedAt, Role, Severity, Sink, Value,
@@ -19,7 +19,7 @@ impl Session {
             return None;
         }
         let catalogue = Catalogue::current();
-        let mut message = self.decode_message(catalogue, exchange, direction)?;
+        let mut message = self.decode_within(catalogue, exchange, direction, TreeBudget::USUAL)?;
         if !self.is_redacting && is_suspect(message.gathered.framing(), &message.tree) {
             let (bytes, tree) = (&message.gathered.bytes, &mut message.tree);
             if self.search_budget.covers(exchange.message(direction)?) {
@@ -87,7 +87,7 @@ impl Session {
 
     /// Whether the broker responded in the API that the request's header names.
     fn has_valid_response(&self, catalogue: &'static Catalogue, exchange: &Exchange) -> bool {
-        self.decode_original(catalogue, exchange, Direction::Response)
+        self.decode_original(catalogue, exchange, Direction::Response, TreeBudget::USUAL)
             .is_some_and(|response| !response.tree.has_errors())
     }
 }

@@ -2,7 +2,10 @@
 //!
 //! Invariant: a column or report that reads its values from here shows nothing that the tree does not.
 
-use crate::message::{annotate::is_suspect, tree::Tree};
+use crate::message::{
+    annotate::is_suspect,
+    tree::{Tree, TreeBudget},
+};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Descend, DynSink, Node, Problem, RejectedAt, Sink, Value};
 use crate::protocol::schema::{
@@ -90,7 +93,11 @@ impl Session {
         if !has_secret_fields && !is_damaged && !self.is_redacting {
             return Some(Masking::TokensOnly);
         }
-        let mut decoded = self.decode_message(catalogue, exchange, direction)?;
+        let mut decoded = self.decode_within(catalogue, exchange, direction, TreeBudget::USUAL)?;
+        // An outline has no masks for decompressed data.
+        if decoded.tree.is_outline() && decoded.tree.has_secrets() {
+            decoded = self.decode_message(catalogue, exchange, direction)?;
+        }
         let bytes = &decoded.gathered.bytes;
         let may_find_more = !self.is_redacting
             && is_suspect(decoded.gathered.framing(), &decoded.tree)

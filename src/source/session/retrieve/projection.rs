@@ -9,9 +9,11 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use uuid::Uuid;
 
-use crate::message::tree::{Builder, Tree};
+use crate::message::tree::{Builder, Tree, TreeBudget};
 use crate::protocol::decode::{request, response};
-use crate::protocol::event::{Descend, Node, Problem, RejectedAt, Role, Shape, Sink, Value};
+use crate::protocol::event::{
+    Descend, Node, Problem, RecordSet, RejectedAt, Role, Shape, Sink, Value,
+};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan, Rename, secrets::secret_fields};
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Exchange, Kind, Session};
@@ -44,6 +46,10 @@ impl Projection {
         })
     }
 
+    pub(crate) fn is_whole(&self) -> bool {
+        self.is_whole
+    }
+
     /// Keeps all fields, at any depth.
     pub(crate) fn keep_whole(&mut self) {
         self.is_whole = true;
@@ -69,7 +75,8 @@ impl Projection {
 }
 
 impl Session {
-    /// Decodes a message into a tree whose body has at least the fields in `projection`. Returns
+    /// Decodes a message into a tree whose body has at least the fields in `projection`, or
+    /// its outline. Returns
     /// `None` if the message was not captured.
     pub(crate) fn decode_projected(
         &self,
@@ -86,21 +93,30 @@ impl Session {
                 && plan.is_some_and(has_independent_fields)
         };
         let Some((key, version)) = exchange.api.filter(can_prune) else {
-            return Some(self.decode_message(catalogue, exchange, direction)?.tree);
+            return Some(
+                self.decode_within(catalogue, exchange, direction, TreeBudget::USUAL)?.tree,
+            );
         };
         let mut frame = self.frame(exchange.message(direction)?);
         let bytes = std::mem::take(&mut frame.bytes).into_owned();
         let framing = frame.framing();
-        let (tree, _) = Builder::with_cluster(self.cluster()).decode(bytes, |bytes, builder| {
-            let sink =
-                &mut Pruner { builder, body: projection, open: Vec::with_capacity(TYPICAL_DEPTH) };
-            match direction {
-                Direction::Request => request(catalogue, framing, bytes, sink),
-                Direction::Response => {
-                    response(catalogue, framing, bytes, ApiKey(key), version, sink)
+        let (tree, _) = Builder::with_cluster(self.cluster()).decode_within(
+            TreeBudget::USUAL,
+            bytes,
+            |bytes, builder| {
+                let sink = &mut Pruner {
+                    builder,
+                    body: projection,
+                    open: Vec::with_capacity(TYPICAL_DEPTH),
+                };
+                match direction {
+                    Direction::Request => request(catalogue, framing, bytes, sink),
+                    Direction::Response => {
+                        response(catalogue, framing, bytes, ApiKey(key), version, sink)
+                    }
                 }
-            }
-        });
+            },
+        );
         Some(tree)
     }
 }
@@ -212,6 +228,17 @@ impl Sink for Pruner<'_> {
 
     fn buffer(&mut self, buffer: BufferId, source: Span, bytes: &Arc<Vec<u8>>) {
         self.builder.buffer(buffer, source, bytes);
+    }
+
+    fn record_set(&mut self, describe: &dyn Fn() -> RecordSet) {
+        // Deferring a batch decompresses it, which its header alone does not need.
+        let has_records = match self.open.last() {
+            Some(Scope::Elements(batch)) => batch.member("records").is_some(),
+            scope => matches!(scope, Some(Scope::Whole)),
+        };
+        if has_records {
+            self.builder.record_set(describe);
+        }
     }
 
     fn topic_name(&self, id: Uuid) -> Option<&str> {

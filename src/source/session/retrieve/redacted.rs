@@ -7,7 +7,7 @@ use crate::message::redact::{
     Identification, RedactionReport, Serialized, is_public_text, redact, redact_header,
     redact_to_wire,
 };
-use crate::message::tree::{Builder, NodeId, Tree};
+use crate::message::tree::{Builder, NodeId, Tree, TreeBudget};
 use crate::protocol::decode::{Framing, response, response_candidates};
 use crate::protocol::event::Shape;
 use crate::protocol::schema::{Catalogue, Direction};
@@ -28,7 +28,9 @@ impl Session {
 
     /// Removes from the index what was read from a header or body that redaction discards.
     fn redact_summary(&self, exchange: &Exchange, direction: Direction) {
-        let Some(message) = self.decode_message(self.options.catalogue, exchange, direction) else {
+        let Some(message) =
+            self.decode_within(self.options.catalogue, exchange, direction, TreeBudget::USUAL)
+        else {
             return;
         };
         let mut index = self.index_mut();
@@ -52,10 +54,11 @@ impl Session {
         &self,
         exchange: &Exchange,
         direction: Direction,
+        budget: TreeBudget<'_>,
         report: &mut RedactionReport,
     ) -> Option<DecodedMessage> {
         let catalogue = self.options.catalogue;
-        let mut message = self.decode_original(catalogue, exchange, direction)?;
+        let mut message = self.decode_original(catalogue, exchange, direction, budget)?;
         let identification = identify(catalogue, exchange, &message);
         message.tree = redact(&message.tree, identification, report);
         message.decoded =
@@ -72,7 +75,7 @@ impl Session {
         report: &mut RedactionReport,
     ) -> Option<(io::Result<Serialized>, Vec<Origin>)> {
         let catalogue = self.options.catalogue;
-        let message = self.decode_original(catalogue, exchange, direction)?;
+        let message = self.decode_original(catalogue, exchange, direction, TreeBudget::USUAL)?;
         let identification = identify(catalogue, exchange, &message);
         let serialized = redact_to_wire(&message.tree, identification, report);
         Some((serialized, message.gathered.origins))
@@ -96,9 +99,10 @@ fn identify(
     }
     let candidates = response_candidates(catalogue, Framing::Sized, bytes);
     let mut results = candidates.iter().map(|candidate| {
-        let (tree, _) = Builder::build(bytes.to_vec(), |bytes, sink| {
-            response(catalogue, Framing::Sized, bytes, candidate.api, candidate.version, sink)
-        });
+        let (tree, _) =
+            Builder::new(Vec::new()).decode_within(tree.budget(), bytes.to_vec(), |bytes, sink| {
+                response(catalogue, Framing::Sized, bytes, candidate.api, candidate.version, sink)
+            });
         redact(&tree, Identification::Certain, &mut RedactionReport::default())
     });
     match results.next() {

@@ -2,7 +2,7 @@
 //! the index are not modified.
 
 use crate::message::annotate::{Annotated, Interpretation, annotate_with, is_suspect};
-use crate::message::tree::Builder;
+use crate::message::tree::{Builder, TreeBudget};
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::source::session::{Exchange, Session};
 
@@ -17,6 +17,19 @@ impl Session {
         bytes: &[u8],
         interpretation: &Interpretation,
     ) -> Option<Annotated> {
+        self.reread_within(catalogue, exchange, direction, bytes, interpretation, TreeBudget::WHOLE)
+    }
+
+    /// Like [`Session::reread`], as an outline if it exceeds `budget`.
+    pub(crate) fn reread_within(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+        bytes: &[u8],
+        interpretation: &Interpretation,
+        budget: TreeBudget<'static>,
+    ) -> Option<Annotated> {
         // Uncaptured ranges still apply as long as the length is unchanged.
         let missing = exchange
             .message(direction)
@@ -27,10 +40,10 @@ impl Session {
         let framing = super::frame::framing(&missing);
         if *interpretation != Interpretation::Captured {
             let builder = Builder::with_cluster(self.cluster());
-            return annotate_with(catalogue, builder, framing, bytes, interpretation);
+            return annotate_with(catalogue, builder, budget, framing, bytes, interpretation);
         }
         let (mut tree, decoded) =
-            self.decode_bytes(catalogue, exchange, direction, framing, bytes.to_vec());
+            self.decode_bytes(catalogue, exchange, direction, framing, budget, bytes.to_vec());
         if decoded.is_some() && is_suspect(framing, &tree) {
             self.diagnose(catalogue, exchange, direction, bytes, &mut tree);
         }

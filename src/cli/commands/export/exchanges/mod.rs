@@ -2,7 +2,13 @@
 
 mod page;
 
-use std::{cell::LazyCell, collections::BTreeSet, io::Write, ops::RangeInclusive, path::PathBuf};
+use std::{
+    cell::LazyCell,
+    collections::BTreeSet,
+    io::{BufWriter, Write},
+    ops::RangeInclusive,
+    path::PathBuf,
+};
 
 use anyhow::Context;
 
@@ -29,7 +35,7 @@ use crate::cli::{
 };
 use crate::files;
 use crate::message::redact::RedactionReport;
-use crate::message::tree::Secrecy;
+use crate::message::tree::{Secrecy, TreeBudget};
 use crate::output::render::{
     ColumnCsv, ColumnLine, ExchangeJson, ParquetColumns, provenance, write_json,
 };
@@ -143,6 +149,7 @@ pub(super) fn run(
         numbers,
         columns,
         finding,
+        is_page: matches!(format, ExportFormat::Html | ExportFormat::Svg),
         redacted_findings: args.redact.then_some((redacted_entries, &differences)),
     };
     match (format, Document::for_format(format)) {
@@ -176,7 +183,7 @@ fn redaction_report(args: &ExportArgs, session: &Session, numbers: &[usize]) -> 
     let mut report = RedactionReport::default();
     for exchange in numbers.iter().filter_map(|&n| index.exchange(n)) {
         for &direction in args.directions() {
-            session.redacted_message(&exchange, direction, &mut report);
+            session.redacted_message(&exchange, direction, TreeBudget::USUAL, &mut report);
         }
     }
     report
@@ -197,6 +204,7 @@ struct SelectedExchanges<'a> {
     columns: Option<Vec<Column>>,
     /// The finding that selected the exchanges.
     finding: Option<SelectedFinding>,
+    is_page: bool,
     /// Under `--redact`, these replace the findings of `session`.
     redacted_findings: Option<(Vec<Entry>, &'a Differences)>,
 }
@@ -229,27 +237,26 @@ impl SelectedExchanges<'_> {
         let index = self.session.index();
         let mut columns = self.columns.clone().map(ColumnLine::new);
         let mut json = ExchangeJson::default();
-        let mut lines = Vec::new();
+        let (mut out, mut line) = (BufWriter::new(&mut target), Vec::new());
         for exchange in self.numbers.iter().filter_map(|&n| index.exchange(n)) {
-            lines.clear();
-            // With `--columns`, the messages are not included.
+            line.clear();
             match &mut columns {
-                Some(columns) => columns.line(&mut lines, self.session, &index, &exchange),
-                None => {
-                    json.line(&mut lines, self.session, &index, &exchange);
-                    for &direction in self.args.directions() {
-                        if let Some(opened) = self.open(&exchange, direction) {
-                            self.message_line(&opened, &mut lines)?;
-                        }
-                    }
-                }
+                Some(columns) => columns.line(&mut line, self.session, &index, &exchange),
+                None => json.line(&mut line, self.session, &index, &exchange),
             }
-            target.write_all(&lines)?;
+            out.write_all(&line)?;
+            // With `--columns`, the messages are not included.
+            let directions = if columns.is_some() { &[] } else { self.args.directions() };
+            for opened in directions.iter().filter_map(|&side| self.open(&exchange, side)) {
+                self.message_line(&opened, &mut out)?;
+            }
         }
+        out.flush()?;
+        drop(out);
         target.finish()
     }
 
-    fn message_line(&self, opened: &DecodedMessage, lines: &mut Vec<u8>) -> anyhow::Result<()> {
+    fn message_line(&self, opened: &DecodedMessage, out: &mut impl Write) -> anyhow::Result<()> {
         let head = head(opened);
         let line = JsonLine {
             comments: provenance::comments_json(self.session, &opened.gathered)
@@ -257,14 +264,16 @@ impl SelectedExchanges<'_> {
             shows_tree: self.args.tree,
             ..JsonLine::new(&opened.tree, &head)
         };
-        write_json(&mut *lines, &line)?;
-        lines.push(b'\n');
-        Ok(())
+        write_json(&mut *out, &line)?;
+        Ok(out.write_all(b"\n")?)
     }
 
     fn open(&self, exchange: &Exchange, direction: Direction) -> Option<DecodedMessage> {
         let catalogue = Catalogue::current();
-        let mut opened = self.session.open_message(catalogue, exchange, direction)?;
+        // A wide page has every node at once, so it needs the limits of a whole tree.
+        let is_whole = self.args.wide && self.is_page;
+        let budget = if is_whole { TreeBudget::WHOLE } else { TreeBudget::USUAL };
+        let mut opened = self.session.open_within(catalogue, exchange, direction, budget)?;
         opened.tree.decode_payloads();
         if self.args.show_secrets {
             opened.tree.set_secrecy(Secrecy::Show);

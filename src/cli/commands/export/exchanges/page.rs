@@ -19,7 +19,8 @@ use crate::cli::{
 use crate::output::render::{
     ColumnCells, Fact, MessageSection, exchange_facts, exchange_title,
     html::{
-        Demand, EvidenceLinks, Fold, Limit, ListRow, Overview, listed_exchanges, message_anchor,
+        CitedFields, Demand, EvidenceLinks, Fold, Limit, ListRow, Overview, cited_fields,
+        listed_exchanges, message_anchor, open_cited,
     },
     message_facts,
 };
@@ -63,6 +64,7 @@ impl SelectedExchanges<'_> {
                         &exchange,
                         2,
                         Limit::of(self.args.truncation()),
+                        &CitedFields::new(),
                     )?;
                 }
                 numbers => {
@@ -84,7 +86,7 @@ impl SelectedExchanges<'_> {
                     let demands = self.demands(&index, &contents, &cited);
                     let budget = document.budget(self.args.truncation(), demands);
                     if let Some(overview) = &overview {
-                        self.overview(out, &index, overview, &contents, budget.limit(true))?;
+                        self.overview(out, &index, overview, &contents)?;
                     }
                     cut_note = budget.note();
                     cut_note.iter().try_for_each(|note| document.paragraph(out, note))?;
@@ -95,6 +97,8 @@ impl SelectedExchanges<'_> {
                         overview.as_ref().map(|it| check::cited(&it.entries)).unwrap_or_default();
                     let verdicts = Verdicts { evidence, ..Verdicts::default() };
                     self.list(&mut document, out, &index, &contents, &verdicts)?;
+                    let fields =
+                        overview.as_ref().map(|it| cited_fields(&it.entries)).unwrap_or_default();
                     let fold = Fold::for_exchanges(contents.included.len());
                     for exchange in contents.included.iter().filter_map(|&n| index.exchange(n)) {
                         let title = exchange_title(&index, &exchange);
@@ -106,6 +110,7 @@ impl SelectedExchanges<'_> {
                             &exchange,
                             3,
                             budget.limit(cited.contains(&exchange.n)),
+                            &fields,
                         )?;
                         document.exchange_end(out, fold)?;
                     }
@@ -166,7 +171,6 @@ impl SelectedExchanges<'_> {
         index: &Index,
         overview: &Overview,
         contents: &Contents,
-        limit: Limit,
     ) -> std::fmt::Result {
         let links = EvidenceLinks {
             anchor: &|n| contents.anchor(n as usize),
@@ -176,7 +180,6 @@ impl SelectedExchanges<'_> {
                 let exchange = index.exchange(n).filter(|_| is_shown)?;
                 Some(self.open(&exchange, side)?.tree)
             },
-            limit,
             segments: if self.args.redact {
                 // The findings are those of a copy, whose packets have other numbers.
                 Vec::new()
@@ -227,14 +230,19 @@ impl SelectedExchanges<'_> {
         exchange: &Exchange,
         level: u8,
         limit: Limit,
+        fields: &CitedFields<'_>,
     ) -> std::fmt::Result {
         for &direction in self.args.directions() {
             let opened = self.open(exchange, direction);
-            let (Some(opened), Some(message)) = (opened, exchange.message(direction)) else {
+            let (Some(mut opened), Some(message)) = (opened, exchange.message(direction)) else {
                 let none = format!("The capture contains no {}.", direction.name());
                 document.paragraph(out, &none)?;
                 continue;
             };
+            let pieces = fields.get(&(exchange.n, direction));
+            let cited =
+                pieces.map(|pieces| open_cited(&mut opened.tree, pieces)).unwrap_or_default();
+            let cited = Vec::from_iter(cited.into_iter().flatten());
             let mut sheet =
                 MessageSection::new(&opened.tree, &head(&opened), self.args.truncation());
             let title = match direction {
@@ -244,7 +252,7 @@ impl SelectedExchanges<'_> {
             sheet.title = title.to_owned();
             sheet.anchor = message_anchor(exchange.n, direction);
             sheet.facts.extend(message_facts(message));
-            document.message(out, &sheet, level, limit)?;
+            document.message(out, &sheet, level, limit, &cited)?;
         }
         Ok(())
     }

@@ -4,9 +4,10 @@
 
 use crate::analysis::model::Truncation;
 use crate::message::tree::Tree;
+use crate::output::render::message::opened_for_rows;
 
 /// The rows of one message without `--wide`; browsers are slow to lay out more.
-const MAX_ROWS: usize = 10_000;
+pub(super) const MAX_ROWS: usize = 10_000;
 
 /// The bytes of each of its buffers. A smaller limit keeps this ratio to the rows.
 const MAX_GRID_BYTES: usize = 64 << 10;
@@ -25,7 +26,8 @@ const ROW_COST: usize = 300;
 const BYTE_COST: usize = 6;
 const LINK_COST: usize = 140;
 
-/// Evidence gets this many times the rows of other messages, so that the page has the cited field.
+/// Evidence gets this many times the rows of other messages, so that the page has what surrounds the cited
+/// field.
 const EVIDENCE_FACTOR: usize = 10;
 
 /// How much of one message a page shows.
@@ -60,9 +62,9 @@ pub(crate) struct Demand {
 
 impl Demand {
     pub(crate) fn of(tree: &Tree, is_evidence: bool) -> Demand {
-        let tree = tree.shown();
-        let buffers = tree.buffers().iter().take(MAX_BUFFERS);
-        let buffer_lens = buffers.map(|buffer| buffer.bytes.len()).collect();
+        let tree = opened_for_rows(tree.shown(), MAX_ROWS);
+        let buffers = tree.open_buffers().take(MAX_BUFFERS);
+        let buffer_lens = buffers.map(|(_, buffer)| buffer.bytes.len()).collect();
         Demand { n_nodes: tree.len(), buffer_lens, is_evidence }
     }
 

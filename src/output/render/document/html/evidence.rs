@@ -8,11 +8,14 @@ use std::{
 
 use foldhash::HashMap;
 
-use super::{Limit, node_anchor};
+use super::{budget::MAX_ROWS, node_anchor};
 use crate::analysis::check::{Entry, Evidence, Place, Pointer};
 use crate::analysis::model::escape_unquoted;
-use crate::message::tree::Tree;
-use crate::output::render::text::{Markup, time_of_day};
+use crate::message::tree::{NodeId, Tree};
+use crate::output::render::{
+    message::opened_for_rows,
+    text::{Markup, time_of_day},
+};
 use crate::protocol::schema::Direction;
 
 /// The pieces of evidence that are listed for a finding.
@@ -24,7 +27,6 @@ pub(crate) struct EvidenceLinks<'a> {
     pub(crate) anchor: &'a dyn Fn(u32) -> Option<String>,
     /// The tree of a message, if the page shows it.
     pub(crate) tree: &'a dyn Fn(u32, Direction) -> Option<Tree>,
-    pub(crate) limit: Limit,
     /// The packet numbers of the evidence that cites TCP segments, if they are known.
     pub(crate) segments: Vec<(&'a Evidence, Place)>,
 }
@@ -53,6 +55,30 @@ pub(crate) fn listed_exchanges(entries: &[Entry]) -> impl Iterator<Item = u32> {
     })
 }
 
+/// The listed evidence that cites fields, by exchange and side.
+pub(crate) type CitedFields<'e> = BTreeMap<(u32, Direction), Vec<&'e Evidence>>;
+
+pub(crate) fn cited_fields(entries: &[Entry]) -> CitedFields<'_> {
+    let mut by_message = CitedFields::new();
+    for piece in entries.iter().flat_map(listed_evidence) {
+        if let (Pointer::Field(field), Some(n)) = (&piece.pointer, piece.n) {
+            by_message.entry((n, field.side())).or_default().push(piece);
+        }
+    }
+    by_message
+}
+
+/// Finds the field of each of `pieces`. An outline first gets all batches opened that a page can show,
+/// so that its nodes keep their ids.
+pub(crate) fn open_cited(tree: &mut Tree, pieces: &[&Evidence]) -> Vec<Option<NodeId>> {
+    if tree.shown().is_outline() {
+        let shown = tree.shown();
+        let cited = Vec::from_iter(pieces.iter().filter_map(|piece| piece.batch(shown)));
+        *tree = opened_for_rows(&shown.opening(&cited), MAX_ROWS).into_owned();
+    }
+    Evidence::find_fields(pieces, tree)
+}
+
 /// The listed evidence of all findings on a page, resolved to fields and packet numbers.
 pub(super) struct ResolvedLinks<'a> {
     anchor: &'a dyn Fn(u32) -> Option<String>,
@@ -62,7 +88,7 @@ pub(super) struct ResolvedLinks<'a> {
 
 struct FieldLink {
     path: String,
-    /// The HTML id of the field's row, or of its message if the page omits that row.
+    /// The HTML id of the field's row.
     fragment: String,
 }
 
@@ -70,26 +96,16 @@ impl EvidenceLinks<'_> {
     /// Locates the listed evidence of all findings. Each message is decoded once, because thousands
     /// of findings can cite the same Metadata response.
     pub(super) fn resolve<'e>(&'e self, entries: &'e [Entry]) -> ResolvedLinks<'e> {
-        let mut by_message: BTreeMap<(u32, Direction), Vec<&Evidence>> = BTreeMap::new();
-        for piece in entries.iter().flat_map(listed_evidence) {
-            if let Pointer::Field(field) = &piece.pointer
-                && let Some(n) = piece.n
-            {
-                by_message.entry((n, field.side())).or_default().push(piece);
-            }
-        }
         let mut fields = HashMap::default();
-        for ((n, side), pieces) in by_message {
-            let Some(tree) = (self.tree)(n, side) else {
+        for ((n, side), pieces) in cited_fields(entries) {
+            let Some(mut tree) = (self.tree)(n, side) else {
                 continue;
             };
-            for (&piece, node) in pieces.iter().zip(Evidence::find_fields(&pieces, &tree)) {
+            for (&piece, node) in pieces.iter().zip(open_cited(&mut tree, &pieces)) {
                 let Some(node) = node else {
                     continue;
                 };
-                let message = message_anchor(n, side);
-                let has_row = node.idx() < self.limit.rows;
-                let fragment = if has_row { node_anchor(&message, node) } else { message };
+                let fragment = node_anchor(&message_anchor(n, side), node);
                 fields.insert(piece, FieldLink { path: tree.path(node), fragment });
             }
         }

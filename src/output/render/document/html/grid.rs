@@ -8,19 +8,18 @@ use std::{collections::HashSet, fmt};
 use super::{Ids, section_class, severity_class};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{
-    message::{BYTES_PER_ROW, ByteRun, GridRow, grid_rows, label_width, legend_sections},
+    message::{BYTES_PER_ROW, ByteRun, GridRow, Rows, grid_rows, label_width, legend_sections},
     text::Markup,
 };
 use crate::protocol::wire::BufferId;
 
-/// Writes the first `max_bytes` bytes of a buffer. Only the first `n_rows` nodes have a tree row to link
-/// to.
+/// Writes the first `max_bytes` bytes of a buffer.
 pub(super) fn grid(
     out: &mut dyn fmt::Write,
     tree: &Tree,
     buffer: BufferId,
     max_bytes: usize,
-    n_rows: usize,
+    rows: &Rows<'_>,
     ids: &Ids<'_>,
 ) -> fmt::Result {
     let len = tree.buffers().get(usize::from(buffer.0)).map_or(0, |b| b.bytes.len());
@@ -45,7 +44,7 @@ pub(super) fn grid(
                 for run in &runs {
                     let is_first = seen.insert(run.node);
                     separator(out, run.before)?;
-                    hex(out, run, is_first, n_rows, ids)?;
+                    hex(out, run, is_first, rows, ids)?;
                 }
                 let n_bytes: usize = runs.iter().map(|run| run.len).sum();
                 separator(out, after)?;
@@ -77,11 +76,11 @@ fn hex(
     out: &mut dyn fmt::Write,
     run: &ByteRun,
     is_first: bool,
-    n_rows: usize,
+    rows: &Rows<'_>,
     ids: &Ids<'_>,
 ) -> fmt::Result {
     let n = run.node.idx();
-    let has_row = n < n_rows;
+    let has_row = rows.has(run.node);
     let tag = if has_row { "a" } else { "span" };
     write!(out, "<{tag} class=\"b {}", section_class(run.section))?;
     if let Some(severity) = run.problem {

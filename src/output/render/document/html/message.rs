@@ -3,9 +3,13 @@
 use std::fmt;
 
 use super::{Ids, Limit, facts, grid::grid, problems::problems, tree::tree};
-use crate::analysis::model::range;
-use crate::output::render::{document::section::MessageSection, text::Markup};
-use crate::protocol::wire::BufferId;
+use crate::analysis::model::range_in;
+use crate::message::tree::NodeId;
+use crate::output::render::{
+    document::section::MessageSection,
+    message::{Rows, opened_for_rows},
+    text::Markup,
+};
 
 /// Writes a message with a heading of the given `level` (1 to 6).
 pub fn message(
@@ -13,18 +17,23 @@ pub fn message(
     message_section: &MessageSection<'_>,
     level: u8,
 ) -> fmt::Result {
-    limited_message(out, message_section, level, Limit::of(message_section.cut))
+    limited_message(out, message_section, level, Limit::of(message_section.cut), &[])
 }
 
-/// Like [`message`], for one that shares the budget of its page.
+/// Like [`message`], for one that shares the budget of its page. The `cited` nodes have a row in any
+/// case, so the tree must come from [`open_cited`](super::open_cited) if there are some.
 pub(crate) fn limited_message(
     out: &mut dyn fmt::Write,
     message_section: &MessageSection<'_>,
     level: u8,
     limit: Limit,
+    cited: &[NodeId],
 ) -> fmt::Result {
+    let opened = opened_for_rows(message_section.tree, limit.rows);
+    let message_section = &message_section.with_tree(&opened);
     let ids = Ids { prefix: &message_section.anchor };
     let Limit { rows, bytes: max_bytes, buffers } = limit;
+    let rows = &Rows::select(&opened, rows, cited);
     // A lone message has no title of its own; the page title names it.
     let tag = if message_section.title.is_empty() { "div" } else { "article" };
     write!(out, "<{tag} class=\"message\"")?;
@@ -39,27 +48,26 @@ pub(crate) fn limited_message(
     facts(out, &message_section.facts)?;
     problems(out, message_section, rows, &ids)?;
     writeln!(out, "<div class=\"panes\"><div class=\"bytes\">")?;
-    for (number, buffer) in (0..).zip(message_section.tree.buffers().iter().take(buffers)) {
+    for (id, buffer) in opened.open_buffers().take(buffers) {
         if let Some(source) = buffer.source {
+            let number = opened.buffer_number(id);
             writeln!(
                 out,
                 "<p class=\"buffer\">Buffer {number}: {} bytes, decompressed from {}</p>",
                 buffer.bytes.len(),
-                Markup(range(source))
+                Markup(range_in(&opened, source))
             )?;
         }
-        grid(out, message_section.tree, BufferId(number), max_bytes, rows, &ids)?;
+        grid(out, &opened, id, max_bytes, rows, &ids)?;
         if let Some(more) = buffer.bytes.len().checked_sub(max_bytes).filter(|&more| more > 0) {
             omitted(out, more, "bytes")?;
         }
     }
-    if let Some(more) =
-        message_section.tree.buffers().len().checked_sub(buffers).filter(|&more| more > 0)
-    {
+    if let more @ 1.. = opened.n_buffers() - opened.open_buffers().take(buffers).count() {
         omitted(out, more, "buffers")?;
     }
     writeln!(out, "</div><div class=\"fields\">")?;
-    tree(out, message_section.tree, message_section.wording, message_section.cut, limit, &ids)?;
+    tree(out, message_section, rows, max_bytes, &ids)?;
     writeln!(out, "</div></div></{tag}>")
 }
 

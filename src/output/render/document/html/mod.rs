@@ -26,7 +26,8 @@ pub(crate) use budget::{Budget, Demand, Limit};
 pub use code::code;
 pub use compat::*;
 pub(crate) use evidence::{
-    EvidenceLinks, LISTED_EVIDENCE, listed_evidence, listed_exchanges, message_anchor,
+    CitedFields, EvidenceLinks, LISTED_EVIDENCE, cited_fields, listed_evidence, listed_exchanges,
+    message_anchor, open_cited,
 };
 pub(crate) use exchanges::{Fold, ListRow, exchange_table, row_anchor};
 pub use exchanges::{exchange_list, exchange_open};

@@ -3,11 +3,11 @@
 use std::fmt;
 
 use super::{Ids, severity_class, tree::node_of};
-use crate::analysis::model::{ErrorNote, error_notes, range};
+use crate::analysis::model::{ErrorNote, error_notes, range_in};
 use crate::message::tree::NodeId;
 use crate::output::render::{
     document::section::MessageSection,
-    message::{problem_label, reading_lines, receiver_lines},
+    message::{Rows, problem_label, reading_lines, receiver_lines},
     text::Markup,
 };
 use crate::protocol::event::Severity;
@@ -15,11 +15,11 @@ use crate::protocol::event::Severity;
 /// Problems listed per message. JSON output has all of them.
 const MAX_PROBLEMS: usize = 1_000;
 
-/// Writes the list, if it is not empty. Only the first `n_rows` nodes have a row to link to.
+/// Writes the list, if it is not empty.
 pub(super) fn problems(
     out: &mut dyn fmt::Write,
     message_section: &MessageSection<'_>,
-    n_rows: usize,
+    rows: &Rows<'_>,
     ids: &Ids<'_>,
 ) -> fmt::Result {
     let tree = message_section.tree;
@@ -31,7 +31,7 @@ pub(super) fn problems(
     for found in tree.problems().iter().take(MAX_PROBLEMS) {
         let problem = &found.problem;
         open_item(out, problem_label(tree, problem), problem.code.name())?;
-        range_link(out, node_of(tree, found), &range(problem.span), n_rows, ids)?;
+        range_link(out, node_of(tree, found), &range_in(tree, problem.span), rows, ids)?;
         let path = tree.problem_path(found);
         if !path.is_empty() {
             write!(out, "<code>{}</code> ", Markup(path))?;
@@ -59,7 +59,7 @@ pub(super) fn problems(
     }
     for ErrorNote { code, node, count } in notes {
         open_item(out, (Severity::Note.name(), Severity::Note), &format!("error {}", code.0))?;
-        range_link(out, node, &range(tree.span(node)), n_rows, ids)?;
+        range_link(out, node, &range_in(tree, tree.span(node)), rows, ids)?;
         write!(out, "<code>{}</code> ", Markup(tree.path(node)))?;
         if count > 1 {
             write!(out, "and {} more ", count - 1)?;
@@ -97,10 +97,10 @@ fn range_link(
     out: &mut dyn fmt::Write,
     node: NodeId,
     range: &str,
-    n_rows: usize,
+    rows: &Rows<'_>,
     ids: &Ids<'_>,
 ) -> fmt::Result {
-    if node.idx() < n_rows {
+    if rows.has(node) {
         write!(out, "<a class=\"range\" href=\"#{}\">{}</a> ", ids.node(node), Markup(range))
     } else {
         write!(out, "<span class=\"range\">{}</span> ", Markup(range))

@@ -5,68 +5,81 @@
 
 use std::{collections::HashMap, fmt};
 
-use super::{Ids, Limit, grid::first_run, section_class, severity_class};
-use crate::analysis::model::{NodeText, Truncation, Wording, full_meaning, node_text};
+use super::{Ids, grid::first_run, section_class, severity_class};
+use crate::analysis::model::{NodeText, full_meaning, node_text};
 use crate::message::tree::{NodeId, NodeProblem, Tree};
-use crate::output::render::text::Markup;
+use crate::output::render::{
+    document::section::MessageSection,
+    message::{Row, Rows},
+    text::Markup,
+};
 use crate::protocol::event::{FieldRef, Severity};
 
 /// Deeper nodes are not indented further.
 const MAX_INDENT_DEPTH: usize = 24;
 
-/// Writes the table. Only the bytes within the `limit` are in a grid and can be linked to.
+/// Writes the table. Only the first `n_bytes` of a buffer are in a grid and can be linked to.
 pub(super) fn tree(
     out: &mut dyn fmt::Write,
-    tree: &Tree,
-    wording: Wording,
-    truncation: Truncation,
-    limit: Limit,
+    section: &MessageSection<'_>,
+    rows: &Rows<'_>,
+    n_bytes: usize,
     ids: &Ids<'_>,
 ) -> fmt::Result {
-    if tree.is_empty() {
+    if section.tree.is_empty() {
         return Ok(());
     }
-    let severities = severities(tree);
     writeln!(
         out,
         "<table class=\"tree\"><thead><tr><th scope=\"col\">Name</th><th scope=\"col\">Type</th>\
          <th scope=\"col\">Value</th><th scope=\"col\">Bytes</th><th scope=\"col\">Meaning</th>\
          </tr></thead><tbody>"
     )?;
-    let shown = tree.len().min(limit.rows);
-    let mut open: Vec<usize> = Vec::new();
-    for id in tree.nodes().take(shown) {
-        let Some(columns) = node_text(tree, id, wording, truncation) else {
-            continue;
+    let table = Table { section, rows, n_bytes, ids, severities: severities(section.tree) };
+    table.subtree(out, NodeId::ROOT, 0)?;
+    writeln!(out, "</tbody></table>")?;
+    rows.omitted().map_or(Ok(()), |more| {
+        writeln!(
+            out,
+            "<p class=\"more\">{more} omitted; use <code>--wide</code> to include them.</p>"
+        )
+    })
+}
+
+struct Table<'a> {
+    section: &'a MessageSection<'a>,
+    rows: &'a Rows<'a>,
+    n_bytes: usize,
+    ids: &'a Ids<'a>,
+    severities: HashMap<NodeId, Severity>,
+}
+
+impl Table<'_> {
+    fn subtree(&self, out: &mut dyn fmt::Write, id: NodeId, depth: usize) -> fmt::Result {
+        let &MessageSection { tree, wording, cut, .. } = self.section;
+        let Some(columns) = node_text(tree, id, wording, cut) else {
+            return Ok(());
         };
-        while open.last().is_some_and(|&end| end <= id.idx()) {
-            open.pop();
-        }
-        let row = TreeRow {
-            tree,
-            id,
-            depth: open.len().min(MAX_INDENT_DEPTH),
-            severity_mark: severities.get(&id).copied(),
-            columns,
-        };
-        row.start(out, ids)?;
+        let row =
+            TreeRow { tree, id, depth, severity_mark: self.severities.get(&id).copied(), columns };
+        row.start(out, self.ids)?;
         row.name(out)?;
         row.value(out)?;
-        row.range(out, limit.bytes, ids)?;
+        row.range(out, self.n_bytes, self.ids)?;
         // HTML wraps long lines, so the meaning is not truncated.
         let meaning = full_meaning(tree, id, wording).unwrap_or_default();
         writeln!(out, "<td class=\"about\">{}</td></tr>", Markup(&meaning))?;
-        if row.is_compound() {
-            open.push(row.end());
-        }
-    }
-    writeln!(out, "</tbody></table>")?;
-    match tree.len() - shown {
-        0 => Ok(()),
-        more => writeln!(
-            out,
-            "<p class=\"more\">{more} more nodes omitted; use <code>--wide</code> to include them.</p>"
-        ),
+        let depth = MAX_INDENT_DEPTH.min(depth + 1);
+        self.rows.children(id).try_for_each(|child| match child {
+            Row::Node(child) => self.subtree(out, child, depth),
+            Row::Omitted(first, Some(text)) => writeln!(
+                out,
+                "<tr id=\"{}\" class=\"d{depth}\"><th scope=\"row\" colspan=\"5\"><span \
+                 class=\"name\">... {text}</span></th></tr>",
+                self.ids.node(first)
+            ),
+            Row::Omitted(_, None) => Ok(()),
+        })
     }
 }
 

@@ -10,7 +10,7 @@ pub use compat::*;
 use std::fmt::{self, Write};
 
 use super::section::{Fact, MessageSection};
-use crate::analysis::model::range;
+use crate::analysis::model::range_in;
 use crate::output::render::{
     message::{Parts, message as message_text},
     text::{Palette, markdown_block, markdown_cell, markdown_code},
@@ -60,7 +60,11 @@ pub fn message(
         writeln!(
             out,
             "**fault** {}\n",
-            markdown_code(&format!("{}: {}", range(fault.span), fault.message))
+            markdown_code(&format!(
+                "{}: {}",
+                range_in(message_section.tree, fault.span),
+                fault.message
+            ))
         )?;
     }
     let mut text = String::new();

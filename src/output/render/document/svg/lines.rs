@@ -1,7 +1,7 @@
 //! Lays out a message's problems, hex grids and legends as SVG text lines.
 
 use super::{SvgImage, TextSpan};
-use crate::analysis::model::{ErrorNote, error_notes, escape_str, range};
+use crate::analysis::model::{ErrorNote, error_notes, escape_str, range_in};
 use crate::message::tree::Tree;
 use crate::output::render::{
     document::{html::section_class, section::MessageSection},
@@ -31,7 +31,7 @@ pub(super) fn problems(image: &mut SvgImage, message_section: &MessageSection<'_
             &format!(
                 "{label} [{}] {} {path}: {}",
                 problem.code,
-                range(problem.span),
+                range_in(tree, problem.span),
                 escape_str(&problem.message)
             ),
         );
@@ -57,16 +57,16 @@ pub(super) fn problems(image: &mut SvgImage, message_section: &MessageSection<'_
 /// Adds the grids of all buffers, with at most `max_rows` rows in total.
 pub(super) fn grids(image: &mut SvgImage, tree: &Tree, max_rows: usize) {
     let mut left = max_rows;
-    for (number, buffer) in (0..).zip(tree.buffers()) {
-        let id = BufferId(number);
+    for (n_shown, (id, buffer)) in tree.open_buffers().enumerate() {
+        let number = tree.buffer_number(id);
         image.lines.push(Vec::new());
-        if usize::from(number) >= MAX_BUFFERS && max_rows != usize::MAX {
-            let more = tree.buffers().len() - MAX_BUFFERS;
+        if n_shown >= MAX_BUFFERS && max_rows != usize::MAX {
+            let more = tree.n_buffers() - MAX_BUFFERS;
             image.wrapped("soft", &format!("{more} more buffers"));
             break;
         }
         if let Some(source) = buffer.source {
-            let (len, source) = (buffer.bytes.len(), range(source));
+            let (len, source) = (buffer.bytes.len(), range_in(tree, source));
             image.wrapped(
                 "soft",
                 &format!("buffer {number}: {len} bytes, decompressed from {source}"),

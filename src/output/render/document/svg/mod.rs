@@ -13,6 +13,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::section::{Fact, MessageSection};
 use crate::analysis::model::Truncation;
+use crate::output::render::message::opened_for_rows;
 use crate::output::render::text::{Markup, cut_to_width, wrap};
 pub use compat::*;
 
@@ -120,6 +121,8 @@ impl SvgImage {
             Truncation::Short | Truncation::Fit(_) => MAX_ROWS,
             Truncation::Wide => usize::MAX,
         };
+        let tree = opened_for_rows(message_section.tree, max_rows);
+        let message_section = &message_section.with_tree(&tree);
         lines::problems(self, message_section);
         lines::grids(self, message_section.tree, max_rows);
         tree::tree(self, message_section, max_rows);

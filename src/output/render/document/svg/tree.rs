@@ -49,7 +49,7 @@ pub(super) fn tree(image: &mut SvgImage, message_section: &MessageSection<'_>, m
             TextSpan::new("soft", format!("{value_pad}{}", row.range)),
         ]);
     }
-    let more = message_section.tree.len().saturating_sub(max_rows);
+    let more = message_section.tree.n_whole_nodes() - message_section.tree.len().min(max_rows);
     if more > 0 {
         image.wrapped("soft", &format!("{more} more nodes"));
     }

@@ -19,7 +19,9 @@
       this.prefix = article.dataset.prefix || "";
       this.table = article.querySelector("table.tree");
       this.bytes = article.querySelector(".bytes");
-      this.rows = this.table ? [...this.table.tBodies[0].rows] : [];
+      // A node that the page leaves out is a hole.
+      this.rows = [];
+      for (const row of this.table ? this.table.tBodies[0].rows : []) this.rows[this.number(row)] = row;
       this.runs = new Map();
       for (const run of article.querySelectorAll("[data-n]")) {
         const n = Number(run.dataset.n);
@@ -129,7 +131,7 @@
         const details = row.closest("details");
         if (details) details.open = true;
         this.reveal(n);
-        for (const other of this.rows) if (other.tabIndex === 0) other.tabIndex = -1;
+        for (const other of this.rows) if (other && other.tabIndex === 0) other.tabIndex = -1;
         row.tabIndex = 0;
         row.setAttribute("aria-selected", "true");
         if (from === "address") row.scrollIntoView({ block: "center" });
@@ -166,7 +168,7 @@
       this.rows[n].setAttribute("aria-expanded", String(!this.folded.has(n)));
       let node = n + 1;
       while (node < Math.min(this.end(n), this.rows.length)) {
-        this.rows[node].hidden = this.folded.has(n);
+        if (this.rows[node]) this.rows[node].hidden = this.folded.has(n);
         const skips = !this.folded.has(n) && this.folded.has(node);
         node = skips ? this.end(node) : node + 1;
       }
@@ -216,12 +218,12 @@
       event.preventDefault();
       if (next === null) return;
       this.choose(next, isGrid ? "grid" : "keys");
-      if (row) this.rows[next].focus({ preventScroll: true });
+      if (row && this.rows[next]) this.rows[next].focus({ preventScroll: true });
     }
 
     /** The node that a key moves to; `null` for no movement, `undefined` for an unbound key. */
     move(key, n, isGrid) {
-      const shown = (node) => node < this.rows.length && !this.rows[node].hidden;
+      const shown = (node) => this.rows[node] && !this.rows[node].hidden;
       const step = (from, by) => {
         let node = from + by;
         while (node >= 0 && node < this.rows.length && !shown(node)) node += by;

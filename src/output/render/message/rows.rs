@@ -1,0 +1,177 @@
+//! Chooses the nodes that get a row if a tree has too many: cited fields, then everything outside
+//! batches, then faulty and cited batches, and then the first records. Rows stay in wire order.
+
+use std::{borrow::Cow, iter};
+
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::event::{Role, Severity, Shape, counted};
+
+/// The decompressed bytes of the batches that are opened are at most this base plus a multiple of the
+/// message's size.
+const OPEN_BYTES_BASE: usize = 128 << 20;
+const OPEN_BYTES_PER_BYTE: usize = 8;
+
+/// The fields of each enclosing struct that are shown with a cited or faulty node.
+const MAX_CONTEXT_FIELDS: usize = 32;
+
+/// `tree` with the batches open that [`Rows::select`] would choose for `max_rows`.
+pub(crate) fn opened_for_rows(tree: &Tree, max_rows: usize) -> Cow<'_, Tree> {
+    if tree.deferred_batches().next().is_none() {
+        return Cow::Borrowed(tree);
+    }
+    let faulty = tree.faulty_batches().into_iter().filter_map(|id| tree.batch_around(id));
+    let faulty = Vec::from_iter(tree.leading_within(max_rows, faulty).map(|batch| batch.node));
+    let max_bytes = OPEN_BYTES_BASE + OPEN_BYTES_PER_BYTE * tree.span(NodeId::ROOT).len;
+    let mut n_bytes = 0;
+    let (opened, _) = tree.with_open(|batch, n_nodes| {
+        n_bytes += batch.n_decompressed();
+        batch.is_open
+            || n_nodes < max_rows && n_bytes <= max_bytes
+            || faulty.binary_search(&batch.node).is_ok()
+    });
+    Cow::Owned(opened)
+}
+
+/// The nodes of a tree that have a row. A deferred batch has none.
+pub(crate) struct Rows<'t> {
+    tree: &'t Tree,
+    /// By node; `None` if all have one.
+    is_shown: Option<Vec<bool>>,
+    n_shown: usize,
+    last: NodeId,
+}
+
+/// What a list of children has at one place.
+pub(crate) enum Row {
+    Node(NodeId),
+    /// Successive nodes without a row, from this one on, as in `79 more batches with 19750 records`.
+    /// There is no text at the end of a tree, where the total says it.
+    Omitted(NodeId, Option<String>),
+}
+
+impl<'t> Rows<'t> {
+    /// Every node, also a deferred batch.
+    pub(crate) fn all(tree: &'t Tree) -> Rows<'t> {
+        Rows { tree, is_shown: None, n_shown: tree.len(), last: NodeId::ROOT }
+    }
+
+    /// About `max_rows` nodes, and those that are `cited`.
+    pub(crate) fn select(tree: &'t Tree, max_rows: usize, cited: &[NodeId]) -> Rows<'t> {
+        if tree.len() <= max_rows && tree.deferred_batches().next().is_none() {
+            return Rows::all(tree);
+        }
+        let mut rows =
+            Rows { is_shown: Some(vec![false; tree.len()]), n_shown: 0, ..Rows::all(tree) };
+        let cited = cited.iter().copied();
+        rows.add(cited.clone().flat_map(|id| with_context(tree, id)), usize::MAX);
+        let max_rows = max_rows.saturating_add(rows.n_shown);
+        rows.add(outside_batches(tree), max_rows);
+        let faulty = Vec::from_iter(faulty_nodes(tree).filter(|&id| batch_of(tree, id).is_some()));
+        rows.add(faulty.iter().flat_map(|&id| with_context(tree, id)), max_rows);
+        let mut batches = Vec::from_iter(cited.chain(faulty).filter_map(|id| batch_of(tree, id)));
+        batches.dedup();
+        rows.add(batches.into_iter().flat_map(|id| tree.descendants(id)), max_rows);
+        rows.add(tree.nodes(), max_rows);
+        rows
+    }
+
+    /// Gives rows to `nodes`, each of which follows its parent, until there are `max_rows`.
+    fn add(&mut self, nodes: impl Iterator<Item = NodeId>, max_rows: usize) {
+        for id in nodes.filter(|&id| self.tree.deferred(id).is_none()) {
+            if self.n_shown >= max_rows {
+                return;
+            }
+            if let Some(is_shown @ false) =
+                self.is_shown.as_mut().and_then(|it| it.get_mut(id.idx()))
+            {
+                *is_shown = true;
+                self.n_shown += 1;
+                self.last = self.last.max(id);
+            }
+        }
+    }
+
+    pub(crate) fn has(&self, id: NodeId) -> bool {
+        self.is_shown.as_ref().is_none_or(|is_shown| is_shown.get(id.idx()) == Some(&true))
+    }
+
+    pub(crate) fn children(&self, parent: NodeId) -> impl Iterator<Item = Row> {
+        let mut children = self.tree.children(parent).peekable();
+        iter::from_fn(move || {
+            let first = children.next()?;
+            if self.has(first) {
+                return Some(Row::Node(first));
+            }
+            let rest = iter::from_fn(|| children.next_if(|&id| !self.has(id)));
+            let run = Vec::from_iter(iter::once(first).chain(rest));
+            let is_described = first < self.last || self.tree.is_entry(first);
+            Some(Row::Omitted(first, is_described.then(|| self.describe(&run))))
+        })
+    }
+
+    fn describe(&self, run: &[NodeId]) -> String {
+        let tree = self.tree;
+        let n_records = run.iter().map(|&id| tree.n_records(id)).sum::<usize>();
+        let has = |role| run.iter().filter(|&&id| role_of(tree, id) == role).count();
+        match (has(Role::Batch), has(Role::Message) + has(Role::Record)) {
+            (0, 0) => counted(run.len(), "more row"),
+            (0, _) => counted(n_records, "more record"),
+            (1, _) => format!("1 more batch with {}", counted(n_records, "record")),
+            (n_batches, _) => {
+                format!("{n_batches} more batches with {}", counted(n_records, "record"))
+            }
+        }
+    }
+
+    /// All that has no row, as in `1000 more nodes`.
+    pub(crate) fn omitted(&self) -> Option<String> {
+        self.is_shown.as_ref()?;
+        let tree = self.tree;
+        if tree.deferred_batches().all(|batch| batch.n_records == 0) {
+            return Some(format!("{} more nodes", tree.n_whole_nodes() - self.n_shown));
+        }
+        let is_outermost =
+            |&id: &NodeId| !self.has(id) && tree.parent(id).is_some_and(|it| self.has(it));
+        let n_records: usize = tree.nodes().filter(is_outermost).map(|id| tree.n_records(id)).sum();
+        Some(counted(n_records, "more record"))
+    }
+}
+
+fn role_of(tree: &Tree, id: NodeId) -> Role {
+    tree.node(id).map(|node| node.role).unwrap_or_default()
+}
+
+fn outside_batches(tree: &Tree) -> impl Iterator<Item = NodeId> {
+    let next = |&id: &NodeId| {
+        let child = if tree.is_entry(id) { None } else { tree.children(id).next() };
+        child.or_else(|| tree.after(id))
+    };
+    iter::successors(Some(NodeId::ROOT), next).filter(|&id| !tree.is_entry(id))
+}
+
+/// The outermost batch or message that is, or contains, node `id`.
+fn batch_of(tree: &Tree, id: NodeId) -> Option<NodeId> {
+    iter::once(id).chain(tree.ancestors(id)).filter(|&id| tree.is_entry(id)).last()
+}
+
+/// The rows of faults, and the nodes that have a warning or an error.
+fn faulty_nodes(tree: &Tree) -> impl Iterator<Item = NodeId> {
+    let problems = tree.problems().iter().filter(|found| found.problem.severity > Severity::Note);
+    let nodes = problems.map(|found| {
+        let span = found.problem.span;
+        let mut children = tree.children(found.node);
+        children.find(|&id| tree.span(id).contains(span.buffer, span.at)).unwrap_or(found.node)
+    });
+    tree.faults().iter().map(|(id, _)| *id).chain(nodes)
+}
+
+/// Node `id` and its ancestors, outermost first, each with the leaves that say which element it is.
+fn with_context(tree: &Tree, id: NodeId) -> impl Iterator<Item = NodeId> {
+    let chain = Vec::from_iter(iter::once(id).chain(tree.ancestors(id)));
+    chain.into_iter().rev().flat_map(|outer| {
+        let is_list =
+            tree.node(outer).is_some_and(|node| matches!(node.shape, Shape::Array { .. }));
+        let fields = tree.children(outer).take(if is_list { 1 } else { MAX_CONTEXT_FIELDS });
+        iter::once(outer).chain(fields.filter(|&field| tree.value(field).is_some()))
+    })
+}

@@ -1,0 +1,140 @@
+//! Decodes and searches the messages of a capture for the panes.
+
+use std::sync::Mutex;
+
+use super::{
+    exchanges::{DecodedMessage, Side},
+    paste::{flags_of, redecode_paste},
+    pattern::{Hit, Pattern},
+};
+use crate::analysis::{model::ExchangeFields, query::Info};
+use crate::message::{annotate::Interpretation, tree::TreeBudget};
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::protocol::wire::Span;
+use crate::source::session::{Exchange, Session, TcpTrouble};
+
+/// An exchange index, a side, and how many names of topics and brokers were known.
+type OutlineKey = (usize, Side, usize);
+
+#[derive(Debug)]
+pub(super) struct Messages<'s> {
+    session: &'s Session,
+    catalogue: &'static Catalogue,
+    /// A search and the opening of its match would otherwise both scan the batches.
+    last_outline: Mutex<Option<(OutlineKey, DecodedMessage)>>,
+}
+
+pub(super) fn direction(side: Side) -> Direction {
+    match side {
+        Side::Request => Direction::Request,
+        Side::Response => Direction::Response,
+    }
+}
+
+impl<'s> Messages<'s> {
+    pub(super) fn new(session: &'s Session, catalogue: &'static Catalogue) -> Messages<'s> {
+        Messages { session, catalogue, last_outline: Mutex::default() }
+    }
+
+    /// One side of exchange `idx`, with its diagnosis and the fields of its keys and values.
+    pub(super) fn open(
+        &self,
+        idx: usize,
+        side: Side,
+        budget: TreeBudget<'_>,
+    ) -> Option<DecodedMessage> {
+        let exchange = self.session.index().exchange(idx + 1)?;
+        let mut message = self.decode(&exchange, side, budget, true)?;
+        message.tree.decode_payloads();
+        message.files = self.session.capture().names().map(str::to_owned).collect();
+        Some(message)
+    }
+
+    fn decode(
+        &self,
+        exchange: &Exchange,
+        side: Side,
+        budget: TreeBudget<'_>,
+        diagnoses: bool,
+    ) -> Option<DecodedMessage> {
+        let (session, catalogue) = (self.session, self.catalogue);
+        let key = || {
+            let revision = session.index().topics_revision();
+            (exchange.n as usize, side, revision + session.cluster().n_addresses())
+        };
+        let last = self.last_outline.lock().ok().and_then(|last| {
+            let (known, message) = last.as_ref()?;
+            let is_same = message.tree.budget().max_weight == budget.max_weight && *known == key();
+            is_same.then(|| message.clone())
+        });
+        if last.is_some() {
+            return last;
+        }
+        let opened = if diagnoses {
+            session.open_within(catalogue, exchange, direction(side), budget)?
+        } else {
+            session.decode_within(catalogue, exchange, direction(side), budget)?
+        };
+        let (tree, origins) = (opened.tree, opened.gathered.origins);
+        let is_kept = tree.is_outline() && (diagnoses || !tree.needs_diagnosis());
+        let message = DecodedMessage { tree, decoded: opened.decoded, origins, files: Vec::new() };
+        if is_kept && let (key, Ok(mut last)) = (key(), self.last_outline.lock()) {
+            *last = Some((key, message.clone()));
+        }
+        Some(message)
+    }
+
+    /// Decodes `bytes` in place of one side of exchange `idx`, or as a paste.
+    pub(super) fn reread(
+        &self,
+        idx: Option<usize>,
+        side: Side,
+        bytes: &[u8],
+        interpretation: &Interpretation,
+        budget: TreeBudget<'static>,
+    ) -> Option<DecodedMessage> {
+        let Some(idx) = idx.filter(|_| flags_of(interpretation).is_none()) else {
+            return redecode_paste(self.catalogue, bytes, interpretation, budget);
+        };
+        let exchange = self.session.index().exchange(idx + 1)?;
+        self.session
+            .reread_within(
+                self.catalogue,
+                &exchange,
+                direction(side),
+                bytes,
+                interpretation,
+                budget,
+            )
+            .map(DecodedMessage::from_annotated)
+    }
+
+    /// All matches of `pattern` in one side of exchange `idx`.
+    pub(super) fn places(&self, idx: usize, side: Side, pattern: &Pattern) -> Vec<Span> {
+        let Some(exchange) = self.session.index().exchange(idx + 1) else {
+            return Vec::new();
+        };
+        // The diagnosis decides which fields are shown, and which bytes are masked.
+        let message = self.decode(&exchange, side, TreeBudget::USUAL, exchange.problems > 0);
+        let places = message.map_or_else(Vec::new, |it| pattern.find_in(it.tree.into_shown()));
+        let (Pattern::Text(text), []) = (pattern, places.as_slice()) else {
+            return places;
+        };
+        // The list shows the names of TCP trouble, so a search finds them.
+        let is_affected = TcpTrouble::abbreviated(text).is_some_and(|trouble| {
+            self.session.index().has_tcp_trouble(&exchange, direction(side), trouble)
+        });
+        // A match in `info` counts for the last message, unless the request has the text itself.
+        let is_in_info = || {
+            let last = if exchange.response.is_some() { Side::Response } else { Side::Request };
+            let text = || {
+                let (session, index) = (self.session, &self.session.index());
+                Info::of(ExchangeFields { session, index, exchange: &exchange }).text()
+            };
+            side == last
+                && pattern.is_in(text().as_bytes())
+                && (side == Side::Request || self.places(idx, Side::Request, pattern).is_empty())
+        };
+        if is_affected || is_in_info() { vec![Hit::ROW] } else { places }
+    }
+}
