@@ -3,7 +3,10 @@
 use kafscope::tui::Msg;
 use ratatui::crossterm::event::{KeyCode, KeyEvent};
 
-use crate::support::{full_fetch::full_fetch, tui_tree::Tui};
+use crate::support::{
+    full_fetch::{add_full_fetch, full_fetch},
+    tui_tree::Tui,
+};
 
 fn response() -> Tui {
     let mut tui = Tui::open(&full_fetch("needle"), 120, 50);
@@ -34,7 +37,8 @@ fn a_search_and_a_path_reach_the_last_record_with_its_fields() {
     tui.assert_selected("= \"needle\"");
     let mut tui = response();
     tui.run("path Responses[0].Partitions[5].Records[9].records[199].value.id");
-    tui.assert_selected("= 199");
+    tui.assert_selected("number ");
+    assert!(tui.line("+-- id ").contains("= 199"), "{}", tui.text());
 }
 
 #[test]
@@ -95,4 +99,14 @@ fn the_tree_of_the_other_side_is_marked_until_the_selected_one_is_decoded() {
     tui.find("response: decoding ... (still showing request 1)");
     tui.session.carry(effect);
     tui.find("response: FetchResponse");
+}
+
+#[test]
+fn a_comparison_names_the_batches_that_it_does_not_open() {
+    let mut traffic = full_fetch("needle");
+    add_full_fetch(&mut traffic, "needle", 1_800_000_000_000);
+    let mut tui = Tui::open(&traffic, 200, 50);
+    tui.press("r X j X G");
+    tui.find("base_offset 1800, with other bytes");
+    tui.find("each later batch counts as one difference");
 }

@@ -34,6 +34,16 @@ pub(crate) fn differences_table(
             ..TableRow::default()
         }
     });
+    let is_whole_batch = |it: &Difference| {
+        let [from, _] = trees;
+        it.to.and(it.from).is_some_and(|id| from.deferred(id).is_some())
+    };
+    let note = if differences.len() > MAX_DIFFERENCES {
+        Some(format!("only the first {MAX_DIFFERENCES} differences are listed"))
+    } else {
+        let note = "each later batch counts as one difference; kafscope diff lists its fields";
+        differences.iter().any(is_whole_batch).then(|| note.to_owned())
+    };
     TableData {
         title: format!("{first} -> {second}: {}", counted(differences.len(), "difference")).into(),
         columns: vec![
@@ -45,8 +55,7 @@ pub(crate) fn differences_table(
             text_column("location", 12, 2),
         ],
         rows: rows.collect(),
-        note: (differences.len() > MAX_DIFFERENCES)
-            .then(|| format!("only the first {MAX_DIFFERENCES} differences are listed")),
+        note,
         placeholder: "all fields are equal".to_owned(),
         ..TableData::default()
     }
