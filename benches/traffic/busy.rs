@@ -174,7 +174,7 @@ impl Event {
 
 // Records are written directly, because encoding gigabytes from JSON would take minutes.
 
-fn record(offset_delta: u64, key: &str, value: &[u8]) -> Vec<u8> {
+pub(super) fn record(offset_delta: u64, key: &str, value: &[u8]) -> Vec<u8> {
     // Attributes and timestamp delta.
     let mut fields = vec![0, 0];
     put_zigzag(&mut fields, offset_delta);
@@ -188,7 +188,7 @@ fn record(offset_delta: u64, key: &str, value: &[u8]) -> Vec<u8> {
 }
 
 fn produce(base_offset: u64, n_records: u64, records: &[u8]) -> Exchange {
-    let batch = batch(n_records as u32, records);
+    let batch = batch(n_records as u32, records, true);
     let response = json!({"Responses": [{"Name": "events", "PartitionResponses": [
         {"Index": 0, "BaseOffset": base_offset, "LogAppendTimeMs": -1}]}]});
     let request = json!({"Acks": -1, "TimeoutMs": 30_000, "TopicData": [
@@ -203,21 +203,25 @@ fn produce(base_offset: u64, n_records: u64, records: &[u8]) -> Exchange {
     exchange
 }
 
-fn batch(n_records: u32, records: &[u8]) -> Vec<u8> {
+pub(super) fn batch(n_records: u32, records: &[u8], is_compressed: bool) -> Vec<u8> {
     const LZ4: u16 = 3;
     const TIMESTAMP: u64 = 1_793_000_000_000;
     let mut checked = Vec::new();
-    checked.put_u16(LZ4);
+    checked.put_u16(if is_compressed { LZ4 } else { 0 });
     checked.put_u32(n_records - 1);
     checked.put_u64(TIMESTAMP);
     checked.put_u64(TIMESTAMP);
     // No producer id, epoch or sequence.
     checked.put_bytes(0xff, 14);
     checked.put_u32(n_records);
-    let info = FrameInfo::new().block_size(BlockSize::Max64KB);
-    let mut encoder = FrameEncoder::with_frame_info(info, checked);
-    encoder.write_all(records).unwrap();
-    let checked = encoder.finish().unwrap();
+    if is_compressed {
+        let info = FrameInfo::new().block_size(BlockSize::Max64KB);
+        let mut encoder = FrameEncoder::with_frame_info(info, &mut checked);
+        encoder.write_all(records).unwrap();
+        encoder.finish().unwrap();
+    } else {
+        checked.put_slice(records);
+    }
     // Base offset, length, leader epoch, magic and checksum.
     let mut batch = vec![0; 8];
     batch.put_u32(checked.len() as u32 + 9);

@@ -3,6 +3,7 @@
 #![allow(dead_code, reason = "each benchmark uses a part")]
 
 pub mod busy;
+pub mod full_fetch;
 pub mod shapes;
 pub mod stream;
 
