@@ -109,8 +109,9 @@ impl Entry {
             let rest = [&self.crc(Polynomial::Crc32, &covered)[..], &covered].concat();
             [&offset.to_be_bytes()[..], &sized(&rest)].concat()
         };
-        let messages = (offset..).zip(&self.records);
-        let messages = messages.flat_map(|(n, (k, v))| message(n, 0, k.as_bytes(), v.as_bytes()));
+        let messages = (offset..)
+            .zip(&self.records)
+            .flat_map(|(n, (k, v))| message(n, 0, k.as_bytes(), v.as_bytes()));
         match self.codec_idx {
             0 => messages.collect(),
             codec => message(offset + 3, codec as u8, &[], &self.packed(messages.collect())),
