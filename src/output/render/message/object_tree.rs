@@ -196,7 +196,7 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
             };
             let n_spaces = cell.x.saturating_sub(x);
             write!(self.out, "{:n_spaces$}{style}{}{style:#}", "", cell.text)?;
-            x = cell.x + cell.text.width();
+            x = cell.end();
         }
         self.out.write_char('\n')?;
         let value_room = format.cells(TreeColumn::Value).filter(|_| format.cuts);

@@ -12,7 +12,7 @@ use crate::analysis::model::{NodeText, escape_str, fault_note, length_note_of, v
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{
     names::{CellRoom, Names},
-    text::{cut_between_facts, cut_to_width},
+    text::{cut_between_facts, cut_to_width, width_of},
 };
 use crate::protocol::event::{Role, Text, Value};
 
@@ -204,6 +204,12 @@ pub(crate) struct RowCell {
     pub text: String,
 }
 
+impl RowCell {
+    pub(super) fn end(&self) -> usize {
+        self.x + width_of(self.text.as_bytes())
+    }
+}
+
 impl TreeFormat {
     /// What precedes the name of a printed row: its branch or, if it is too deep to indent, its
     /// depth, as in `(12) `.
@@ -222,7 +228,7 @@ impl TreeFormat {
         let mut cells: Vec<RowCell> = Vec::new();
         let mut columns = self.columns.iter().peekable();
         while let Some((column, range)) = columns.next() {
-            let free = cells.last().map_or(0, |last| last.x + last.text.width() + GAP);
+            let free = cells.last().map_or(0, |last| last.end() + GAP);
             let mut x = if self.cuts { range.start } else { range.start.max(free) };
             let mut width = if self.cuts { range.len() } else { usize::MAX };
             let text = match column {
@@ -235,7 +241,7 @@ impl TreeFormat {
                         Some(_) => branch.to_owned(),
                         None => cut_branch(branch, row, width),
                     };
-                    let indent = branch.width();
+                    let indent = width_of(branch.as_bytes());
                     cells.push(RowCell { column: None, x, text: branch });
                     x += indent;
                     cut_field_name(&row.name, width.saturating_sub(indent))
@@ -253,7 +259,7 @@ impl TreeFormat {
 
 /// Drops the outermost cells of a branch that would leave too little of `width` for the name.
 fn cut_branch(branch: &str, row: &RowText, width: usize) -> String {
-    let excess = (branch.width() + row.min_name_width()).saturating_sub(width);
+    let excess = (width_of(branch.as_bytes()) + row.min_name_width()).saturating_sub(width);
     branch.chars().skip(excess).collect()
 }
 

@@ -12,7 +12,8 @@ const MAX_FACT_LEN: usize = 47;
 
 /// Truncates `text` to `width` columns, ending in `…` if anything was removed.
 pub fn cut_to_width(text: &str, width: usize) -> String {
-    if text.width() <= width {
+    // No character is wider than its bytes, and measuring is slow.
+    if text.len() <= width || text.width() <= width {
         return text.to_owned();
     }
     let mut short = String::new();
