@@ -45,10 +45,13 @@ impl QueryError {
     }
 
     /// The error for a bare `word` that only occurs within `names`.
-    pub(super) fn unknown_name(word: &str, names: &[String]) -> QueryError {
+    pub(super) fn unknown_name(
+        word: &str,
+        names: &[String],
+        correction: Option<String>,
+    ) -> QueryError {
         let hint = did_you_mean(&Vec::from_iter(names.iter().map(String::as_str)));
         let message = format!("the capture has no name {}{hint}", escape_user_input(word));
-        let correction = names.first().filter(|_| names.len() == 1).cloned();
         QueryError { correction, ..QueryError::new(word, 0..word.chars().count(), message) }
     }
 

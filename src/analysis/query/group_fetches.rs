@@ -14,12 +14,19 @@ use crate::source::session::{Index, Session};
 /// The connections that fetch, by client id.
 type Clients<'a> = BTreeMap<&'a str, BTreeSet<u32>>;
 
-/// By group, a condition that selects its Fetch exchanges, and in a record filter their records.
-pub(super) fn conditions(
+/// The clients that fetch for a group. One is known by its client id if no other consumer shares that,
+/// because an id is readable and also covers the later connections of live input.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Fetchers {
+    client_ids: Vec<String>,
+    connections: Vec<u32>,
+}
+
+pub(super) fn by_group(
     session: &Session,
     index: &Index,
     keep: ExchangeFilter<'_>,
-) -> BTreeMap<String, String> {
+) -> BTreeMap<String, Fetchers> {
     let topology = Topology::of(session, index);
     let offsets = Offsets::collect(session, index, &topology, keep, Detail::Findings);
     let all = by_client_id(&offsets, offsets.fetchers.keys().copied());
@@ -27,7 +34,7 @@ pub(super) fn conditions(
     groups
         .map(|(group, starts)| {
             let connections = starts.values().flatten().map(|&(_, connection)| connection);
-            (group, condition(&by_client_id(&offsets, connections), &all))
+            (group, fetchers(&by_client_id(&offsets, connections), &all))
         })
         .collect()
 }
@@ -41,23 +48,29 @@ fn by_client_id<'a>(offsets: &Offsets<'a>, connections: impl Iterator<Item = u32
     clients
 }
 
-/// Builds the condition for a group's fetches. It selects by client id where no other consumer
-/// shares it, because that is readable and also covers the later connections of live input. Other
-/// clients are selected by connection.
-fn condition(group_clients: &Clients<'_>, all: &Clients<'_>) -> String {
-    let mut ids = Vec::new();
-    let mut numbers = Vec::new();
+fn fetchers(group_clients: &Clients<'_>, all: &Clients<'_>) -> Fetchers {
+    let mut fetchers = Fetchers::default();
     for (&id, connections) in group_clients {
         if !id.is_empty() && all.get(id) == Some(connections) {
-            ids.push(text_literal(id));
+            fetchers.client_ids.push(id.to_owned());
         } else {
-            numbers.extend(connections.iter().map(u32::to_string));
+            fetchers.connections.extend(connections);
         }
+    }
+    fetchers
+}
+
+/// The alternatives that select the Fetch exchanges of `groups`, and in a record filter their records.
+pub(super) fn conditions<'a>(groups: impl Iterator<Item = &'a Fetchers>) -> Vec<String> {
+    let (mut ids, mut numbers) = (Vec::new(), Vec::new());
+    for group in groups {
+        ids.extend(group.client_ids.iter().map(|id| text_literal(id)));
+        numbers.extend(group.connections.iter().map(u32::to_string));
     }
     let lists = [("client_id", ids), ("connection", numbers)];
     let tests = lists
         .iter()
         .filter(|(_, values)| !values.is_empty())
         .map(|(name, values)| format!("api == \"Fetch\" && {name} in [{}]", values.join(", ")));
-    tests.collect::<Vec<_>>().join(" || ")
+    tests.collect()
 }

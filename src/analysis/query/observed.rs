@@ -3,16 +3,22 @@
 
 use std::{
     cmp::Reverse,
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
 };
 
 use crate::analysis::history::ExchangeFilter;
 use crate::analysis::model::{
     DecidedBy, ExchangeField as F, ExchangeFields, FieldValue, error_text,
 };
-use crate::analysis::query::{filter::text_literal, group_fetches};
+use crate::analysis::query::{
+    filter::text_literal,
+    group_fetches::{self, Fetchers},
+};
 use crate::protocol::event::DAY;
 use crate::source::session::{Entity, Exchange, Index, Session};
+
+/// In a bare word, each of these stands for any text.
+pub(super) const WILDCARDS: [char; 2] = ['*', '…'];
 
 /// The limit on distinct values kept per variable.
 const MAX_VALUES: usize = 10_000;
@@ -26,8 +32,9 @@ const MAX_SAMPLED: usize = 100_000;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ObservedValues {
     values: Vec<(&'static str, Vec<String>)>,
-    /// By group, the condition that selects its fetches.
-    fetches: BTreeMap<String, String>,
+    /// By group, the clients that fetch for it.
+    fetches: BTreeMap<String, Fetchers>,
+    inferred_topics: BTreeSet<String>,
 }
 
 impl ObservedValues {
@@ -38,10 +45,11 @@ impl ObservedValues {
         counter.finish(session, &index)
     }
 
-    /// The values in a fully indexed capture, with the fetches of groups if `word` names one.
+    /// The values in a fully indexed capture, with the fetches of groups if `word` may name one.
     pub(crate) fn for_word(session: &Session, word: &str) -> ObservedValues {
         let mut values = ObservedValues::of_index(session);
-        if values.of(Entity::Group.name()).is_some_and(|ids| ids.contains(&text_literal(word))) {
+        let groups = values.of(Entity::Group.name()).unwrap_or_default();
+        if word.contains(WILDCARDS) || groups.contains(&text_literal(word)) {
             values.add_fetches(session, &session.index(), &|_| true);
         }
         values
@@ -61,13 +69,25 @@ impl ObservedValues {
         keep: ExchangeFilter<'_>,
     ) {
         if self.of(Entity::Group.name()).is_some() {
-            self.fetches = group_fetches::conditions(session, index, keep);
+            self.fetches = group_fetches::by_group(session, index, keep);
         }
     }
 
-    /// The condition that selects the fetches of a group, or their records.
-    pub(crate) fn fetches_of(&self, group: &str) -> Option<&str> {
-        self.fetches.get(group).map(String::as_str)
+    /// The conditions that select the fetches of some groups, or their records.
+    pub(super) fn fetches_of(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<String> {
+        let wanted = self.fetches.iter().filter(|(group, _)| is_wanted(group));
+        group_fetches::conditions(wanted.map(|(_, fetchers)| fetchers))
+    }
+
+    /// The values of a variable that are text, without their quotes.
+    pub(super) fn names(&self, variable: &str) -> impl Iterator<Item = &str> + Clone + use<'_> {
+        let literals = self.of(variable).unwrap_or_default().iter();
+        literals.filter_map(|literal| literal.strip_prefix('"')?.strip_suffix('"'))
+    }
+
+    /// The names that have been inferred for topic ids.
+    pub(super) fn inferred_topics(&self) -> impl Iterator<Item = &String> {
+        self.inferred_topics.iter()
     }
 }
 
@@ -143,7 +163,8 @@ impl ValueCounter {
         let errors = errors.map(|(text, n)| (text_literal(&text), n));
         found.push(("error", sorted(errors.collect())));
         found.retain(|(_, values)| !values.is_empty());
-        ObservedValues { values: found, fetches: BTreeMap::new() }
+        let inferred_topics = index.inferred_names().values().map(ToString::to_string).collect();
+        ObservedValues { values: found, fetches: BTreeMap::new(), inferred_topics }
     }
 }
 

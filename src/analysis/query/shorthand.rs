@@ -2,9 +2,13 @@
 //! `orders-37` is a partition unless it is such a name, and an IP address is either end of a connection.
 //! A valid filter, such as `routine`, keeps its meaning.
 
+mod pattern;
+
 use std::{collections::BTreeSet, net::IpAddr};
 
-use super::{Column, Filter, ObservedValues, QueryError, RecordFilter, text_literal};
+use super::{
+    Column, Filter, ObservedValues, QueryError, RecordFilter, observed::WILDCARDS, text_literal,
+};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 
@@ -48,10 +52,16 @@ impl Shorthand {
         if word.is_empty() || rows.validate(word).is_ok() {
             return None;
         }
-        let (KnownNames::All(observed) | KnownNames::SoFar(observed)) = known;
+        let observed = known.observed();
         let mut names = names_in_capture(word, observed);
         let address = word.trim_matches(['[', ']']).parse::<IpAddr>().ok();
-        if names.is_empty() && address.is_none() && has_syntax(word) {
+        let is_unknown = names.is_empty() && address.is_none();
+        let patterns = if is_unknown && rows == Rows::Exchanges {
+            pattern::conditions(word, known)
+        } else {
+            Vec::new()
+        };
+        if is_unknown && patterns.is_empty() && has_syntax(word) {
             return None;
         }
         let mut partition = split_partition(word).filter(|_| names.is_empty());
@@ -78,7 +88,8 @@ impl Shorthand {
             conditions.push(client_condition(address, observed.of("proxied_client").is_some()));
             conditions.push(address_condition("server", address));
         }
-        conditions.extend(observed.fetches_of(word).map(str::to_owned));
+        conditions.extend(observed.fetches_of(|group| group == word));
+        conditions.extend(patterns);
         let filter = conditions.join(" || ");
         (!filter.is_empty()).then(|| Shorthand { word: word.to_owned(), filter })
     }
@@ -93,7 +104,7 @@ impl Shorthand {
         rows: Rows,
         known: KnownNames<'_>,
     ) -> Result<String, QueryError> {
-        let (KnownNames::All(observed) | KnownNames::SoFar(observed)) = known;
+        let observed = known.observed();
         let expansion = match Shorthand::expand(&self.word, rows, known) {
             Some(expanded) => expanded.filter,
             None => {
@@ -113,9 +124,17 @@ impl Shorthand {
         Filter::parse(&self.word).err().filter(|_| is_variable)
     }
 
-    /// The word in place of an expansion with several conditions; otherwise `filter` itself.
+    /// The word in place of an expansion with a pattern or several conditions; otherwise `filter` itself.
     pub(crate) fn abbreviate<'a>(&'a self, filter: &'a str) -> &'a str {
-        if filter == self.filter && filter.contains(" || ") { &self.word } else { filter }
+        let is_long = filter.contains(" || ") || is_pattern(&self.word);
+        if filter == self.filter && is_long { &self.word } else { filter }
+    }
+}
+
+impl<'a> KnownNames<'a> {
+    fn observed(self) -> &'a ObservedValues {
+        let (KnownNames::All(observed) | KnownNames::SoFar(observed)) = self;
+        observed
     }
 }
 
@@ -166,21 +185,24 @@ fn address_condition(variable: &str, address: IpAddr) -> String {
     }
 }
 
+fn is_pattern(word: &str) -> bool {
+    word.contains(WILDCARDS) || word.contains(['@', '?'])
+}
+
 fn has_syntax(text: &str) -> bool {
     text.contains(|c: char| c.is_whitespace() || "=!<>&|()[]\"'".contains(c))
 }
 
 /// An error for a `word` that is no name, which offers the names that contain it; `None` if there are
-/// none. An ellipsis stands for any text, as in a short name.
+/// none, and the word is no pattern either.
 pub(crate) fn similar_names(word: &str, observed: &ObservedValues) -> Option<QueryError> {
     let wanted = word.trim_end_matches('?').to_lowercase();
     if has_syntax(word) || Column::named(word).is_ok() || wanted.chars().count() < MIN_SOUGHT_CHARS
     {
         return None;
     }
-    let all = NAME_VARIABLES.into_iter().filter_map(|variable| observed.of(variable)).flatten();
+    let all = NAME_VARIABLES.into_iter().flat_map(|variable| observed.names(variable));
     // A name that needs an escape cannot be typed as a word.
-    let all = all.filter_map(|literal| literal.strip_prefix('"')?.strip_suffix('"'));
     let all = all.filter(|name| !name.contains('\\'));
     let mut names =
         BTreeSet::from_iter(all.clone().filter(|name| contains(name, &wanted)).map(str::to_owned));
@@ -188,13 +210,23 @@ pub(crate) fn similar_names(word: &str, observed: &ObservedValues) -> Option<Que
         let topics = all.filter(|name| contains(name, topic)).map(|name| format!("{name}-{index}"));
         names.extend(topics.filter(|partition| is_partition(partition, observed)));
     }
-    (!names.is_empty()).then(|| QueryError::unknown_name(word, &Vec::from_iter(names)))
+    let names = Vec::from_iter(names);
+    let correction = match &names[..] {
+        [] if !is_pattern(word) => return None,
+        [] => None,
+        [only] => Some(only.clone()),
+        _ => [word, &wanted]
+            .map(|part| format!("*{}*", part.trim_matches(WILDCARDS)))
+            .into_iter()
+            .find(|wider| !pattern::conditions(wider, KnownNames::All(observed)).is_empty()),
+    };
+    Some(QueryError::unknown_name(word, &names, correction))
 }
 
 /// Whether `name` has the parts of the lower-case `pattern` in their order.
 fn contains(name: &str, pattern: &str) -> bool {
     let name = name.to_lowercase();
-    let mut parts = pattern.split('…').filter(|part| !part.is_empty());
+    let mut parts = pattern.split(WILDCARDS).filter(|part| !part.is_empty());
     parts.try_fold(name.as_str(), |rest, part| Some(rest.split_once(part)?.1)).is_some()
 }
 

@@ -16,7 +16,7 @@ use super::{
     tables::{build::with_input, model::Tone},
     view::{View, ViewText},
 };
-use crate::analysis::history::waits::is_intended_wait;
+use crate::analysis::history::{infer_topic_names, waits::is_intended_wait};
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{
     Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
@@ -394,6 +394,9 @@ impl Exchanges for SessionSource<'_> {
     }
 
     fn occurring(&self, stop: &dyn Fn() -> bool) -> Option<ObservedValues> {
+        if self.session.progress().finished {
+            infer_topic_names(self.session);
+        }
         let mut occurrences = ValueCounter::default();
         let mut examined = 0;
         let mut values = loop {

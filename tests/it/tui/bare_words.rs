@@ -177,3 +177,43 @@ fn a_name_outranks_a_partition_at_the_start_of_the_tui_and_in_an_open_pipe() {
         assert_eq!(String::from_utf8(output.stdout).unwrap(), format!("{{\"{column}\":4}}\n"));
     }
 }
+
+#[test]
+fn a_pattern_selects_the_names_that_it_matches() {
+    let mut traffic = Traffic::new();
+    for (connection, group) in (1..).zip(["shop.billing", "shop.audit", "shopXaudit", "s*t"]) {
+        commit(&mut traffic, connection, &format!("app{connection}"), group);
+    }
+    for (word, expected) in [
+        ("shop.*", &[1, 2][..]),
+        ("…audit", &[2, 3]),
+        ("*pp1", &[1]),
+        ("ord…?-2", &[1, 2, 3, 4]),
+        // An exact name wins.
+        ("s*t", &[4]),
+    ] {
+        assert_eq!(printed(&traffic, word), expected, "{word}");
+        assert_eq!(listed(&traffic, "1", word), expected, "{word}");
+    }
+    assert!(run(&traffic, "list", &["--filter", "audit"]).stderr.contains("try: *audit*"));
+    assert!(run(&traffic, "list", &["--filter", "Offset*"]).stderr.contains("no name Offset*"));
+    assert!(!run(&shop(), "records", &["--filter", "ord*"]).stdout.contains("widget"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_label_from_the_screen_selects_its_pod_or_topic() {
+    let numbers = |filter: &str| {
+        let args = ["list", "samples/production.pcap.zst", "--filter", filter, "--columns", "n"];
+        let stdout = kafscope(&args, "").stdout;
+        Vec::from_iter(stdout.lines().filter_map(|row| row.trim().parse::<u32>().ok()))
+    };
+    let id = "consumer-prod.payments.fraud-scoring.authorizations-1";
+    let pod = numbers(&format!("client_id == '{id}' && client.startsWith('10.142.118.134:')"));
+    assert!(!pod.is_empty());
+    for word in ["…fraud…1@…118.134", "*fraud*1@134", &format!("{id}@10.142.118.134")] {
+        assert_eq!(numbers(word), pod, "{word}");
+    }
+    assert!(numbers("…fraud…1@…18.134").is_empty());
+    assert_eq!(numbers("…captures.v2?"), numbers("prod.eu-west-1.payments.captures.v2"));
+}
