@@ -3,7 +3,7 @@
 use super::{Interest, Standing, Verdicts, is_follower_fetch};
 use crate::source::session::{Index, Session};
 
-/// Routine exchanges are uneventful too.
+/// Routine exchanges and handshakes are counted as uneventful too.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Counts {
     pub(crate) n_flagged: usize,

@@ -6,7 +6,7 @@ use std::cell::LazyCell;
 use crate::analysis::history::{fields::fields, waits::allowed_wait};
 use crate::protocol::event::{Code, Problem, ProblemSink, SECOND, Scope, Value};
 use crate::protocol::schema::{ApiKey, Direction};
-use crate::source::session::{Exchange, Index, Session, Status};
+use crate::source::session::{Exchange, Index, Kind, Session, Status};
 
 /// A response is overdue from this long after the wait that its request allows.
 pub(crate) const OVERDUE: i64 = SECOND;
@@ -63,6 +63,8 @@ pub(crate) enum Interest {
     Routine,
     /// A write, fetch, commit or lookup.
     Uneventful,
+    /// The exchange of versions or the login with which a connection starts.
+    Handshake,
     /// Anything else, and whatever failed, was throttled or overdue, or changed something.
     Eventful,
 }
@@ -80,8 +82,14 @@ impl Interest {
     ) -> Interest {
         let api = exchange.api_key();
         let is_follower = LazyCell::new(is_follower);
+        if exchange.api.is_none() && exchange.kind == Kind::Api {
+            return Interest::Eventful;
+        }
+        let api = if exchange.kind == Kind::SaslToken { ApiKey::SASL_AUTHENTICATE } else { api };
         let interest = match api {
-            _ if exchange.api.is_none() => return Interest::Eventful,
+            ApiKey::API_VERSIONS | ApiKey::SASL_HANDSHAKE | ApiKey::SASL_AUTHENTICATE => {
+                Interest::Handshake
+            }
             ApiKey::FETCH if exchange.records == 0 || *is_follower => Interest::Routine,
             ApiKey::SHARE_FETCH if exchange.records == 0 => Interest::Routine,
             _ if STEADY_APIS.contains(&api) => Interest::Uneventful,
@@ -96,11 +104,10 @@ impl Interest {
             && index.throttle_ms(exchange).is_none_or(|ms| ms == 0)
             && !is_overdue(session, index, exchange)
             && !has_news(session, exchange, || *is_follower);
-        match interest {
-            _ if !is_quiet => Interest::Eventful,
-            _ if !is_clean => Interest::Uneventful,
-            interest => interest,
+        if !is_quiet {
+            return Interest::Eventful;
         }
+        if is_clean { interest } else { interest.max(Interest::Uneventful) }
     }
 }
 

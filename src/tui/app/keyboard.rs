@@ -415,7 +415,7 @@ impl App {
                 "hiding heartbeats, empty fetches, replication and controller traffic"
             }
             Hidden::Uneventful => {
-                "also hiding successful writes, fetches, commits and lookups, and dim faults"
+                "also hiding successful writes, fetches, commits, lookups and logins, and harmless faults"
             }
         });
         effect

@@ -86,7 +86,7 @@ impl ActiveQuery {
         let filter = match self.hidden() {
             Hidden::Nothing => filter,
             Hidden::Routine => above(Interest::Routine),
-            Hidden::Uneventful => above(Interest::Uneventful),
+            Hidden::Uneventful => above(Interest::Handshake),
         };
         Query { filter, sort }
     }

@@ -96,7 +96,7 @@ impl VariableResolver for Variables<'_> {
                 CowVal::owned(CelBool::from(own_interest(state.fields) == Interest::Routine))
             }
             "uneventful" => {
-                CowVal::owned(CelBool::from(own_interest(state.fields) < Interest::Eventful))
+                CowVal::owned(CelBool::from(own_interest(state.fields) <= Interest::Uneventful))
             }
             INTEREST => {
                 let ExchangeFields { session, index, exchange } = state.fields;
