@@ -90,6 +90,11 @@ fn write_page(
     if out.len() > len {
         writeln!(out)?;
     }
+    let len = out.len();
+    prose.errors(out, page.api)?;
+    if out.len() > len {
+        writeln!(out)?;
+    }
     prose.line(out, &layout_intro(request, page.version))?;
     writeln!(out)?;
     let facts = layout_facts(page.catalogue, page.api, page.version);
@@ -128,8 +133,6 @@ fn write_page(
 
 /// Writes the sections after the byte layouts.
 fn write_appendix(out: &mut String, page: &Page, prose: Prose, palette: Palette) -> fmt::Result {
-    prose.errors(out, page.api)?;
-    writeln!(out)?;
     prose.history(out, page.api)?;
     let title = palette.title();
     writeln!(out, "\n{title}Wire Diagram{title:#}")?;
