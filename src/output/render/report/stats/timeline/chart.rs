@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use unicode_width::UnicodeWidthStr;
 
 use super::wording::{CAPTURE_GAP, clock, lane_name, mark_names, peak_text, scale_texts};
+use crate::analysis::history::periods::Period;
 use crate::analysis::stats::timeline::{Axis, Lane, MarkKind, N_LEVELS, Reading, Span, Timeline};
 use crate::output::render::{
     names::Names,
@@ -89,12 +90,17 @@ impl Chart<'_> {
         let alarms = self.timeline.alarms().map(|(_, span)| span);
         let spans: Vec<_> = selected.into_iter().chain(alarms).collect();
         let mut cells = vec![(' ', Tone::Normal); self.axis.n_cells];
-        let mut is_named = vec![false; spans.len()];
-        for (span, is_named) in spans.iter().zip(&mut is_named).rev() {
-            *is_named = self.draw_span(span, &mut cells);
+        let mut owners = vec![None; self.axis.n_cells];
+        for (span_idx, span) in spans.iter().enumerate().rev() {
+            for &period in &span.periods {
+                self.draw_period(period, tone(span.severity), &mut cells);
+                owners.get_mut(self.axis.cells_of(period)).unwrap_or_default().fill(Some(span_idx));
+            }
         }
         let mut kinds = BTreeSet::new();
-        for (span, is_named) in spans.iter().zip(is_named) {
+        for (span_idx, span) in spans.iter().enumerate() {
+            let is_own = |at: usize| owners.get(at) == Some(&Some(span_idx));
+            let is_named = self.name_within(span, &is_own, &mut cells);
             if kinds.insert(span.kind) && !is_named {
                 self.name_beside(span, &mut cells);
             }
@@ -104,28 +110,40 @@ impl Chart<'_> {
         self.row(&FINDINGS.into(), Tone::Normal, cells, &start.unwrap_or_default())
     }
 
-    /// Draws the periods of a finding. Returns whether any period had room for the finding's name.
-    fn draw_span(&self, span: &Span, cells: &mut [(char, Tone)]) -> bool {
+    fn draw_period(&self, period: Period, tone: Tone, cells: &mut [(char, Tone)]) {
+        let covered = cells.get_mut(self.axis.cells_of(period)).unwrap_or_default();
+        covered.fill((self.symbol('─', '-'), tone));
+        match covered {
+            [] => {}
+            [only] => only.0 = self.symbol('┃', '|'),
+            [first, .., last] => {
+                if period.start >= self.axis.start {
+                    first.0 = self.symbol('├', '|');
+                }
+                if period.end < self.axis.start_of(self.axis.n_cells) {
+                    last.0 = self.symbol('┤', '|');
+                }
+            }
+        }
+    }
+
+    /// Names each period of a finding where no other finding covers it. Returns whether any had room.
+    fn name_within(
+        &self,
+        span: &Span,
+        is_own: &dyn Fn(usize) -> bool,
+        cells: &mut [(char, Tone)],
+    ) -> bool {
         let mut is_named = false;
         for &period in &span.periods {
-            let covered = cells.get_mut(self.axis.cells_of(period)).unwrap_or_default();
-            covered.fill((self.symbol('─', '-'), tone(span.severity)));
-            match covered {
-                [] => {}
-                [only] => only.0 = self.symbol('┃', '|'),
-                [first, inner @ .., last] => {
-                    if period.start >= self.axis.start {
-                        first.0 = self.symbol('├', '|');
-                    }
-                    if period.end < self.axis.start_of(self.axis.n_cells) {
-                        last.0 = self.symbol('┤', '|');
-                    }
-                    if let Some(spare) = inner.len().checked_sub(span.kind.len()) {
-                        let named = inner.iter_mut().skip(spare.min(1));
-                        named.zip(span.kind.chars()).for_each(|(cell, letter)| cell.0 = letter);
-                        is_named = true;
-                    }
-                }
+            let covered = self.axis.cells_of(period);
+            let inner = covered.start + 1..covered.end.saturating_sub(1);
+            let has_room =
+                |at: usize| (at..at + span.kind.len()).all(|at| inner.contains(&at) && is_own(at));
+            if let Some(at) = inner.clone().find(|&at| has_room(at)) {
+                let named = cells.iter_mut().skip(at + usize::from(has_room(at + 1)));
+                named.zip(span.kind.chars()).for_each(|(cell, letter)| cell.0 = letter);
+                is_named = true;
             }
         }
         is_named
