@@ -9,7 +9,7 @@ use std::{
 use crate::analysis::{model::ExchangeFields, stats::timeline::Selection};
 use crate::message::tree::Secrecy;
 use crate::output::render::{NameSets, Names, info_forms};
-use crate::protocol::event::Text;
+use crate::protocol::event::Form;
 
 use super::{
     Exchanges, Pattern,
@@ -112,7 +112,7 @@ pub(super) enum TaskReply {
     Traffic(Box<TrafficScan>),
     Names(Names),
     /// The forms of `info`, by exchange index.
-    Info(Vec<(usize, Vec<Text>)>),
+    Info(Vec<(usize, Vec<Form>)>),
 }
 
 #[derive(Debug)]

@@ -62,7 +62,7 @@ pub(crate) use report::{
     entries_summary, entries_text, entry_details, entry_json, partitions_text,
 };
 pub(crate) use text::{
-    ColumnWidth, cut_between_facts, fit_columns, fitted_width, reflowed, split_to_width,
+    ColumnWidth, Growth, cut_between_facts, fit_columns, fitted_width, reflowed, split_to_width,
 };
 pub use text::{
     Markup, Palette, csv_text, cut_to_width, indent, latency_text, push_json, push_name,

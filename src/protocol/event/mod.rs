@@ -23,7 +23,7 @@ pub use node::{Node, Role, Section, Shape};
 pub(crate) use partitions::ranges;
 pub use problem::{Code, FieldRef, Problem, RejectedAt, Severity};
 pub(crate) use sinks::{DynSink, FieldSink, OnField, ProblemSink, Scope};
-pub(crate) use text::{Piece, Text};
+pub(crate) use text::{Form, Naming, Piece, Text};
 pub use units::n_bytes;
 pub(crate) use units::{
     DAY, HOUR, MICROSECOND, MILLISECOND, MINUTE, SECOND, counted, duration, listed,

@@ -39,6 +39,32 @@ pub(crate) enum Piece {
     Data,
 }
 
+/// One of several wordings of a cell, of which a table shows the first that fits.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Form {
+    pub(crate) text: Text,
+    pub(crate) naming: Naming,
+}
+
+/// What may stand for a name that does not fit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Naming {
+    /// Nothing: the next form is tried.
+    Whole,
+    /// Only its label in the column, so that rows can be compared.
+    Label,
+    /// That label, or a wider one if that of the column is hard to read.
+    WiderLabel,
+    /// A narrower label too, because the next form loses more.
+    AnyLabel,
+}
+
+impl From<Text> for Form {
+    fn from(text: Text) -> Form {
+        Form { text, naming: Naming::Label }
+    }
+}
+
 impl Text {
     pub(crate) fn name(name: &str) -> Text {
         Text::of(Piece::Name, name)

@@ -14,7 +14,7 @@ use crate::analysis::model::{ExchangeField, escape_unquoted};
 use crate::analysis::query::INFO;
 use crate::analysis::trouble::Standing;
 use crate::output::render::{CellRoom, cut_to_width, latency_text, time_of_day};
-use crate::protocol::event::Text;
+use crate::protocol::event::{Form, Naming, Text};
 use crate::tui::{
     Pane, Row,
     widgets::{
@@ -193,17 +193,23 @@ impl ListWidget<'_> {
 fn info_cell(
     ui: DrawContext<'_>,
     row: &Row,
-    forms: &[Text],
+    forms: &[Form],
     shows_errors: bool,
     width: usize,
 ) -> String {
-    match forms.first().filter(|_| !shows_errors && !row.tcp_analysis.is_empty()) {
-        Some(full) => {
-            let with_trouble = full.clone() + "; " + row.tcp_analysis.as_str();
-            ui.names.cell(&[&[with_trouble], forms].concat(), CellRoom::for_info(width))
-        }
-        None => ui.names.cell(forms, CellRoom::for_info(width)),
+    let room = CellRoom::for_info(width);
+    if shows_errors || row.tcp_analysis.is_empty() {
+        return ui.names.first_fitting(forms, room);
     }
+    let mut forms = forms.to_vec();
+    let first_labelled = forms.iter().position(|form| form.naming != Naming::Whole);
+    for idx in first_labelled.into_iter().chain([0]) {
+        if let Some(full) = forms.get(idx) {
+            let text = full.text.clone() + "; " + row.tcp_analysis.as_str();
+            forms.insert(idx, Form { text, ..*full });
+        }
+    }
+    ui.names.first_fitting(&forms, room)
 }
 
 /// What stands for `info` until it has been computed.

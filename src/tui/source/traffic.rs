@@ -267,6 +267,8 @@ impl TrafficScan {
                 *widest = std::mem::take(widest).with(field, row.text(field));
             }
         }
+        widest.longest_topic =
+            row.topics.names().map(str::width).fold(widest.longest_topic, usize::max);
         widen(&mut widest.broker, &row.broker);
         widen(&mut widest.tcp_analysis, &row.tcp_analysis);
     }

@@ -15,7 +15,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at};
 use crate::output::render::{
-    ColumnWidth, cut_to_width,
+    ColumnWidth, Growth, cut_to_width,
     wording::{Slot, TextTable},
 };
 use crate::protocol::event::Text;
@@ -267,9 +267,10 @@ impl Table {
             (idx >= self.n_skipped).then(|| ColumnWidth {
                 min: min.max(column.short_title.width()),
                 preferred,
+                ample: full,
                 full,
                 hide_rank: if is_sorted { 0 } else { column.hide_rank.saturating_add(1) },
-                is_optional: false,
+                yields_to: Growth::Min,
             })
         };
         let [tight, loose] = [1, 2].map(|gap| self.columns.slots(gap, available, wanted));

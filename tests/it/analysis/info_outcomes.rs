@@ -120,9 +120,10 @@ fn only_the_records_of_aborted_transactions_are_counted_as_dropped() {
                 offset += 1;
             }
         }
-        let dropped = if n_aborted > 0 { format!(" ({n_aborted} aborted)") } else { String::new() };
+        let n_markers = batches.len() / 2;
+        let dropped = if n_aborted > 0 { format!("{n_aborted} aborted, ") } else { String::new() };
         let info = fetch(1, json!({"Records": batches, "AbortedTransactions": aborted}));
-        assert_eq!(info, format!("{} records{dropped}", offset - 100));
+        assert_eq!(info, format!("{} records ({dropped}{n_markers} markers)", offset - 100));
     }
 }
 

@@ -60,7 +60,7 @@ pub(super) struct Partition {
 #[derive(Clone, Copy, Default)]
 pub(super) struct Batches {
     pub has_data: bool,
-    /// The transaction markers before the first batch of data.
+    /// The transaction markers, apart from one that the size limit of a fetch has cut.
     pub n_markers: u32,
     /// Such a message counts as one record, whatever it wraps.
     pub has_compressed_message: bool,

@@ -67,6 +67,20 @@ impl Errors {
         }
     }
 
+    /// What the request is about, unless the clauses of its codes name their own subjects.
+    pub(super) fn shared_subject(&self, sides: Sides<'_>) -> Text {
+        let [code] = self.codes[..] else {
+            return Text::default();
+        };
+        if !self.concerns_all(&self.failed(code)) {
+            Text::default()
+        } else if self.request.topics.is_empty() {
+            sides.names("entry", self.request.names.iter().map(AsRef::as_ref))
+        } else {
+            sides.topics(&self.request.topics)
+        }
+    }
+
     fn failed(&self, code: i16) -> Failed {
         let mut failed = Failed::default();
         for (_, subject) in self.failures.iter().filter(|failure| failure.0 == code) {

@@ -13,10 +13,10 @@ mod reader;
 
 use crate::analysis::model::{ExchangeFields, trouble_words};
 use crate::analysis::trouble::ignored_trailing_bytes;
-use crate::protocol::event::{MILLISECOND, Text, duration, n_trailing_bytes};
+use crate::protocol::event::{Form, MILLISECOND, Naming, Text, duration, n_trailing_bytes};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::Kind;
-use apis::{Entry, read_empty_fetch};
+use apis::{Entry, count_aborted, read_empty_fetch};
 use digest::Digest;
 use errors::Errors;
 use phrases::{Detail, Sides};
@@ -40,6 +40,7 @@ pub(crate) struct Info<'a> {
     response: Digest,
     errors: Errors,
     ignored_bytes: Option<usize>,
+    n_aborted: i64,
 }
 
 impl<'a> Info<'a> {
@@ -59,35 +60,88 @@ impl<'a> Info<'a> {
         };
         let (errors, ignored_bytes) =
             (Errors::of(messages), ignored_trailing_bytes(row.session, row.index, row.exchange));
-        Info { messages, forwarded, entry, request, response, errors, ignored_bytes }
+        let n_aborted = count_aborted(messages, &response);
+        Info { messages, forwarded, entry, request, response, errors, ignored_bytes, n_aborted }
     }
 
     /// The line with all details and whole names, as far as the length of the field allows.
     pub(crate) fn text(&self) -> String {
         let details = [Detail::Full, Detail::Brief, Detail::Terse];
-        length::bounded(details.into_iter().map(|detail| self.line(detail, false)))
+        length::bounded(details.into_iter().map(|detail| self.line(self.sides(detail))))
     }
 
-    /// The line for ever narrower cells.
-    pub(crate) fn forms(&self) -> Vec<Text> {
-        let mut forms = vec![
-            self.line(Detail::Full, false),
-            self.line(Detail::Brief, false),
-            self.line(Detail::Terse, false),
-            self.line(Detail::Terse, true),
-            self.line(Detail::Gist, false),
-        ];
-        forms.dedup();
-        forms.retain(|form| !form.is_empty());
+    /// The line for ever narrower cells. It gives up optional details, then whole names, and then
+    /// further names and partitions.
+    pub(crate) fn forms(&self) -> Vec<Form> {
+        let api = self.messages.row.exchange.api_key();
+        let has_records = [ApiKey::PRODUCE, ApiKey::FETCH].contains(&api);
+        let has_several_topics = self.request.topics.len().max(self.response.topics.len()) > 1;
+        let has_failed = !self.errors.is_empty();
+        let (usual, last_resort) = if has_records && !has_several_topics && !has_failed {
+            (Naming::Label, Naming::Label)
+        } else {
+            (Naming::WiderLabel, Naming::AnyLabel)
+        };
+        let abbreviated = |detail| Sides { abbreviates: true, ..self.sides(detail) };
+        let mut steps =
+            Vec::from([Detail::Full, Detail::Results, Detail::Brief].map(|it| self.sides(it)));
+        if has_records {
+            steps.push(abbreviated(Detail::Brief));
+        }
+        steps.extend([self.sides(Detail::Terse), abbreviated(Detail::Terse)]);
+
+        let mut forms = Vec::new();
+        let mut add = |text: Text, naming| {
+            let form = Form { text, naming };
+            if !form.text.is_empty() && !forms.contains(&form) {
+                forms.push(form);
+            }
+        };
+        // A line counts its topics only if no shorter one has room for all their names.
+        let all = Vec::from_iter(steps.into_iter().map(|sides| (sides, self.line(sides))));
+        let mut listings = Vec::from_iter(all.iter().map(|(sides, line)| {
+            let listing = || self.line(Sides { lists_topics: true, ..*sides });
+            has_several_topics.then(listing).filter(|listing| listing != line)
+        }));
+        for (idx, (sides, line)) in all.iter().enumerate() {
+            if let Some(rest @ [Some(_), ..]) = listings.get_mut(idx..) {
+                rest.iter_mut().filter_map(Option::take).for_each(|it| add(it, Naming::Whole));
+            }
+            add(line.clone(), Naming::Whole);
+            // If a name needs a label anyway, the optional details may as well stay.
+            if sides.detail == Detail::Results {
+                add(self.line(self.sides(Detail::Full)), usual);
+            }
+            if sides.detail != Detail::Full {
+                add(line.clone(), usual);
+            }
+        }
+        let terse = abbreviated(Detail::Terse);
+        let with_subject = self.with_trouble(terse, self.errors.shared_subject(terse));
+        if with_subject.names().next().is_some() {
+            add(with_subject, last_resort);
+        }
+        add(self.line(terse), last_resort);
+        add(self.line(self.sides(Detail::Gist)), Naming::Label);
         forms
     }
 
-    fn line(&self, detail: Detail, abbreviates: bool) -> Text {
-        let Info { messages, entry, request, response, errors, .. } = self;
-        let exchange = messages.row.exchange;
-        let has_failed = !errors.is_empty();
-        let sides =
-            Sides { messages: *messages, request, response, has_failed, detail, abbreviates };
+    fn sides(&self, detail: Detail) -> Sides<'_> {
+        Sides {
+            messages: self.messages,
+            request: &self.request,
+            response: &self.response,
+            has_failed: !self.errors.is_empty(),
+            detail,
+            abbreviates: false,
+            lists_topics: false,
+            n_aborted: self.n_aborted,
+        }
+    }
+
+    fn line(&self, sides: Sides<'_>) -> Text {
+        let Sides { messages, request, response, has_failed, .. } = sides;
+        let (entry, exchange) = (&self.entry, messages.row.exchange);
         let asked = match request.is_whole {
             _ if exchange.kind != Kind::Api => "SASL token".into(),
             true => (entry.ask)(sides),
@@ -97,9 +151,16 @@ impl<'a> Info<'a> {
         let asked = Text::joined(" ", [forwarded.into(), asked]);
         let has_answer = response.is_whole && (!has_failed || entry.answers_despite_errors);
         let answer = if has_answer { (entry.answer)(sides) } else { Text::default() };
-        let mut clauses = errors.clauses(sides, entry.items, Text::joined(" → ", [asked, answer]));
+        self.with_trouble(sides, Text::joined(" → ", [asked, answer]))
+    }
+
+    /// The clauses for whatever went wrong, around the `rest` of the line.
+    fn with_trouble(&self, sides: Sides<'_>, rest: Text) -> Text {
+        let Sides { messages, has_failed, .. } = sides;
+        let exchange = messages.row.exchange;
+        let mut clauses = self.errors.clauses(sides, self.entry.items, rest);
         match self.ignored_bytes {
-            Some(n) => clauses.push(sides.optional(n_trailing_bytes(n))),
+            Some(n) => clauses.push(sides.result(n_trailing_bytes(n))),
             // What else went wrong follows the codes that have clauses of their own.
             None => {
                 let at = usize::from(has_failed).max(clauses.len().saturating_sub(1));

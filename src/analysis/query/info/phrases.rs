@@ -19,7 +19,9 @@ pub(super) const MAX_LISTED: usize = 3;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Detail {
     Full,
-    /// Without optional details, such as the offset of a Fetch.
+    /// Without optional details, such as a generation or the offset of a Fetch.
+    Results,
+    /// With only the main result, and with the partitions of several topics as a count.
     Brief,
     /// With one name: the topic rather than its group, and the first of a list.
     Terse,
@@ -37,10 +39,19 @@ pub(super) struct Sides<'a> {
     pub detail: Detail,
     /// Whether to save the last few cells for a name, as in `2 rec`.
     pub abbreviates: bool,
+    /// Whether a few topics are all named, instead of being counted after the first.
+    pub lists_topics: bool,
+    /// The records of a Fetch response that its consumer drops.
+    pub n_aborted: i64,
 }
 
 impl Sides<'_> {
-    /// A detail that a narrow cell leaves out.
+    /// A result that outranks a whole name, but that a narrow cell leaves out.
+    pub(super) fn result(self, text: impl Into<Text>) -> Text {
+        self.down_to(Detail::Results, text)
+    }
+
+    /// A detail that gives way to a whole name.
     pub(super) fn optional(self, text: impl Into<Text>) -> Text {
         self.down_to(Detail::Full, text)
     }
@@ -68,6 +79,7 @@ impl Sides<'_> {
         match (self.detail, items.len()) {
             (Detail::Gist, ..=1) => Text::default(),
             (Detail::Gist, n) => counted(n, noun).into(),
+            (Detail::Terse, 2..=MAX_LISTED) if self.lists_topics => first_few(items),
             (Detail::Terse, n @ 2..) => items.swap_remove(0) + format!(" +{}", n - 1),
             _ => first_few(items),
         }
@@ -118,7 +130,7 @@ impl Sides<'_> {
             (_, []) => Text::default(),
             (Detail::Gist, [only]) => format!("partition {}", only.index).into(),
             (Detail::Gist, _) => counted(n, "partition").into(),
-            (Detail::Full, _) if n <= MAX_LISTED => ranges(partitions),
+            (Detail::Full | Detail::Results, _) if n <= MAX_LISTED => ranges(partitions),
             (Detail::Brief, _) if n <= MAX_LISTED && is_one_topic => ranges(partitions),
             (Detail::Terse, _) if n_runs(partitions) == 1 => ranges(partitions),
             (Detail::Terse, _) => self.topics_of(partitions) + format!(" ({n})"),
@@ -130,7 +142,7 @@ impl Sides<'_> {
     pub(super) fn exact_partitions(self, partitions: &[Partition]) -> Text {
         let is_short = n_topics(partitions) == 1 && n_runs(partitions) <= MAX_LISTED;
         match self.detail {
-            Detail::Full => ranges(partitions),
+            Detail::Full | Detail::Results => ranges(partitions),
             Detail::Brief if is_short => ranges(partitions),
             _ => self.partitions(partitions),
         }
@@ -144,6 +156,11 @@ impl Sides<'_> {
         match (n_topics(partitions) - 1, self.detail) {
             (_, Detail::Gist) => Text::default(),
             (0, _) => first,
+            (1..MAX_LISTED, _) if self.lists_topics => {
+                let firsts =
+                    partitions.chunk_by(|a, b| a.topic == b.topic).filter_map(<[_]>::first);
+                Text::joined(", ", firsts.map(|it| it.topic.text("")))
+            }
             (n_more, Detail::Full) => first + " and " + counted(n_more, "more topic"),
             (n_more, _) => first + format!(" +{n_more}"),
         }

@@ -74,6 +74,7 @@ impl Messages<'_> {
                     && [ApiKey::SYNC_GROUP, ApiKey::SASL_AUTHENTICATE].contains(&api),
             is_outside: api == ApiKey::ENVELOPE,
             is_skipping: false,
+            is_batch_whole: false,
             has_malformed_content: false,
             levels: Vec::with_capacity(8),
             cluster: None,
@@ -102,6 +103,7 @@ struct Reader<'a> {
     is_outside: bool,
     /// Whether the innermost compound is skipped, and so has no level.
     is_skipping: bool,
+    is_batch_whole: bool,
     has_malformed_content: bool,
     levels: Vec<Level>,
     cluster: Option<Arc<Cluster>>,
@@ -291,7 +293,7 @@ impl Reader<'_> {
         match (node.role, node.shape) {
             _ if at >= self.end => false,
             // Only a response has markers.
-            (Role::Batch, _) => self.direction == Direction::Response && !batches.has_data,
+            (Role::Batch, _) => self.direction == Direction::Response,
             (Role::Message, _) => !batches.has_compressed_message,
             (role, _) if matches!(outer, Some(Role::Batch | Role::Message)) => {
                 batches.has_compressed_message |=
@@ -363,10 +365,13 @@ impl Sink for Reader<'_> {
             ((_, Shape::Header { .. }), Value::Int16(key)) if node.role == Role::ApiKey => {
                 self.digest.forwarded_api = Some(ApiKey(key));
             }
+            ((Role::Batch, _), Value::Uint32(_)) => {
+                self.is_batch_whole = matches!(node.role, Role::Checksum { computed: Some(_) });
+            }
             ((Role::Batch, _), Value::Int16(bits)) if node.name == "attributes" => {
                 match Attributes(bits) {
                     it if it.is_control() && it.is_transactional() => {
-                        self.digest.batches.n_markers += 1;
+                        self.digest.batches.n_markers += u32::from(self.is_batch_whole);
                     }
                     _ => self.digest.batches.has_data = true,
                 }

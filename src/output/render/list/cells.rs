@@ -10,7 +10,7 @@ use crate::analysis::model::{
 };
 use crate::analysis::query::{Bodies, Column, ColumnSource, Info, default_columns};
 use crate::output::render::text::{push_integer, push_latency, push_spaces, push_time_of_day};
-use crate::protocol::event::Text;
+use crate::protocol::event::{Form, Text};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange, Index, Kind, Message, Session};
 
@@ -61,11 +61,13 @@ impl<'a> RowCells<'a> {
     }
 
     /// The cell for `column` as a fitted table needs it, in forms for ever narrower widths.
-    pub(super) fn forms(&mut self, column: &Column) -> Vec<Text> {
+    pub(super) fn forms(&mut self, column: &Column) -> Vec<Form> {
         match &self.bodies {
             Some(bodies) if column.is_info() => info_forms(bodies.fields),
-            _ if column.field() == Some(F::Topics) => vec![topics_text(self.index, self.exchange)],
-            _ => vec![typed_cell(column.field(), &self.string(column))],
+            _ if column.field() == Some(F::Topics) => {
+                vec![topics_text(self.index, self.exchange).into()]
+            }
+            _ => vec![typed_cell(column.field(), &self.string(column)).into()],
         }
     }
 
@@ -107,9 +109,9 @@ pub(crate) fn typed_cell(field: Option<F>, cell: &str) -> Text {
 }
 
 /// The escaped forms of the `info` column, for ever narrower widths.
-pub(crate) fn info_forms(fields: ExchangeFields<'_>) -> Vec<Text> {
+pub(crate) fn info_forms(fields: ExchangeFields<'_>) -> Vec<Form> {
     let forms = Info::of(fields).forms();
-    Vec::from_iter(forms.iter().map(|form| form.map(|_, text| escape_str(text))))
+    Vec::from_iter(forms.iter().map(|form| Form { text: form.text.escaped(escape_str), ..*form }))
 }
 
 /// Appends the cell for one of the default columns, or nothing for any other field.

@@ -18,6 +18,8 @@ pub struct ExchangeRow {
     cells: [String; DEFAULT_COLUMNS.len()],
     /// The cell of the topics, which says what in it is a name.
     pub(crate) topics: Text,
+    /// In the row that stands for the widest cells, the width of the longest name of a topic.
+    pub(crate) longest_topic: usize,
     /// The address of the client.
     pub(crate) host: Option<IpAddr>,
     /// The cells of a row that stands for a stored batch instead.

@@ -16,8 +16,8 @@ use crate::analysis::query::{Column, ListColumn, dated_columns, default_columns}
 use crate::output::render::{
     names::{CellRoom, ColumnContent, Names},
     text::{
-        ColumnWidth, MAX_ALIGNED_WIDTH, cut_between_facts, cut_to_width, fit_columns, indent,
-        push_spaces, push_time_of_day, width_of,
+        ColumnWidth, Growth, MAX_ALIGNED_WIDTH, cut_between_facts, cut_to_width, fit_columns,
+        indent, push_spaces, push_time_of_day, width_of,
     },
 };
 use crate::source::session::{Exchange, Index, Session};
@@ -130,7 +130,7 @@ impl ColumnTable {
         let mut cells = RowCells::new(Some(session), index, exchange);
         self.push_row(out, index, exchange, |out, column, fit| match fit {
             Some((names, room)) if !column.is_number() => {
-                out.extend_from_slice(names.cell(&cells.forms(column), room).as_bytes());
+                out.extend_from_slice(names.first_fitting(&cells.forms(column), room).as_bytes());
             }
             _ => cells.push(out, column),
         });
@@ -156,7 +156,10 @@ impl ColumnTable {
             let mut row = RowCells::new(session, index, &exchange);
             for (content, column) in contents.iter_mut().zip(&self.columns) {
                 if is_fitted {
-                    row.forms(column).first().into_iter().for_each(|whole| content.add(whole));
+                    row.forms(column)
+                        .first()
+                        .into_iter()
+                        .for_each(|whole| content.add(&whole.text));
                 } else {
                     cell.clear();
                     row.push(&mut cell, column);
@@ -320,9 +323,10 @@ impl Spacing {
             ColumnWidth {
                 min,
                 preferred: full.min(legible).max(min),
+                ample: full,
                 full,
                 hide_rank: rank.map_or(0, |(_, rank)| rank),
-                is_optional: true,
+                yields_to: Growth::Preferred,
             }
         });
         let mut wanted = Vec::from_iter(wanted);

@@ -1,9 +1,8 @@
-//! Fits typed text into a cell: names are shortened first, then details are left out, and words are
+//! Fits typed text into a cell. A name is whole wherever it fits, and otherwise has a label. Words are
 //! cut last.
 //!
-//! Invariant: a name has one label in a column, which is whole or absent. So is a number, and so is an
-//! address unless the cell has nothing else. Which facts a cell has depends only on its own text and
-//! its [`CellRoom`].
+//! Invariant: a label is whole or absent. So is a number, and so is an address unless the cell has
+//! nothing else. Which facts a cell has depends only on its own text and its [`CellRoom`].
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -12,12 +11,12 @@ use uuid::fmt::Hyphenated;
 
 use super::{
     MIN_LABEL_WIDTH, Names, SHORT_INFERRED_MARK,
-    room::{CellRoom, LEGIBLE_LABEL_WIDTH, Shape},
+    room::{CellRoom, LEGIBLE_LABEL_WIDTH, MIN_INFO_LABEL_WIDTH, Shape},
     shorten::ID_CHARS,
     words::uuid_at,
 };
 use crate::output::render::text::{cut_between_facts, cut_to_width};
-use crate::protocol::event::{Piece, Text};
+use crate::protocol::event::{Form, Naming, Piece, Text};
 
 /// Outside a column, a name is shortened to this width before any word is cut.
 const MIN_NAME_WIDTH: usize = 12;
@@ -38,30 +37,77 @@ impl Names {
         self.labelled(&text, fitting.unwrap_or(LEGIBLE_LABEL_WIDTH.max(width / 5)))
     }
 
+    /// Like [`Self::cell`], for forms that say what may stand for their names.
+    pub(crate) fn first_fitting(&self, forms: &[Form], room: CellRoom) -> String {
+        let fitting = forms.iter().find_map(|form| self.fitted(&form.text, form.naming, room));
+        let last = forms.last().map(|form| std::slice::from_ref(&form.text));
+        fitting.unwrap_or_else(|| self.cell(last.unwrap_or_default(), room))
+    }
+
     /// The first of the escaped `forms` that fits, or else the start of the last. Each form leaves out
     /// a detail of the one before it.
-    pub(crate) fn cell(&self, forms: &[Text], CellRoom { width, label_width }: CellRoom) -> String {
-        for (form, n_shorter) in forms.iter().zip((0..forms.len()).rev()) {
-            if label_width.is_none() && form.width() <= width {
-                return form.to_string();
+    pub(crate) fn cell(&self, forms: &[Text], room: CellRoom) -> String {
+        if let Some(cell) = forms.iter().find_map(|form| self.fitted(form, Naming::Label, room)) {
+            return cell;
+        }
+        let Some(last) = forms.last().map(|form| self.identified(form)) else {
+            return String::new();
+        };
+        let (shape, width) = (Shape::of(&last), room.width);
+        let label_width =
+            room.label_width.unwrap_or_else(|| shape.label_width(width, MIN_NAME_WIDTH));
+        if shape.width(label_width) <= width {
+            return self.filled(&last, label_width, width);
+        }
+        // A cell that was not measured must not lose the mark or partition after its name.
+        let label_width = label_width.min(width - shape.beside_first().min(width / 3));
+        let cut = self.cut(&last, width, label_width);
+        if cut == "…" { end_of_address(&last, width).unwrap_or(cut) } else { cut }
+    }
+
+    /// All of `text`, if it fits with the labels that `naming` allows.
+    fn fitted(&self, text: &Text, naming: Naming, room: CellRoom) -> Option<String> {
+        let width = room.width;
+        if room.label_width.is_none() && text.width() <= width {
+            return Some(text.to_string());
+        }
+        let whole = self.labelled(text, usize::MAX);
+        if whole.width() <= width {
+            return Some(whole);
+        }
+        if naming == Naming::Whole {
+            return None;
+        }
+        let text = self.identified(text);
+        let shape = Shape::of(&text);
+        let label_width = match room.label_width {
+            None => shape.fitting(width, LEGIBLE_LABEL_WIDTH)?,
+            Some(usual) => {
+                let min = if naming == Naming::AnyLabel { MIN_INFO_LABEL_WIDTH } else { usual };
+                let widest = shape.fitting(width, min)?;
+                let is_steady = naming == Naming::Label || usual >= LEGIBLE_LABEL_WIDTH;
+                if is_steady { widest.min(usual) } else { widest }
             }
-            let form = self.identified(form);
-            let shape = Shape::of(&form);
-            let label_width = label_width.unwrap_or_else(|| match n_shorter {
-                0 => shape.label_width(width, MIN_NAME_WIDTH),
-                _ => shape.fitting(width, LEGIBLE_LABEL_WIDTH).unwrap_or(usize::MAX),
-            });
-            if shape.width(label_width) <= width {
-                return self.labelled(&form, label_width);
-            }
-            if n_shorter == 0 {
-                // A cell that was not measured must not lose the mark or partition after its name.
-                let label_width = label_width.min(width - shape.beside_first().min(width / 3));
-                let cut = self.cut(&form, width, label_width);
-                return end_of_address(&form, width).filter(|_| cut == "…").unwrap_or(cut);
+        };
+        Some(self.filled(&text, label_width, width))
+    }
+
+    /// `text` with labels, except for the names that can then be whole within `width`.
+    fn filled(&self, text: &Text, label_width: usize, width: usize) -> String {
+        let parts = Vec::from_iter(text.pieces().map(|piece| self.shown(piece, label_width)));
+        let mut spare = width.saturating_sub(parts.iter().map(|part| part.width()).sum());
+        let mut cell = String::new();
+        for (piece, part) in text.pieces().zip(parts) {
+            let whole = self.shown(piece, usize::MAX);
+            let growth = whole.width().saturating_sub(part.width());
+            if piece.0.is_name() && growth <= spare {
+                spare -= growth;
+                cell += &whole;
+            } else {
+                cell += &part;
             }
         }
-        String::new()
+        cell
     }
 
     /// `text` with the values that are names, or lists of names, as such. They lose their quotes,

@@ -9,6 +9,7 @@ mod labels;
 mod room;
 mod scan;
 mod shorten;
+mod spellings;
 #[cfg(test)]
 mod tests;
 mod words;
@@ -77,6 +78,7 @@ impl Names {
             }
             is_same
         });
+        spellings::keep_similar_words(&mut names);
         let widest = names.iter().map(|name| name.text.width()).max().unwrap_or(0);
         Names { names, labels: vec![OnceLock::new(); widest] }
     }

@@ -22,10 +22,10 @@ const MAX_SHORT_NAME_WIDTH: usize = 28;
 /// The cells of a line that the columns which identify a row leave to its figures.
 const FIGURES_WIDTH: usize = 32;
 
-/// In `info`, the cells that a label leaves for the shortest facts, as in `?: 12 rec`, and the
+/// In `info`, the cells that a label leaves for the shortest facts, as in `-16: 2 rec`, and the
 /// narrowest label that is of any use.
-const FACT_WIDTH: usize = 9;
-const MIN_INFO_LABEL_WIDTH: usize = 10;
+const FACT_WIDTH: usize = 10;
+pub(super) const MIN_INFO_LABEL_WIDTH: usize = 10;
 
 /// The space for the cells of one column.
 #[derive(Clone, Copy, Debug)]

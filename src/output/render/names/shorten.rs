@@ -13,6 +13,9 @@ pub(super) const ID_CHARS: usize = 8;
 /// Fewer characters of a word say nothing.
 const MIN_CHARS: usize = 3;
 
+/// The random end of a Kubernetes pod's name. An operator needs all of it to find the pod.
+const POD_SUFFIX_LEN: usize = 5;
+
 #[derive(Debug)]
 pub(super) struct Name {
     pub(super) text: Box<str>,
@@ -160,6 +163,7 @@ impl Name {
     fn part(&self, word: &Word, pin: Option<usize>, cut: Cut) -> Range<usize> {
         let n_chars = match word.kind {
             WordKind::Plain => cut.word_chars,
+            WordKind::Generated if word.range.len() == POD_SUFFIX_LEN => usize::MAX,
             WordKind::Generated => cut.id_chars,
             WordKind::Short => usize::MAX,
         };

@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 use uuid::Uuid;
 
 use super::{CellRoom, ColumnContent, Names, Use};
-use crate::protocol::event::Text;
+use crate::protocol::event::{Form, Naming, Text};
 use crate::protocol::explain::base64;
 
 const WORDS: [&str; 14] = [
@@ -242,7 +242,18 @@ proptest! {
             let cell = names.cell(&[Text::name(topic) + facts, "absent".into()], CellRoom::for_info(width));
             Some(cell.strip_suffix(facts)?.to_owned())
         });
-        prop_assert_eq!(BTreeSet::from_iter(labels).len(), 1);
+        prop_assert!(BTreeSet::from_iter(labels.filter(|label| label != topic)).len() <= 1);
+    }
+
+    #[test]
+    fn a_name_is_whole_wherever_it_fits(groups in convention(), width in 21..90_usize) {
+        let (names, group) = (names_of(&[&groups]), groups.last().unwrap());
+        let texts = [Text::name(group) + ", generation 12", Text::name(group)];
+        let forms = [Naming::Whole, Naming::WiderLabel]
+            .map(|naming| texts.clone().map(|text| Form { text, naming }));
+        let cell = names.first_fitting(forms.as_flattened(), CellRoom::for_info(width));
+        prop_assert!(cell.width() <= width);
+        prop_assert_eq!(cell.starts_with(group), group.width() <= width, "{}", cell);
     }
 }
 
@@ -325,11 +336,15 @@ proptest! {
         let cells = table_cells(topics.last().unwrap(), topics.first().unwrap(), index);
         let mut content = ColumnContent::default();
         cells.iter().for_each(|cell| content.add(cell));
-        let shown = cells.map(|cell| names.cell(&[cell], content.room(width)));
-        for cell in &shown {
-            prop_assert!(cell.width() <= width && cell.starts_with(&shown[0]), "{:?}", shown);
+        let shown = cells.clone().map(|cell| names.cell(&[cell], content.room(width)));
+        let topic = topics.last().unwrap();
+        let label = names.label_of(topic, content.room(width).label_width.unwrap_or(width));
+        for (cell, whole) in shown.iter().zip(&cells) {
+            prop_assert!(cell.width() <= width);
+            prop_assert!(cell.starts_with(topic) || cell.starts_with(&*label), "{:?}", shown);
+            prop_assert_eq!(cell == whole.as_str(), whole.width() <= width, "{:?}", shown);
         }
-        prop_assert_eq!(&shown[1], &format!("{}-{index}", shown[0]));
+        prop_assert!([topic, &*label].iter().any(|it| shown[1] == format!("{it}-{index}")), "{:?}", shown);
     }
 
     #[test]
@@ -384,4 +399,17 @@ fn a_cell_that_was_not_measured_keeps_its_mark() {
     let cell =
         Names::new([TOPICS.into()]).cell(&[Text::topic(TOPICS[3], "", true)], content.room(20));
     assert_eq!(cell, "…captures.v2?");
+}
+
+#[test]
+fn a_label_keeps_a_misspelt_word_and_the_end_of_a_pod() {
+    let used = vec!["prod.loyalty.points-acrued.v1", "prod.billing.invoice-rendered.v2"];
+    let pods = vec!["billing-refund-api-7d9f8b6c5d-tcchs", "billing-refund-api-7d9f8b6c5d-x2k4q"];
+    let listed = vec!["prod.loyalty.points-accrued.v1", "prod.loyalty.tier-changed.v1"];
+    let kinds = [(used.clone(), Use::Subject), (pods.clone(), Use::ClientId), (listed, Use::Idle)];
+    let names = Names::with_uses(kinds);
+    for width in 10..36 {
+        assert!(names.fit(&Text::name(used[0]), width).contains("acrued"), "{width}");
+        assert!(names.fit(&Text::name(pods[0]), width).ends_with("tcchs"), "{width}");
+    }
 }

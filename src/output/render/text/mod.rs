@@ -10,7 +10,7 @@ mod time;
 mod width;
 mod wrap;
 
-pub(crate) use fit::{ColumnWidth, fit_columns};
+pub(crate) use fit::{ColumnWidth, Growth, fit_columns};
 pub(super) use json::{compact_json, push_string};
 pub use json::{push_json, push_name, write_json};
 pub(super) use number::{push_integer, push_json_millis};

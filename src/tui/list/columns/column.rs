@@ -4,7 +4,7 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::analysis::model::ExchangeField;
 use crate::analysis::query::{Column, INFO, column_names};
-use crate::output::render::{ColumnContent, ColumnWidth, typed_cell};
+use crate::output::render::{ColumnContent, ColumnWidth, Growth, typed_cell};
 use crate::protocol::event::Text;
 use crate::tui::{Row, source::BatchColumn, suggest::unknown_name};
 
@@ -53,6 +53,9 @@ default_columns! {
 /// The least priority of a default column that is empty: it is hidden before the time and client id.
 const EMPTY_PRIORITY: u8 = 5;
 
+/// The priority of a column that adds nothing to the others.
+pub(super) const REDUNDANT_PRIORITY: u8 = 12;
+
 /// The name and hide priority of the column of node ids, which follows the server's address.
 const BROKER: &str = "broker";
 const BROKER_PRIORITY: u8 = 7;
@@ -96,6 +99,8 @@ pub(crate) struct ListColumn {
     pub is_pinned: bool,
     /// The cells that have been measured.
     pub content: ColumnContent,
+    /// The width of the longest name of a topic in the rows that have been measured.
+    pub longest_topic: usize,
     /// A floor for the user's width, because a truncated exchange number would be misleading.
     width_floor: usize,
 }
@@ -108,6 +113,7 @@ impl ListColumn {
             width: None,
             is_pinned: false,
             content: ColumnContent::default(),
+            longest_topic: 0,
             width_floor: 0,
         }
     }
@@ -219,6 +225,12 @@ impl ListColumn {
         }
     }
 
+    /// The end of the title that names the field itself.
+    fn field_name(&self) -> &str {
+        let title = self.title();
+        title.rfind('.').and_then(|at| title.get(at..)).unwrap_or(title)
+    }
+
     /// Whether cells are right-aligned.
     pub(crate) fn is_right_aligned(&self) -> bool {
         match self.source {
@@ -249,7 +261,7 @@ impl ListColumn {
             // Most cells of a batch are numbers, which mislead if they are truncated.
             (CellSource::Batch(_, it), _) => (usize::MAX, usize::MAX, it.hide_priority),
             (CellSource::Broker, _) if self.content.widest == 0 => {
-                (usize::MAX, usize::MAX, u8::MAX)
+                (usize::MAX, usize::MAX, REDUNDANT_PRIORITY)
             }
             (CellSource::Broker, _) => (usize::MAX, usize::MAX, BROKER_PRIORITY),
             (_, Some(it)) if self.content.widest == 0 => {
@@ -257,18 +269,20 @@ impl ListColumn {
             }
             (_, Some(it)) => (it.min_width, it.preferred_width, it.hide_priority),
             (_, None) if self.name == INFO => (INFO_WIDTHS.0, INFO_WIDTHS.1, 0),
-            (_, None) => (COMPUTED_MIN_WIDTH, COMPUTED_MIN_WIDTH, 0),
+            (_, None) => (COMPUTED_MIN_WIDTH, COMPUTED_MIN_WIDTH.max(self.field_name().width()), 0),
         };
         let natural = self.natural_width();
         let widest = if self.name == INFO { INFO_WIDTHS.2 } else { self.content.widest };
         let full = widest.max(self.title().width());
         let unless_set = |width: usize| self.width.map_or(width, |_| natural);
+        let is_optional = hide_rank > EMPTY_PRIORITY || self.content.widest == 0;
         ColumnWidth {
             min: unless_set(min.min(natural)),
             preferred: unless_set(preferred.min(natural)),
+            ample: unless_set(full),
             full: unless_set(full),
             hide_rank: if self.is_pinned { 0 } else { hide_rank },
-            is_optional: hide_rank > EMPTY_PRIORITY || self.content.widest == 0,
+            yields_to: if is_optional { Growth::Preferred } else { Growth::Min },
         }
     }
 

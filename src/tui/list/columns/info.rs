@@ -5,19 +5,19 @@ use std::collections::HashMap;
 
 use super::MAX_CACHED_ROWS;
 use crate::analysis::model::ExchangeField;
-use crate::protocol::event::Text;
+use crate::protocol::event::Form;
 use crate::tui::Row;
 
 /// Each exchange is stored with its message sizes, which change when a response arrives.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct InfoCache {
-    forms: HashMap<usize, (String, Vec<Text>)>,
+    forms: HashMap<usize, (String, Vec<Form>)>,
     requested: HashMap<usize, String>,
 }
 
 impl InfoCache {
     /// The `info` of an exchange for ever narrower widths; `None` while it is being computed.
-    pub(crate) fn forms(&self, exchange: usize) -> Option<&[Text]> {
+    pub(crate) fn forms(&self, exchange: usize) -> Option<&[Form]> {
         self.forms.get(&exchange).map(|(_, forms)| forms.as_slice())
     }
 
@@ -40,7 +40,7 @@ impl InfoCache {
         Some(missing.into_iter().map(|(exchange, _)| exchange).collect())
     }
 
-    pub(crate) fn store(&mut self, computed: Vec<(usize, Vec<Text>)>) {
+    pub(crate) fn store(&mut self, computed: Vec<(usize, Vec<Form>)>) {
         if self.forms.len() > MAX_CACHED_ROWS {
             self.forms.clear();
         }

@@ -4,9 +4,9 @@
 //! spare width goes to truncated columns. The time has microseconds only if nothing is hidden or cut.
 //! When it is scrolled, every column has its natural width and the first column stays pinned.
 
-use super::column::ListColumn;
+use super::column::{CellSource, ListColumn, REDUNDANT_PRIORITY};
 use crate::analysis::{model::ExchangeField, query::INFO};
-use crate::output::render::{ColumnWidth, fit_columns};
+use crate::output::render::{ColumnWidth, Growth, fit_columns};
 
 /// Cells between two columns. Beside `info`, it is one less if that keeps the version or client id.
 const GAP: usize = 2;
@@ -24,6 +24,13 @@ const VERSION_PRIORITY_BESIDE_INFO: u8 = 4;
 
 /// The width that `info` gets before long names grow, and before the columns that repeat it appear.
 const AMPLE_INFO_WIDTH: usize = 80;
+
+/// Likewise if topics have long names: 50 cells for one, and the rest for a write's count and offset.
+const AMPLE_INFO_WIDTH_FOR_LONG_NAMES: usize = 100;
+const MAX_SHORT_TOPIC_WIDTH: usize = 28;
+
+/// Beside the broker's id, the server's address is hidden before the client's.
+const SERVER_PRIORITY_BESIDE_BROKER: u8 = 11;
 
 /// The width up to which other columns grow before `info` exceeds its preferred width.
 const SHORT_CELL_WIDTH: usize = 22;
@@ -129,11 +136,11 @@ fn fitted(
         if is_tight && column.is(ExchangeField::Time) {
             width.full = width.preferred;
         }
-        if has_info && column.repeats_info() && !column.is_pinned {
-            (width.hide_rank, width.is_optional) = (u8::MAX, true);
+        if has_info && column.repeats_info() {
+            (width.hide_rank, width.yields_to) = (REDUNDANT_PRIORITY, Growth::Preferred);
         }
         // The title of the tree has the version too.
-        if has_info && column.is(ExchangeField::Version) && !column.is_pinned {
+        if has_info && column.is(ExchangeField::Version) {
             width.hide_rank = VERSION_PRIORITY_BESIDE_INFO;
         }
         if has_info && column.is(ExchangeField::ClientId) && column.width.is_none() {
@@ -145,15 +152,26 @@ fn fitted(
             width.preferred = width.preferred.max(width.min);
             width.full = width.full.max(widest_shared_id);
         }
-        if column.is_named(sorted) {
+    }
+    let has_elastic_info = all.iter().any(|it| it.name == INFO && it.width.is_none());
+    if has_elastic_info {
+        yield_to_info(all, &mut widths);
+    }
+    for (column, width) in all.iter().zip(&mut widths) {
+        if column.is_pinned || column.is_named(sorted) {
             width.hide_rank = 0;
         }
     }
-    let info_idx = all.iter().position(|it| it.name == INFO && it.width.is_none());
-    let (shown, gap) = match info_idx {
-        Some(info_idx) => beside_info(&widths, info_idx, available),
-        None => (fit_columns(&widths, GAP, available), GAP),
-    };
+    let essential = widths.iter().filter(|it| it.hide_rank <= VERSION_PRIORITY_BESIDE_INFO);
+    let needed: usize = essential.map(|it| it.min + GAP).sum();
+    let is_narrow = has_elastic_info && needed > available + GAP;
+    for (column, width) in all.iter().zip(&mut widths) {
+        if is_narrow && column.name != INFO {
+            width.preferred = width.min;
+        }
+    }
+    let gap = GAP - usize::from(is_narrow);
+    let shown = fit_columns(&widths, gap, available);
     let columns = assign_offsets(shown.into_iter(), gap);
     let end = columns.last().map_or(0, |last| last.x + last.width);
     ColumnLayout {
@@ -165,60 +183,28 @@ fn fitted(
     }
 }
 
-/// The index and width of each column that is shown, and the gap between them.
-fn beside_info(
-    widths: &[ColumnWidth],
-    info_idx: usize,
-    available: usize,
-) -> (Vec<(usize, usize)>, usize) {
-    let essential = widths.iter().filter(|it| it.hide_rank <= VERSION_PRIORITY_BESIDE_INFO);
-    let needed: usize = essential.map(|it| it.min + GAP).sum();
-    let is_narrow = needed > available + GAP;
-    let gap = GAP - usize::from(is_narrow);
-    let roomy = roomy_widths(widths, info_idx);
-    let kept = kept_columns(widths, &roomy, gap, available);
-
-    // `info` prefers what the other columns leave when their short cells are whole.
-    let others = kept.iter().filter(|&&idx| idx != info_idx).filter_map(|&idx| roomy.get(idx));
-    let spare = available.saturating_sub(others.map(|it| it.preferred + gap).sum());
-    let wanted = kept.iter().filter_map(|&idx| {
-        let it = *widths.get(idx)?;
-        let preferred = if idx == info_idx {
-            spare.clamp(it.preferred, AMPLE_INFO_WIDTH)
-        } else if is_narrow {
-            it.min
-        } else {
-            it.preferred
-        };
-        Some(ColumnWidth { preferred, hide_rank: 0, ..it })
-    });
-    let fitted = fit_columns(&Vec::from_iter(wanted), gap, available);
-    (kept.into_iter().zip(fitted).map(|(idx, (_, width))| (idx, width)).collect(), gap)
-}
-
-/// The widths at which `info` is ample and every short cell is whole.
-fn roomy_widths(widths: &[ColumnWidth], info_idx: usize) -> Vec<ColumnWidth> {
-    let roomy = widths.iter().enumerate().map(|(idx, &it)| {
-        let wanted = if idx == info_idx { AMPLE_INFO_WIDTH } else { SHORT_CELL_WIDTH };
-        ColumnWidth { preferred: it.full.min(it.preferred.max(wanted)), ..it }
-    });
-    roomy.collect()
-}
-
-/// The indexes of the columns that fit. One that repeats `info` or is empty stays only if it also
-/// fits at the `roomy` widths.
-fn kept_columns(
-    widths: &[ColumnWidth],
-    roomy: &[ColumnWidth],
-    gap: usize,
-    available: usize,
-) -> Vec<usize> {
-    let [if_usual, if_roomy] = [widths, roomy].map(|it| fit_columns(it, gap, available));
-    let kept = widths.iter().enumerate().filter(|&(idx, width)| {
-        let shown = if width.hide_rank == u8::MAX { &if_roomy } else { &if_usual };
-        shown.iter().any(|&(other, _)| other == idx)
-    });
-    kept.map(|(idx, _)| idx).collect()
+/// Lets `info` become ample before long names grow, and before a column that adds little appears.
+fn yield_to_info(all: &[ListColumn], widths: &mut [ColumnWidth]) {
+    let knows_broker =
+        all.iter().any(|it| it.source == CellSource::Broker && it.content.widest > 0);
+    let has_long_topics = all.iter().any(|it| it.longest_topic > MAX_SHORT_TOPIC_WIDTH);
+    let ample_info =
+        if has_long_topics { AMPLE_INFO_WIDTH_FOR_LONG_NAMES } else { AMPLE_INFO_WIDTH };
+    for (column, width) in all.iter().zip(widths) {
+        width.ample =
+            width.full.min(if column.name == INFO { ample_info } else { SHORT_CELL_WIDTH });
+        let repeats_broker = column.is(ExchangeField::Server) && knows_broker;
+        if repeats_broker {
+            width.hide_rank = SERVER_PRIORITY_BESIDE_BROKER;
+        }
+        if repeats_broker
+            || column.repeats_info()
+            || column.source == CellSource::Broker && !knows_broker
+            || column.is(ExchangeField::Client) && has_long_topics
+        {
+            width.yields_to = Growth::Ample;
+        }
+    }
 }
 
 /// The first column, then as many as fit of those after the next `skipped`.

@@ -213,7 +213,8 @@ impl Columns {
     pub(crate) fn info_forms(&self, exchange: usize) -> Option<Vec<Text>> {
         let nth = self.info_position()?;
         let text = self.computed.get(&exchange).and_then(|cells| cells.texts.get(nth));
-        let typed = self.info.forms(exchange).map(<[Text]>::to_vec);
+        let forms = self.info.forms(exchange);
+        let typed = forms.map(|forms| Vec::from_iter(forms.iter().map(|form| form.text.clone())));
         Some(typed.unwrap_or_else(|| Vec::from_iter(text.map(Text::from))))
     }
 
@@ -222,6 +223,7 @@ impl Columns {
         for column in &mut self.all {
             for row in rows {
                 column.observe_cell(&column.typed(column.text(row).unwrap_or_default(), row));
+                column.longest_topic = column.longest_topic.max(row.longest_topic);
                 if column.is(F::Errors) {
                     column.observe_cell(&row.tcp_analysis.as_str().into());
                 }

@@ -86,7 +86,7 @@ fn is_named_by_answer(it: Sides<'_>) -> bool {
     }
     match (&sources(it)[..], it.detail) {
         ([], _) => it.detail > Detail::Brief && !it.has_failed,
-        (sources, Detail::Brief) => !are_same(&it.request.partitions, sources),
+        (sources, Detail::Results | Detail::Brief) => !are_same(&it.request.partitions, sources),
         _ => true,
     }
 }
@@ -140,14 +140,28 @@ fn fetched(it: Sides<'_>) -> Text {
     };
     let records = records_of(it, partitions, it.response);
     let reasons = if sources.is_empty() { reasons(it) } else { Text::default() };
-    Text::joined(", ", [Text::joined(" ", [records, aborted(it)]), reasons, new_leader(it, LEADER)])
+    Text::joined(
+        ", ",
+        [Text::joined(" ", [records, undelivered(it)]), reasons, new_leader(it, LEADER)],
+    )
 }
 
-/// The records that the consumer drops, as in `(5 aborted)`.
-fn aborted(it: Sides<'_>) -> Text {
-    let has_any = it.response.len(ABORTED).is_some_and(|len| len > 0);
-    let n = has_any.then(|| n_aborted(it.messages.row)).filter(|&n| n > 0);
-    n.map(|n| format!("({n} aborted)").into()).unwrap_or_default()
+/// The records in aborted transactions, if the `response` lists any.
+pub(crate) fn count_aborted(messages: Messages<'_>, response: &Digest) -> i64 {
+    if response.len(ABORTED).is_some_and(|len| len > 0) { n_aborted(messages.row) } else { 0 }
+}
+
+/// The records that the application does not get, as in `(5 aborted, 3 markers)`.
+fn undelivered(it: Sides<'_>) -> Text {
+    let batches = it.response.batches;
+    let mut counts = Vec::new();
+    if it.n_aborted > 0 {
+        counts.push(format!("{} aborted", it.n_aborted));
+    }
+    if batches.has_data && batches.n_markers > 0 && it.detail <= Detail::Results {
+        counts.push(counted(batches.n_markers, "marker"));
+    }
+    if counts.is_empty() { Text::default() } else { format!("({})", counts.join(", ")).into() }
 }
 
 /// What a response without records says in their place.

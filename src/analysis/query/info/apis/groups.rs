@@ -125,6 +125,7 @@ fn find_coordinator(it: Sides<'_>) -> Text {
     let keys = it.request.texts("Key").chain(it.request.texts("CoordinatorKeys"));
     let key_type = match it.request.text("KeyType") {
         "" | "group" => it.down_to(Detail::Brief, "group"),
+        "transaction" if it.abbreviates || it.detail == Detail::Gist => "txn".into(),
         other => other.into(),
     };
     Text::joined(" ", [key_type, it.names("key", keys)])
@@ -158,7 +159,7 @@ fn assignment(it: Sides<'_>) -> Text {
         labelled("revoked task", workload.revoked_tasks),
     ];
     let tasks = or(Text::joined(", ", tasks), "no tasks");
-    if partitions.is_empty() { tasks } else { Text::joined(", ", [partitions, it.optional(tasks)]) }
+    if partitions.is_empty() { tasks } else { Text::joined(", ", [partitions, it.result(tasks)]) }
 }
 
 /// The partitions in the array at `path`; empty if that is null or absent.
@@ -215,7 +216,9 @@ fn streams_epoch(it: Sides<'_>) -> Text {
 fn commit(it: Sides<'_>) -> Text {
     let partitions = &it.request.partitions;
     match (it.detail, partitions.len()) {
-        (Detail::Full, _) | (_, 0) => it.about_group(it.offsets(partitions, "at")),
+        (Detail::Full | Detail::Results, _) | (_, 0) => {
+            it.about_group(it.offsets(partitions, "at"))
+        }
         (_, ..=MAX_LISTED) if it.abbreviates => it.partitions(partitions),
         (_, ..=MAX_LISTED) => it.offsets(partitions, "at"),
         (_, n) if it.abbreviates => it.name(it.request.text("GroupId")) + format!(" ({n})"),
@@ -247,7 +250,7 @@ fn committed(it: Sides<'_>) -> Text {
         Some(2..) => it.partitions(partitions),
         _ if n_without > 0 && partitions.len() > MAX_LISTED => Text::joined(
             ", ",
-            [it.partitions(partitions), it.optional(format!("{n_without} without offset"))],
+            [it.partitions(partitions), it.result(format!("{n_without} without offset"))],
         ),
         _ => it.offsets(partitions, "at"),
     }

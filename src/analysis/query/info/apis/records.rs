@@ -47,7 +47,7 @@ fn produced(it: Sides<'_>) -> Text {
     if it.has_failed {
         new_leader(it, &["Responses.PartitionResponses.CurrentLeader.LeaderId"])
     } else {
-        it.optional(it.answered_offsets("offset"))
+        it.result(it.answered_offsets("offset"))
     }
 }
 

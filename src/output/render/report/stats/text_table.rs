@@ -8,7 +8,7 @@ use super::cells::{FIRST_OPTIONAL_RANK, Sizing, TableCell, TableColumn};
 use crate::analysis::stats::Sort;
 use crate::output::render::{
     names::{CellRoom, ColumnContent, Names},
-    text::{ColumnWidth, MAX_ALIGNED_WIDTH, Palette, fit_columns, wrap},
+    text::{ColumnWidth, Growth, MAX_ALIGNED_WIDTH, Palette, fit_columns, wrap},
 };
 
 /// The width available for a line.
@@ -166,8 +166,9 @@ impl TextTable {
                 Sizing::Text { .. } => MIN_TEXT_WIDTH.max(title.len()).min(full),
                 Sizing::Number | Sizing::Address => full,
             };
-            let is_optional = hide_rank >= FIRST_OPTIONAL_RANK;
-            Some(ColumnWidth { min, preferred: full, full, hide_rank, is_optional })
+            let yields_to =
+                if hide_rank >= FIRST_OPTIONAL_RANK { Growth::Preferred } else { Growth::Min };
+            Some(ColumnWidth { min, preferred: full, ample: full, full, hide_rank, yields_to })
         });
         let hidden = self.filled().filter(|&(idx, column, _)| {
             column.hide_rank < FIRST_OPTIONAL_RANK && shown.iter().all(|slot| slot.idx != idx)
