@@ -78,6 +78,11 @@ impl FieldStatus {
         fits(&self.essentials(MIN_PATH_WIDTH, &[]), area)
     }
 
+    /// Whether `area` can also hold the whole path and every other fact.
+    pub(super) fn fits_whole(&self, area: Rect) -> bool {
+        fits(&[self.essentials(usize::MAX, &self.location), self.extras.clone()].concat(), area)
+    }
+
     /// The parts to draw in `area`. The path and then the location give way to the content.
     pub(super) fn parts(&self, area: Rect) -> Vec<Part> {
         let widths = (MIN_PATH_WIDTH..=self.path.width().max(MIN_PATH_WIDTH)).rev();

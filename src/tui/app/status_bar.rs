@@ -10,7 +10,7 @@ use super::{
 };
 use crate::analysis::model::escape_user_input;
 use crate::output::render::latency_text;
-use crate::protocol::event::counted;
+use crate::protocol::event::{Severity, Text, counted};
 use crate::tui::{
     Pane,
     keys::Action,
@@ -40,6 +40,23 @@ pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
     let n_lines = draw_parts(buffer, area, &messages(app), "");
     area = Rect { y: area.y + n_lines, height: area.height - n_lines, ..area };
     let is_in_list = app.screen() == Screen::Exchanges && app.layout.focus == Pane::Exchanges;
+    let usual_area = area;
+    if let Some(reason) = flag_reason(app, area.width.into())
+        && !area.is_empty()
+    {
+        // It gives way to the message's own problems, and to the value of the selected field.
+        let below = Rect { y: area.y + 1, height: area.height - 1, ..area };
+        let has_room = if is_in_list {
+            let problems = row_problems(app, areas);
+            problems.is_empty() || fits(&problems, below.union(areas.hints))
+        } else {
+            field_status(app, areas).is_none_or(|field| field.fits_whole(below))
+        };
+        if has_room {
+            text_at(buffer, area, 0, 0, &reason.0, reason.1);
+            area = below;
+        }
+    }
     let mut make_room = |fits: &dyn Fn(Rect) -> bool| {
         if !fits(area) && !area.is_empty() {
             area = area.union(areas.hints);
@@ -48,7 +65,13 @@ pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
     };
     let parts = if let Some(info) = app.list.selected_info().filter(|_| is_in_list) {
         let problems = row_problems(app, areas);
-        row_parts(app, &info, &problems, areas, make_room(&|area| fits(&problems, area)))
+        // The reason for a flag takes its line from the hints, if the row's details need both of theirs.
+        let usual = row_parts(app, &info, &problems, areas, usual_area);
+        let is_enough = |area| fits(&problems, area) && (area == usual_area || fits(&usual, area));
+        match make_room(&is_enough) {
+            area if area.height == usual_area.height => usual,
+            area => row_parts(app, &info, &problems, areas, area),
+        }
     } else if let Some(field) = field_status(app, areas) {
         field.parts(make_room(&|area| field.fits(area)))
     } else {
@@ -60,6 +83,19 @@ pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
     if area.bottom() <= areas.hints.y {
         draw_hints(app, areas.hints, buffer);
     }
+}
+
+/// Why the selected exchange is flagged, in one line. A mere note would only repeat the row.
+fn flag_reason(app: &App, width: usize) -> Option<Part> {
+    let citation = app.citation().filter(|it| it.finding.is_notable)?;
+    let finding = &citation.finding;
+    let lead = match (citation.is_symptom, finding.severity) {
+        (true, _) => "symptom of ",
+        (false, Severity::Note) => "",
+        (false, _) => "! ",
+    };
+    let text = Text::from(lead) + finding.kind + ": " + &finding.headline;
+    Some((app.traffic.names().fit(&text, width), app.theme.severity(finding.severity)))
 }
 
 /// The facts about the selected field, unless the selection is the row of a table.

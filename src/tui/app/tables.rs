@@ -4,12 +4,12 @@
 use ratatui::layout::Position;
 
 use super::{App, Screen};
-use crate::analysis::query::conjunction;
+use crate::analysis::{model::ExchangeField, query::conjunction};
 use crate::tui::{
     Effect, Pane, Task,
     keys::Action,
     source::tables::{
-        findings::FindingsSummary,
+        findings::{Citation, FindingsSummary},
         model::{RowTarget, TableId},
         text::table_of,
     },
@@ -29,6 +29,33 @@ impl App {
     /// The findings of the whole input, which are computed in the background; `None` until then.
     pub(super) fn findings_summary(&self) -> Option<&FindingsSummary> {
         self.tables.findings()
+    }
+
+    /// The finding that cites the selected exchange, if that is flagged.
+    pub(super) fn citation(&self) -> Option<&Citation> {
+        if self.screen() != Screen::Exchanges || !self.list.selected_row()?.standing.is_flagged() {
+            return None;
+        }
+        let n = u32::try_from(self.list.selected_exchange()? + 1).ok()?;
+        self.findings_summary()?.citations.get(&n)
+    }
+
+    /// The id of the row in the table of `tab` that is about the message on the screen.
+    pub(super) fn related_row(&self, tab: Tab) -> Option<String> {
+        let field = match (tab, self.screen()) {
+            (Tab::Findings, _) => return Some(self.citation()?.finding.row_id.clone()),
+            (Tab::Reference, Screen::Pastes) => {
+                return Some(self.panes.message()?.decoded.as_ref()?.api.to_string());
+            }
+            (Tab::Reference, _) => ExchangeField::Api,
+            (Tab::Connections, _) => ExchangeField::Connection,
+            _ => return None,
+        };
+        // The list starts on the first exchange, which the user has not chosen.
+        if self.list.selected_exchange() == Some(0) && self.layout.focus == Pane::Exchanges {
+            return None;
+        }
+        Some(self.list.selected_row()?.text(field).to_owned())
     }
 
     /// The tab of the open or suspended tables.
@@ -64,6 +91,7 @@ impl App {
         self.tables.close();
         self.tables.push(id);
         self.tables.set_filter(&self.list.query().filter);
+        self.tables.set_hides_routine(self.list.hides_routine());
         effect.unwrap_or(Effect::None)
     }
 

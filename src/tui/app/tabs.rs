@@ -51,6 +51,7 @@ impl App {
             return Effect::None;
         }
         let was_covered = self.screen().covers_panes() || self.detour.is_some();
+        let related_row = self.related_row(tab);
         self.close_views();
         self.records.close();
         let view = match tab {
@@ -71,6 +72,13 @@ impl App {
             Tab::Connections => View::Connections,
             Tab::Reference => View::Apis,
         };
-        self.open_view(view)
+        let effect = self.open_view(view);
+        // From one table to another, each keeps its selection.
+        if (!was_covered || self.tables.is_loading())
+            && let Some((table, id)) = self.tables.top_mut().zip(related_row)
+        {
+            table.select_id(id);
+        }
+        effect
     }
 }

@@ -16,6 +16,8 @@ pub(crate) struct OpenTable {
     pub(super) filter: String,
     /// Text that a row must contain to be listed, in lower case.
     pub(super) wanted: String,
+    /// The id of the row to select once the table has been built.
+    awaited_row: Option<String>,
     /// Whether to scroll the selected row to the middle.
     pub(super) is_centring: bool,
     pub(super) refresh: Refresh,
@@ -37,6 +39,7 @@ impl OpenTable {
         OpenTable {
             id,
             filter,
+            awaited_row: None,
             is_centring: false,
             wanted: String::new(),
             refresh: Refresh::default(),
@@ -65,6 +68,18 @@ impl OpenTable {
         self.reorder();
         if let Some(idx) = selected {
             self.select_index(idx);
+        }
+        if let Some(id) = self.awaited_row.take() {
+            self.select_id(id);
+        }
+    }
+
+    /// Selects the row with this `id`, if there is one now or after the first build.
+    pub(crate) fn select_id(&mut self, id: String) {
+        self.select_first(|row| row.id == id);
+        self.is_centring = self.id != TableId::Findings;
+        if self.data.is_none() {
+            self.awaited_row = Some(id);
         }
     }
 

@@ -24,7 +24,7 @@ use crate::tui::{
 const SAMPLED_ROWS: usize = 16;
 
 /// The rows that essential details leave to the table.
-const MIN_ROWS: u16 = 3;
+const MIN_ROWS: u16 = 4;
 
 /// Below this height there is no detail area.
 const MIN_HEIGHT_FOR_DETAILS: u16 = 9;
@@ -87,11 +87,12 @@ impl<'a> Screen<'a> {
         Areas { siblings, timeline, grid, details }
     }
 
-    /// The lines of the first rows' essential details, with the rule above them.
+    /// The lines of the first rows' essential details, with the rule above them, less the one that
+    /// runs on into the blank status line.
     fn essential_height(self, width: u16) -> u16 {
         let rows = (0..SAMPLED_ROWS).filter_map(|position| self.table.row(position));
         let heights = rows.filter(|row| row.n_essential > 0).map(|row| {
-            1 + details::lines(None, &row.details, width)
+            details::lines(None, &row.details, width)
                 .take_while(|line| line.nth < row.n_essential)
                 .count()
         });

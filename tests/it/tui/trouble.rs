@@ -174,7 +174,7 @@ fn carry(app: &mut App, source: &dyn Exchanges, effect: Effect) {
 fn listed(app: &mut App, source: &dyn Exchanges) -> (String, Vec<(char, u64)>) {
     let (first, wanted) = app.wanted_rows();
     app.update(Msg::Rows { first, rows: source.rows(&wanted) });
-    let mut buffer = Buffer::empty(Rect::new(0, 0, 120, 12));
+    let mut buffer = Buffer::empty(Rect::new(0, 0, 120, 7));
     draw(app, &mut buffer);
     let lines = buffer
         .content()
@@ -187,7 +187,7 @@ fn listed(app: &mut App, source: &dyn Exchanges) -> (String, Vec<(char, u64)>) {
 #[test]
 fn the_selected_row_stays_in_place_when_the_findings_arrive() {
     let source = source(&format!("{DIRECTORY}/librdkafka-3.9.2-consumer-lag.pcap.zst"));
-    let mut app = App::new(String::new(), 120, 12, false);
+    let mut app = App::new(String::new(), 120, 7, false);
     let keys = "zHHG".chars().map(|key| Msg::Key(KeyCode::Char(key).into()));
     for msg in [Msg::Status(source.status())].into_iter().chain(keys) {
         let effect = app.update(msg);
@@ -210,4 +210,31 @@ fn the_selected_row_stays_in_place_when_the_findings_arrive() {
         after.iter().any(|row| row.0 == '!' && before.iter().all(|old| old.1 != row.1)),
         "{screen}"
     );
+}
+
+#[test]
+fn a_flagged_row_names_its_finding_and_the_tabs_open_on_it() {
+    let mut tui = Tui::on(source(SAMPLE), 120, 40);
+    tui.lacks("! stuck-consumer");
+    tui.press("3 j j 1 e").find("! stuck-consumer: group prod.payments.ledger-writer");
+    tui.press("3").find("row 1 of");
+    tui.press("1").run("643").press("8").assert_selected("OffsetCommit ");
+    let session = timed_capture::session(SAMPLE.as_ref());
+    let connection = session.index().exchange(643).unwrap().connection;
+    tui.press("1 7").find(&format!("connections, row {connection} of"));
+}
+
+#[test]
+fn the_second_step_hides_handshakes_unless_they_fail() {
+    let mut traffic = Traffic::new();
+    let mechanism = json!({"Mechanism": "PLAIN"});
+    traffic.exchange(1, "app", ("ApiVersions", 3), &json!({}), &json!({}));
+    traffic.exchange(1, "app", ("SaslHandshake", 1), &mechanism, &json!({}));
+    traffic.exchange(1, "app", ("SaslAuthenticate", 1), &json!({}), &json!({}));
+    traffic.exchange(2, "web", ("SaslHandshake", 1), &mechanism, &json!({"ErrorCode": 33}));
+    let mut tui = Tui::open(&traffic, 120, 40);
+    assert_eq!(rows(&tui.press("z H").text()).len(), 4);
+    assert_eq!(rows(&tui.press("H").text()), [('!', 4)]);
+    tui.find("3 hidden");
+    assert_eq!(rows(&tui.press("H").run("filter !uneventful").text()).len(), 4);
 }

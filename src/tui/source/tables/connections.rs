@@ -18,6 +18,9 @@ use crate::output::render::{ending_cells, ending_text, wording};
 use crate::protocol::event::{Text, counted};
 use crate::source::session::{Connection, NameId, StallCause};
 
+/// Enough to tell clients apart, as in `consumer-1@…176.238`. The id grows only into spare width.
+const LABEL_WIDTH: usize = 19;
+
 /// What the selected exchanges of a connection add up to.
 #[derive(Clone, Default)]
 struct Traffic {
@@ -57,29 +60,37 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
     if let n @ 1.. = connections.iter().filter(|connection| connection.never_connected()).count() {
         title.push_str(&format!(", {n} failed to connect"));
     }
+    let has_main_server = has_main_server(&connections);
     TableData {
         title: title.into(),
         columns: vec![
             number_column("conn", "conn", 0),
-            text_column("client id", 14, 0),
-            address_column("client", 8),
-            address_column("server", 5),
+            text_column("client id", LABEL_WIDTH, 1),
+            address_column("client", if has_main_server { 5 } else { 6 }),
+            address_column("server", if has_main_server { 8 } else { 5 }),
             number_column("exchanges", "exch.", 2),
             number_column("errors", "errors", 3),
             number_column("unanswered", "unans.", 9),
             text_column("ended", 13, 4),
-            text_column("reason", 56, 1),
+            text_column("reason", 54, 1),
             number_column("retransmits", "retx", 3),
             number_column("lost B", "lost B", 10),
             number_column("duration", "duration", 11),
-            number_column("sent B", "sent B", 12),
-            number_column("received B", "recv B", 13),
+            number_column("sent B", "sent B", 7),
+            number_column("received B", "recv B", 7),
         ],
         initial_row: rows.iter().position(is_lossy),
         rows,
         placeholder: "no TCP connections".to_owned(),
         ..TableData::default()
     }
+}
+
+/// Whether nine in ten connections go to one server, so that its address says little.
+fn has_main_server(connections: &[TcpConnection<'_>]) -> bool {
+    let mut servers = Vec::from_iter(connections.iter().map(|it| it.info.server));
+    servers.sort_unstable();
+    servers.chunk_by(PartialEq::eq).any(|same| 10 * same.len() >= 9 * servers.len())
 }
 
 fn row(connection: &TcpConnection<'_>, traffic: &Traffic, shared: &SharedIds) -> TableRow {
@@ -163,13 +174,15 @@ fn row(connection: &TcpConnection<'_>, traffic: &Traffic, shared: &SharedIds) ->
 
 fn protocol(connection: &Connection) -> String {
     let confidence = connection.confidence;
+    let doubt =
+        if confidence < 100 { format!(", {confidence}% confidence") } else { String::new() };
     let mut parts = vec![match (&connection.protocol, connection.tls) {
         (Some(protocol), None) => protocol.to_string(),
         (_, Some(tls)) if !tls.is_decrypted => format!("{tls}, not decrypted"),
         (Some(protocol), Some(tls)) => format!("{protocol} in {tls}"),
-        (None, Some(tls)) => format!("Kafka in {tls}, {confidence}% confidence"),
+        (None, Some(tls)) => format!("Kafka in {tls}{doubt}"),
         (None, None) if confidence == 0 => "undetermined".to_owned(),
-        (None, None) => format!("Kafka, {confidence}% confidence"),
+        (None, None) => format!("Kafka{doubt}"),
     }];
     let refusal = connection.tls.and_then(|tls| tls.refusal);
     parts.extend(refusal.map(|refusal| refusal.to_string()));

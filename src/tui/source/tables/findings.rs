@@ -1,14 +1,16 @@
 //! The findings table: one row for each incident or finding of `check`, worst first, and one for the
 //! routine notes.
 
-use std::sync::Arc;
+use std::{collections::HashMap, sync::Arc};
 
 use super::{
     evidence::EvidenceList,
     model::{Detail, RowTarget, Sizing, TableCell, TableColumn, TableData, TableRow, Tone},
 };
-use crate::analysis::check::{Entry, QUIET, Root, Severity, excerpt::identity, routine_summary};
-use crate::analysis::model::{DetailLabel, escape_unquoted};
+use crate::analysis::check::{
+    Entry, Extent, QUIET, Root, Severity, excerpt::identity, routine_summary,
+};
+use crate::analysis::model::{DetailLabel, escape_unquoted, timestamp};
 use crate::analysis::trouble::Correction;
 use crate::output::render::{entries_summary, entry_details, time_of_day};
 use crate::protocol::event::Text;
@@ -48,13 +50,25 @@ pub(crate) struct FindingsSummary {
     pub n_errors: usize,
     pub n_warnings: usize,
     /// `None` if there is no incident, warning or error.
-    pub worst: Option<WorstFinding>,
+    pub worst: Option<FindingTitle>,
     pub correction: Correction,
+    /// By exchange number, the worst finding that cites it.
+    pub citations: Arc<HashMap<u32, Citation>>,
 }
 
-/// The first row of the findings table. The text is escaped.
+/// A finding that an exchange is evidence of.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct WorstFinding {
+pub(crate) struct Citation {
+    pub finding: Arc<FindingTitle>,
+    /// Whether only a symptom of the finding cites the exchange.
+    pub is_symptom: bool,
+}
+
+/// A row of the findings table in brief. The text is escaped.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct FindingTitle {
+    pub row_id: String,
+    pub is_notable: bool,
     pub severity: Severity,
     pub kind: &'static str,
     pub headline: Text,
@@ -69,24 +83,51 @@ pub(super) fn summary(entries: &[Entry]) -> FindingsSummary {
         correction: Correction::default(),
         n_errors: count(Severity::Error),
         n_warnings: count(Severity::Warning),
-        worst: entries.first().filter(|entry| entry.is_notable()).map(|entry| WorstFinding {
-            severity: entry.severity(),
-            kind: entry.kind(),
-            headline: entry.headline().escaped(escape_unquoted),
-        }),
+        worst: entries.first().filter(|entry| entry.is_notable()).map(title),
+        citations: Arc::new(citations(entries)),
     }
+}
+
+fn title(entry: &Entry) -> FindingTitle {
+    FindingTitle {
+        row_id: if entry.is_routine() { ROUTINE.to_owned() } else { identity(entry) },
+        is_notable: entry.is_notable(),
+        severity: entry.severity(),
+        kind: entry.kind(),
+        headline: entry.headline().escaped(escape_unquoted),
+    }
+}
+
+/// Within a severity, a finding's own evidence outranks that of another's symptoms.
+fn citations(entries: &[Entry]) -> HashMap<u32, Citation> {
+    let mut citations = HashMap::new();
+    for equals in entries.chunk_by(|a, b| a.severity() == b.severity()) {
+        for is_symptom in [false, true] {
+            for entry in equals {
+                let citation = Citation { finding: Arc::new(title(entry)), is_symptom };
+                let evidence = if is_symptom {
+                    entry.listed_evidence(Extent::All)
+                } else {
+                    entry.evidence().iter().collect()
+                };
+                for n in evidence.into_iter().filter_map(|piece| piece.n) {
+                    citations.entry(n).or_insert_with(|| citation.clone());
+                }
+            }
+        }
+    }
+    citations
 }
 
 /// The table of `entries`, which must have all their occurrences. Log segments have no `index`.
 pub(super) fn table(entries: &[Entry], index: Option<&Index>) -> TableData {
     let notable = entries.iter().filter(|entry| !entry.is_routine());
     let rows = notable.map(|entry| row(entry, index));
-    let clients = if index.is_some() { "; tab 4 has the clients" } else { "" };
     TableData {
         title: if entries.is_empty() {
-            format!("findings{clients}").into()
+            "findings".into()
         } else {
-            format!("findings: {}{clients}", entries_summary(entries)).into()
+            format!("findings: {}", entries_summary(entries)).into()
         },
         columns: COLUMNS.into(),
         rows: rows.chain(routine_row(entries, index)).collect(),
@@ -102,10 +143,7 @@ fn row(entry: &Entry, index: Option<&Index>) -> TableRow {
         Severity::Warning => Tone::Warning,
         Severity::Note => Tone::Dim,
     };
-    let first = period(entry).map(|(start, _)| {
-        let time = time_of_day(start);
-        TableCell::number(time.split('.').next().unwrap_or_default(), start)
-    });
+    let first = period(entry).map(|(start, _)| TableCell::number(second_of_day(start), start));
     let id = identity(entry);
     let headline = entry.headline().escaped(escape_unquoted);
     let description = entry.description().escaped(escape_unquoted);
@@ -156,6 +194,10 @@ fn target(evidence: Option<EvidenceList>) -> RowTarget {
     evidence.map_or(RowTarget::View(View::Notes), |list| RowTarget::Evidence(Arc::new(list)))
 }
 
+fn second_of_day(nanos: i64) -> String {
+    timestamp(nanos).strftime("%T").to_string()
+}
+
 fn period(entry: &Entry) -> Option<(i64, i64)> {
     let periods = entry.periods();
     Some((periods.first()?.start, periods.last()?.end))
@@ -193,11 +235,20 @@ fn details(entry: &Entry) -> (Vec<Detail>, usize) {
             (DetailLabel::Evidence, place + &escape_unquoted(&seen.detail))
         }));
     }
+    // Several periods take several lines, so they come last.
+    let mut periods = None;
+    if let all @ [first, .., last] = &entry.periods()[..]
+        && let Some((_, when)) = lines.iter_mut().find(|(label, _)| *label == DetailLabel::When)
+    {
+        let (start, end) = (second_of_day(first.start), second_of_day(last.end));
+        let brief = format!("{start} to {end}, in {} periods", all.len());
+        periods = Some(Detail::new("periods", std::mem::replace(when, brief)));
+    }
     let is_essential = |label| matches!(label, DetailLabel::Who | DetailLabel::Fix);
     lines.sort_by_key(|&(label, _)| (!is_essential(label), label));
     let n_essential = 1 + lines.iter().filter(|&&(label, _)| is_essential(label)).count();
     let what = escape_unquoted(&entry.description()) + &entry.number_suffix();
     let others = lines.into_iter().map(|(label, text)| Detail::new(label.name(), text));
     let details = [Detail::new(DetailLabel::What.name(), what)].into_iter().chain(others);
-    (details.collect(), n_essential)
+    (details.chain(periods).collect(), n_essential)
 }
