@@ -56,13 +56,24 @@ impl Theme {
             Section::Response => (80, 30, Color::Cyan),
             Section::RecordBatch => (221, 94, Color::Yellow),
             Section::Record => (176, 90, Color::Magenta),
-            Section::TaggedFields => (147, 61, Color::LightBlue),
+            Section::TaggedFields => (147, 61, Color::LightMagenta),
         };
         let style = self.colour(dark, light, sixteen);
         match (self, section) {
-            // It shares the colour of the header.
+            // Many schemes barely tell its colour from that of a record.
             (Theme::Sixteen, Section::TaggedFields) => style.add_modifier(Modifier::ITALIC),
             _ => style,
+        }
+    }
+
+    /// The bytes of a section in the grid. Without colour, bold is for errors, dim for doubts and an
+    /// underline for every other field, so only italics can set a section apart from its neighbours.
+    pub(super) fn region(self, section: Section) -> Style {
+        match (self, section) {
+            (Theme::Plain, Section::Header | Section::RecordBatch | Section::TaggedFields) => {
+                Style::new().add_modifier(Modifier::ITALIC)
+            }
+            _ => self.section(section),
         }
     }
 

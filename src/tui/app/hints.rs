@@ -81,7 +81,7 @@ impl App {
 }
 
 /// The keys and labels of as many hints as fit in `available` cells. The last one, which exits, is
-/// included first, and then help, filter and search.
+/// included first, and then help, filter, search and the way out of a maximised list.
 pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)> {
     let hints = current_hints(app).into_iter().filter_map(|(actions, label)| {
         let keys = actions.iter();
@@ -90,8 +90,12 @@ pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)
         (!keys.is_empty()).then(|| (actions, keys.join("/"), label))
     });
     let hints = Vec::from_iter(hints);
-    let is_essential =
-        |actions: &[Action]| matches!(actions, [Action::Help | Action::Filter | Action::Search]);
+    let is_essential = |actions: &[Action]| match actions {
+        [Action::Help | Action::Filter] => true,
+        [Action::Search] => !matches!(app.subject(), Some(Subject::Layout(..))),
+        [Action::Zoom] => app.layout.zoomed && app.layout.focus == Pane::Exchanges,
+        _ => false,
+    };
     let mut ranked = Vec::from_iter(hints.iter().enumerate());
     ranked.sort_by_key(|&(idx, (actions, ..))| (idx + 1 < hints.len(), !is_essential(actions)));
     let mut free = available + GAP.len();

@@ -247,9 +247,8 @@ impl App {
 
     /// Narrows the list of APIs or that of errors, whichever alone has a name with `word`.
     fn narrow_reference(&mut self, word: &str) {
-        let has_word = |name: &str| name.to_ascii_lowercase().contains(&word.to_ascii_lowercase());
-        let is_api = ApiKey::all().filter_map(ApiKey::name).any(has_word);
-        let is_error = ErrorCode::all().filter_map(ErrorCode::name).any(has_word);
+        let (apis, errors) = names_with(word);
+        let (is_api, is_error) = (!apis.is_empty(), !errors.is_empty());
         let table = if is_api { TableId::Apis } else { TableId::Errors };
         if is_api != is_error && self.tables.root() != Some(&table) {
             self.tables.close();
@@ -282,8 +281,7 @@ impl App {
         if !is_name(&text) {
             return Ok((!text.is_empty()).then_some(Command::Decode(text)));
         }
-        let look_up = |command| parse_command(&format!("{command} {text}")).ok();
-        let found = look_up("layout").or_else(|| look_up("error"));
+        let found = look_up(&text).or_else(|| look_up(self.only_name_with(&text)?));
         if found.is_none() {
             if !self.is_on_start_screen() {
                 self.show_tab(Tab::Reference);
@@ -291,6 +289,14 @@ impl App {
             self.narrow_reference(&text);
         }
         Ok(found)
+    }
+
+    /// The name of an API or error, if it is the only one with `word` in the list that would be shown.
+    fn only_name_with(&self, word: &str) -> Option<&'static str> {
+        let (apis, errors) = names_with(word);
+        let lists_errors = self.tables.root() == Some(&TableId::Errors) && !errors.is_empty();
+        let names = if apis.is_empty() || lists_errors { errors } else { apis };
+        if let [only] = names[..] { Some(only) } else { None }
     }
 
     /// Whether the key `c` starts typing in the field instead of performing its action. Keys that
@@ -348,6 +354,20 @@ impl App {
         let style = self.theme.key().add_modifier(Modifier::UNDERLINED);
         text_at(buffer, area, x, 0, &format!("{field:width$}"), style);
     }
+}
+
+/// The command that opens the API or error with this `name`.
+fn look_up(name: &str) -> Option<Command> {
+    ["layout", "error"].iter().find_map(|command| parse_command(&format!("{command} {name}")).ok())
+}
+
+/// The names of the APIs, and those of the errors, that contain `word`.
+fn names_with(word: &str) -> (Vec<&'static str>, Vec<&'static str>) {
+    let has_word = |name: &&str| name.to_ascii_lowercase().contains(&word.to_ascii_lowercase());
+    (
+        ApiKey::all().filter_map(ApiKey::name).filter(has_word).collect(),
+        ErrorCode::all().filter_map(ErrorCode::name).filter(has_word).collect(),
+    )
 }
 
 fn is_word(text: &str) -> bool {

@@ -404,16 +404,22 @@ fn selection(focused: bool, cursor: bool) -> Style {
 
 /// Draws the section legend after the title, abbreviated if the full names do not fit.
 fn legend(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, from: u16, buffer: &mut Buffer) {
+    const SEPARATOR: &str = ", ";
     let sections: Vec<Section> =
         LEGEND.into_iter().filter(|&section| message.has_section(section)).collect();
     let available = usize::from(area.width.saturating_sub(from));
     let full_name = |section| message.tree.section_name(section);
-    let needed: usize = sections.iter().map(|&it| full_name(it).len() + 1).sum();
-    let name =
-        |section| if needed <= available + 1 { full_name(section) } else { short_name(section) };
+    let needed: usize = sections.iter().map(|&it| full_name(it).len() + SEPARATOR.len()).sum();
+    let has_room = needed <= available + SEPARATOR.len();
     let mut x = from;
     for section in sections {
-        x = text_at(buffer, area, x, 0, name(section), ui.theme.section(section)) + 1;
+        // A short name is one word, and needs no comma.
+        let (separator, name) =
+            if has_room { (SEPARATOR, full_name(section)) } else { (" ", short_name(section)) };
+        if x > from {
+            x = text_at(buffer, area, x, 0, separator, Style::new());
+        }
+        x = text_at(buffer, area, x, 0, name, ui.theme.region(section));
     }
 }
 

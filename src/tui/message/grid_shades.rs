@@ -12,7 +12,7 @@ pub(super) fn byte_style(
     at: usize,
     owner: ByteOwner,
 ) -> Style {
-    let style = banded(theme, theme.section(owner.section), owner);
+    let style = banded(theme, theme.region(owner.section), owner);
     if message.faults.has_byte(message.buffer(), at) {
         // Bold and underlined bytes stand out in a terminal without colours.
         style.patch(message.fault_style(theme)).add_modifier(Modifier::UNDERLINED)

@@ -89,9 +89,10 @@ impl OpenMessage {
         }
     }
 
-    /// Selects the bytes at fault in a malformed message, and the root of any other.
+    /// Selects the bytes at fault in a malformed message, or else the first error code, or else the
+    /// root.
     pub(crate) fn select_blamed_or_root(&mut self) {
-        if !self.select_blamed() {
+        if !self.select_blamed() && !self.select_first_error() {
             self.start_at(NodeId::ROOT);
             self.hscroll = 0;
         }

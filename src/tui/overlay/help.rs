@@ -1,5 +1,5 @@
-//! The help. It opens with the keys of the focused pane, which are its hints, the tabs and common
-//! tasks. Its search covers the whole key table and the commands too.
+//! The help. It opens with the keys of the focused pane, which are its hints, the tabs, common
+//! tasks and the legend. Its search covers the whole key table and the commands too.
 
 use ratatui::{
     crossterm::event::{KeyCode, KeyEvent, KeyModifiers},
@@ -7,6 +7,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
+use super::legend::{self, Legend};
 use crate::analysis::model::escape_unquoted;
 use crate::output::render::wrap;
 use crate::platform::CONFIG_LOCATION;
@@ -24,6 +25,9 @@ const HINT_KEY_WIDTH: usize = 9;
 /// Width of the key column.
 const KEY_WIDTH: usize = 20;
 
+/// Width of the column for the symbols of a legend.
+const SYMBOL_WIDTH: usize = 17;
+
 /// Width of the column for a command and its arguments.
 const COMMAND_WIDTH: usize = 24;
 
@@ -34,10 +38,7 @@ const MIN_DESCRIPTION_WIDTH: usize = 24;
 const DESCRIPTION_INDENT: usize = 6;
 
 /// Help that comes from neither table.
-const TIPS: [&str; 7] = [
-    "before a number: ! evidence of a warning or error, ~ a retransmission or other TCP trouble",
-    "sparkline: requests over time; red or ! marks errors, ◆ the selection; a click goes there",
-    "+ after a latency: the response stalled after its first byte",
+const TIPS: [&str; 4] = [
     "side-by-side request and response needs at least 160 columns",
     "{config} sets keys, columns and theme: docs/TUI.md",
     "paste hex in any notation to decode it",
@@ -206,6 +207,9 @@ impl Help {
             let lines = format_entry(&key, KEY_WIDTH + 1, description, available);
             topics.push(("more", vec![Entry { lines, action: None }]));
         }
+        let legends = legend::ALL.iter().map(|&legend| legend_topic(legend, available));
+        let at = if self.shows_all { N_FIRST_TOPICS } else { topics.len() };
+        topics.splice(at..at, legends);
         let (mut lines, mut n_entries) = (Vec::new(), 0);
         for (heading, mut entries) in [here, legend].into_iter().chain(topics) {
             entries.retain(|entry| {
@@ -254,6 +258,14 @@ impl Help {
             action: Some(first.action),
         })
     }
+}
+
+fn legend_topic((heading, symbols): Legend, available: usize) -> (&'static str, Vec<Entry>) {
+    let entries = symbols.iter().map(|(symbol, meaning)| Entry {
+        lines: format_entry(symbol, SYMBOL_WIDTH, meaning, available),
+        action: None,
+    });
+    (heading, entries.collect())
 }
 
 /// The tabs, common tasks and other views, then the remaining keys, commands and tips.

@@ -2,6 +2,7 @@
 
 mod field_details;
 mod help;
+mod legend;
 mod row_details;
 
 use ratatui::{

@@ -53,11 +53,11 @@ fn the_help_opens_with_every_key_of_the_footer_on_one_screen() {
 }
 
 #[test]
-fn the_first_page_fits_40_rows_and_leads_to_the_rest() {
+fn the_keys_fit_40_rows_and_lead_to_the_rest() {
     let mut session = Session::on(source(&shop()), 120, 40);
     session.press("?");
     let first = session.screen(120, 40);
-    assert!(first.contains("list all keys") && !first.contains(" to line "), "{first}");
+    assert!(first.contains("list all keys") && first.contains("legend"), "{first}");
     session.press("/ <enter> G");
     assert!(session.screen(120, 40).contains("mouse: click selects"));
     session.press("<esc>");

@@ -186,3 +186,31 @@ fn the_tree_has_a_topic_before_its_flags_and_no_label_in_quotes() {
     }
     assert!(n_with_flags > 0);
 }
+
+#[test]
+fn a_cell_gives_up_details_before_names_and_names_before_results() {
+    let (group, topic) = ("catalog.account-indexer", "prod.eu-west-1.loyalty.points-acrued.v1");
+    let mut traffic = Traffic::new();
+    let heartbeat = json!({"GroupId": group, "GenerationId": 12});
+    traffic.exchange(1, "app", ("Heartbeat", 4), &heartbeat, &json!({}));
+    let unknown = json!({"Topics": [{"Name": topic, "ErrorCode": 3}]});
+    traffic.exchange(1, "app", ("Metadata", 9), &json!({"Topics": [{"Name": topic}]}), &unknown);
+    let partitions = [0, 1].map(|index| json!({"Partition": index}));
+    let topics = ["audit", "orders"].map(|name| json!({"Topic": name, "Partitions": partitions}));
+    traffic.exchange(1, "app", ("Fetch", 12), &json!({"Topics": topics}), &json!({}));
+    let mut tui = Tui::open(&traffic, 80, 24);
+    tui.press("z");
+    for width in (80..=200).step_by(3) {
+        tui.resize(width, 24);
+        assert!(tui.line("Heartbeat").contains(group), "{}", tui.text());
+        assert!(tui.line("Fetch").contains("audit, orders"), "{}", tui.text());
+        assert!(width < 120 || tui.line("Metadata").contains("v1"), "{}", tui.text());
+    }
+}
+
+#[test]
+fn a_pasted_error_opens_on_its_code_and_the_help_has_a_legend() {
+    let mut tui = Tui::open(&Traffic::new(), 80, 24);
+    tui.paste("0000001600000005000000000000000100066f72646572730049").assert_selected("ErrorCode");
+    tui.resize(120, 80).press("?").find("partition 0 at offset 541");
+}

@@ -1,0 +1,47 @@
+//! The marks and the notation that the help explains.
+
+/// A heading, and under it each symbol with its meaning.
+pub(super) type Legend = (&'static str, &'static [(&'static str, &'static str)]);
+
+const LIST: Legend = (
+    "legend of the list",
+    &[
+        ("! 12", "evidence of a warning or error, which the status line names"),
+        ("~ 12", "a retransmission or other TCP trouble"),
+        ("5 ms+", "the response stalled after its first byte"),
+        ("to last", "the time to the last byte of the response"),
+        ("asked → answer", "info: the request, and then the response"),
+        ("orders +1", "orders and one more topic"),
+        ("orders (6)", "six partitions of orders"),
+        ("0@541", "partition 0 at offset 541"),
+        ("3 markers", "records that end a transaction; applications do not get them"),
+        ("a dim error", "a harmless fault, which healthy traffic has too"),
+        ("▂▅!◆", "sparkline: requests over time; ! or red is trouble, ◆ the selection"),
+    ],
+);
+
+const TABLES: Legend = (
+    "legend of names and figures",
+    &[
+        ("…orders…v2", "a shortened name; a filter accepts it, also with * for …"),
+        ("orders?", "the name is inferred: the message has only the topic's id"),
+        ("app@…7.25", "a client id that hosts share, with the end of the address"),
+        ("≥40", "at least 40: a part of the figure is unknown"),
+        ("50486*", "a TCP window whose scale factor was not captured"),
+    ],
+);
+
+const MESSAGE: Legend = (
+    "legend of the tree and the grid",
+    &[
+        ("[0x001f, 4B]", "the offset and size of a field"),
+        ("[1:0x0000, 74B]", "the same in the first decompressed buffer"),
+        ("!-▸", "a folded row that holds a fault"),
+        ("not checked", "this value tells the broker to skip the check of that field"),
+        ("** -- ^", "a secret; a byte that was not captured; bytes are missing here"),
+        ("underlined bytes", "a fault if bold; otherwise every other field, like shading"),
+        ("╬ ┿ ╪", "in a scrollbar: a problem, a bookmark, a search match"),
+    ],
+);
+
+pub(super) const ALL: &[Legend] = &[LIST, TABLES, MESSAGE];
