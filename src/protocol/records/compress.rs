@@ -53,6 +53,14 @@ mod tests {
     use super::{super::decompress::decompress, *};
 
     #[test]
+    fn lz4_frames_have_no_optional_fields() {
+        for content in [&b""[..], b"a", &[7; 100_000]] {
+            let frame = compress(Codec::Lz4, content).unwrap();
+            assert_eq!(frame[..7], [0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82]);
+        }
+    }
+
+    #[test]
     fn compression_round_trips_without_problems() {
         let long: Vec<u8> = (0..200_000_u64).map(|n| ((n * n) >> 7) as u8).collect();
         for codec in [Codec::Gzip, Codec::Snappy, Codec::Lz4, Codec::Zstd] {
