@@ -51,7 +51,13 @@ impl QueryError {
         correction: Option<String>,
     ) -> QueryError {
         let hint = did_you_mean(&Vec::from_iter(names.iter().map(String::as_str)));
-        let message = format!("the capture has no name {}{hint}", escape_user_input(word));
+        let message = match names {
+            [] => format!(
+                "no topic, group, transactional id or client matches {}",
+                escape_user_input(word)
+            ),
+            _ => format!("the capture has no name {}{hint}", escape_user_input(word)),
+        };
         QueryError { correction, ..QueryError::new(word, 0..word.chars().count(), message) }
     }
 

@@ -189,6 +189,13 @@ fn is_pattern(word: &str) -> bool {
     word.contains(WILDCARDS) || word.contains(['@', '?'])
 }
 
+/// As in `latency_ms*2` or `body.?GroupId`, which are faulty expressions.
+fn starts_with_variable(word: &str) -> bool {
+    let (start, rest) = word.split_once(['*', '.', '?']).unwrap_or_default();
+    !rest.is_empty()
+        && (["body", "request", "response"].contains(&start) || Column::named(start).is_ok())
+}
+
 fn has_syntax(text: &str) -> bool {
     text.contains(|c: char| c.is_whitespace() || "=!<>&|()[]\"'".contains(c))
 }
@@ -212,7 +219,7 @@ pub(crate) fn similar_names(word: &str, observed: &ObservedValues) -> Option<Que
     }
     let names = Vec::from_iter(names);
     let correction = match &names[..] {
-        [] if !is_pattern(word) => return None,
+        [] if !is_pattern(word) || starts_with_variable(word) => return None,
         [] => None,
         [only] => Some(only.clone()),
         _ => [word, &wanted]

@@ -25,7 +25,8 @@ struct FilterFlags {
     /// body.TimeoutMs > 1000, time > "10:00:30". Names are those of the columns and of the --json
     /// output. Message fields are under body, request.body and response.body. A bare name of an
     /// API, error, topic, group, transactional id or client id selects its exchanges, and so does
-    /// the IP address of a client or server.
+    /// the IP address of a client or server. In a name, * stands for any text, and ID@ADDRESS is the
+    /// client on one host.
     #[arg(long, value_name = "EXPR")]
     filter: Option<String>,
 

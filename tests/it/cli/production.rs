@@ -117,7 +117,7 @@ fn an_unknown_word_gets_the_names_that_contain_it() {
     for (word, offered) in [
         ("dlq", "try: prod.eu-west-1.payments.captures.v2.dlq"),
         ("ledger-writer", "did you mean consumer-prod.payments.ledger-writer.authorizations-1, "),
-        ("…authoriza…v1-7", "try: prod.eu-west-1.payments.authorizations.v1-7"),
+        ("authoriza…v1-7", "try: prod.eu-west-1.payments.authorizations.v1-7"),
         ("latncy", "unknown variable latncy"),
     ] {
         let run = run("list", &["--filter", word]);

@@ -196,7 +196,9 @@ fn a_pattern_selects_the_names_that_it_matches() {
         assert_eq!(listed(&traffic, "1", word), expected, "{word}");
     }
     assert!(run(&traffic, "list", &["--filter", "audit"]).stderr.contains("try: *audit*"));
-    assert!(run(&traffic, "list", &["--filter", "Offset*"]).stderr.contains("no name Offset*"));
+    assert!(
+        run(&traffic, "list", &["--filter", "Offset*"]).stderr.contains("client matches Offset*")
+    );
     assert!(!run(&shop(), "records", &["--filter", "ord*"]).stdout.contains("widget"));
 }
 

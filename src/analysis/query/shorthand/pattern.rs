@@ -1,7 +1,7 @@
 //! Expands a bare word that is written as a screen shows it: a name in which `*` and `…` stand for any
 //! text, or a client id at the end of an address, as in `sarama@…7525`.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use regex::Regex;
 
@@ -54,6 +54,8 @@ fn pod_condition(word: &str, known: KnownNames<'_>) -> Option<String> {
     let id = Pattern::new(id).filter(|id| id.may_match("client_id", known))?;
     let mut host = match address.parse::<IpAddr>() {
         Ok(address) => format!(r"^\[?{}", regex::escape(&address.to_string())),
+        Err(_) if address.starts_with('*') => expression(&address),
+        Err(_) if address.parse::<SocketAddr>().is_ok() => return None,
         Err(_) => {
             let end = address.trim_start_matches(WILDCARDS).trim_start_matches(['.', ':']);
             format!(r"(^|[\[.:]){}", expression(end))
