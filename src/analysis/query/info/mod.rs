@@ -16,7 +16,7 @@ use crate::analysis::trouble::ignored_trailing_bytes;
 use crate::protocol::event::{Form, MILLISECOND, Naming, Text, duration, n_trailing_bytes};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::Kind;
-use apis::{Entry, count_aborted, read_empty_fetch};
+use apis::{Entry, count_aborted, read_empty_fetch, replica_id};
 use digest::Digest;
 use errors::Errors;
 use phrases::{Detail, Sides};
@@ -103,8 +103,12 @@ impl<'a> Info<'a> {
             let listing = || self.line(Sides { lists_topics: true, ..*sides });
             has_several_topics.then(listing).filter(|listing| listing != line)
         }));
+        // But the group or replica that a terse line omits matters more.
+        let has_owner = !has_records || replica_id(&self.request).is_some_and(|id| id >= 0);
+        let n_with_owner = all.partition_point(|(it, _)| has_owner && it.detail < Detail::Terse);
         for (idx, (sides, line)) in all.iter().enumerate() {
-            if let Some(rest @ [Some(_), ..]) = listings.get_mut(idx..) {
+            let end = if idx < n_with_owner { n_with_owner } else { all.len() };
+            if let Some(rest @ [Some(_), ..]) = listings.get_mut(idx..end) {
                 rest.iter_mut().filter_map(Option::take).for_each(|it| add(it, Naming::Whole));
             }
             add(line.clone(), Naming::Whole);
@@ -117,8 +121,11 @@ impl<'a> Info<'a> {
             }
         }
         let terse = abbreviated(Detail::Terse);
-        let with_subject = self.with_trouble(terse, self.errors.shared_subject(terse));
-        if with_subject.names().next().is_some() {
+        let subject = self.errors.shared_subject(terse);
+        let with_subject = self.with_trouble(terse, subject.clone());
+        if with_subject.names().next().is_some() && api != ApiKey::ENVELOPE {
+            let answer = self.answer(self.sides(Detail::Gist));
+            add(self.with_trouble(terse, Text::joined(" → ", [subject, answer])), usual);
             add(with_subject, last_resort);
         }
         add(self.line(terse), last_resort);
@@ -140,7 +147,7 @@ impl<'a> Info<'a> {
     }
 
     fn line(&self, sides: Sides<'_>) -> Text {
-        let Sides { messages, request, response, has_failed, .. } = sides;
+        let Sides { messages, request, .. } = sides;
         let (entry, exchange) = (&self.entry, messages.row.exchange);
         let asked = match request.is_whole {
             _ if exchange.kind != Kind::Api => "SASL token".into(),
@@ -149,9 +156,13 @@ impl<'a> Info<'a> {
         };
         let forwarded = self.forwarded.map(|it| it.to_string()).unwrap_or_default();
         let asked = Text::joined(" ", [forwarded.into(), asked]);
-        let has_answer = response.is_whole && (!has_failed || entry.answers_despite_errors);
-        let answer = if has_answer { (entry.answer)(sides) } else { Text::default() };
-        self.with_trouble(sides, Text::joined(" → ", [asked, answer]))
+        self.with_trouble(sides, Text::joined(" → ", [asked, self.answer(sides)]))
+    }
+
+    fn answer(&self, sides: Sides<'_>) -> Text {
+        let has_answer =
+            self.response.is_whole && (!sides.has_failed || self.entry.answers_despite_errors);
+        if has_answer { (self.entry.answer)(sides) } else { Text::default() }
     }
 
     /// The clauses for whatever went wrong, around the `rest` of the line.

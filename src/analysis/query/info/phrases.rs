@@ -196,6 +196,11 @@ impl Sides<'_> {
         match answered {
             _ if answered.len() > MAX_LISTED => Text::default(),
             _ if answered.iter().any(|it| it.number.is_none()) => Text::default(),
+            [_, _, ..]
+                if self.detail == Detail::Terse && are_same(&self.request.partitions, answered) =>
+            {
+                Text::default()
+            }
             _ if !is_as_asked => self.offsets(answered, "at"),
             [Partition { number: Some(..0), .. }] => "no offset".into(),
             [only] => Text::joined(" ", [noun, &offset(only)]),

@@ -208,14 +208,16 @@ impl Columns {
         self.all.iter().filter(|column| column.is_computed()).position(|it| it.name == INFO)
     }
 
-    /// The forms of an exchange's `info`, of which there are none while it is being computed; `None`
-    /// without that column.
+    /// The forms of an exchange's `info`, longest first. There are none while it is being computed;
+    /// `None` without that column.
     pub(crate) fn info_forms(&self, exchange: usize) -> Option<Vec<Text>> {
         let nth = self.info_position()?;
         let text = self.computed.get(&exchange).and_then(|cells| cells.texts.get(nth));
         let forms = self.info.forms(exchange);
         let typed = forms.map(|forms| Vec::from_iter(forms.iter().map(|form| form.text.clone())));
-        Some(typed.unwrap_or_else(|| Vec::from_iter(text.map(Text::from))))
+        let mut forms = typed.unwrap_or_else(|| Vec::from_iter(text.map(Text::from)));
+        forms.sort_by_key(|form| std::cmp::Reverse(form.len()));
+        Some(forms)
     }
 
     /// Widens the automatic widths for `rows`.

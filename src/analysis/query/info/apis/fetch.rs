@@ -91,10 +91,13 @@ fn is_named_by_answer(it: Sides<'_>) -> bool {
     }
 }
 
+pub(crate) fn replica_id(request: &Digest) -> Option<i64> {
+    request.int("ReplicaId").or(request.ints("ReplicaState.ReplicaId").next())
+}
+
 /// A request in a session names only the partitions that have changed.
 fn fetch(it: Sides<'_>) -> Text {
     let request = it.request;
-    let replica = request.int("ReplicaId").or(request.ints("ReplicaState.ReplicaId").next());
     let wanted = match it.detail {
         _ if is_named_by_answer(it) => Text::default(),
         Detail::Full => it.offsets(&request.partitions, "from"),
@@ -107,7 +110,7 @@ fn fetch(it: Sides<'_>) -> Text {
         Some(INITIAL_EPOCH) => it.optional("asks for a session"),
         _ => forgotten(it),
     };
-    let replica = it.down_to(Detail::Brief, numbered("replica", replica));
+    let replica = it.down_to(Detail::Brief, numbered("replica", replica_id(request)));
     Text::joined(": ", [replica, Text::joined(", ", [wanted, session])])
 }
 
