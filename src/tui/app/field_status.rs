@@ -121,6 +121,8 @@ pub(super) fn row_parts(
     let client = client.filter(|text| is_cut(ExchangeField::ClientId.name(), text));
     let packet = app.panes.message().and_then(OpenMessage::first_packet);
     let mut facts = Vec::from_iter(client.map(|text| (text.into(), dim)));
+    let server = row.filter(|row| row.broker.is_empty()).map(|row| row.text(ExchangeField::Server));
+    let server = server.filter(|text| is_cut(ExchangeField::Server.name(), text));
     facts.extend(packet.map(|number| (format!("packet {number}"), dim)));
     let with_info =
         |info: String, facts: &[Part]| [problems, &[(info, Style::new())], facts].concat();
@@ -142,6 +144,9 @@ pub(super) fn row_parts(
     let mut extras = Vec::from_iter(row.map(|row| (row.tcp_analysis.clone(), app.theme.warning())));
     let advice = app.panes.message().into_iter().flat_map(|it| error_texts(it, it.selected()));
     extras.extend(advice.map(|text| (text.to_owned(), Style::new())));
+    if app.list.width_of("broker", areas.exchanges) > 0 {
+        extras.extend(server.map(|server| (format!("to {server}"), dim)));
+    }
     add_fitting(&mut parts, &extras, area);
     parts
 }

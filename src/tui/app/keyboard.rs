@@ -415,7 +415,7 @@ impl App {
                 "hiding heartbeats, empty fetches, replication and controller traffic"
             }
             Hidden::Uneventful => {
-                "also hiding successful writes, fetches, commits, lookups and logins, and harmless faults"
+                "also hiding harmless faults, and successful writes, reads, commits and logins"
             }
         });
         effect

@@ -65,12 +65,17 @@ pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
     };
     let parts = if let Some(info) = app.list.selected_info().filter(|_| is_in_list) {
         let problems = row_problems(app, areas);
-        // The reason for a flag takes its line from the hints, if the row's details need both of theirs.
+        // The reason for a flag displaces the row's dim facts, and only then the hints.
         let usual = row_parts(app, &info, &problems, areas, usual_area);
-        let is_enough = |area| fits(&problems, area) && (area == usual_area || fits(&usual, area));
+        let essential = Vec::from_iter(usual.iter().filter(|it| it.1 != app.theme.dim()).cloned());
+        let is_enough =
+            |area| fits(&problems, area) && (area == usual_area || fits(&essential, area));
         match make_room(&is_enough) {
-            area if area.height == usual_area.height => usual,
-            area => row_parts(app, &info, &problems, areas, area),
+            area if area.height > usual_area.height => {
+                row_parts(app, &info, &problems, areas, area)
+            }
+            area if area.height == usual_area.height || fits(&usual, area) => usual,
+            _ => essential,
         }
     } else if let Some(field) = field_status(app, areas) {
         field.parts(make_room(&|area| field.fits(area)))

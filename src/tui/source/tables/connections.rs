@@ -60,6 +60,8 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
     if let n @ 1.. = connections.iter().filter(|connection| connection.never_connected()).count() {
         title.push_str(&format!(", {n} failed to connect"));
     }
+    let sum = |count: fn(&Traffic) -> u64| traffic.iter().map(count).sum::<u64>();
+    let has_many_unanswered = 20 * sum(|it| it.n_unanswered) > sum(|it| it.n_exchanges);
     let has_main_server = has_main_server(&connections);
     TableData {
         title: title.into(),
@@ -70,7 +72,7 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
             address_column("server", if has_main_server { 8 } else { 5 }),
             number_column("exchanges", "exch.", 2),
             number_column("errors", "errors", 3),
-            number_column("unanswered", "unans.", 9),
+            number_column("unanswered", "unans.", if has_many_unanswered { 6 } else { 9 }),
             text_column("ended", 13, 4),
             text_column("reason", 54, 1),
             number_column("retransmits", "retx", 3),

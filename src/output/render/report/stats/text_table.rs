@@ -83,6 +83,9 @@ pub(super) fn write_table(
 #[derive(Clone, Debug)]
 pub(crate) struct TextTable(Vec<(TableColumn, ColumnContent)>);
 
+/// From this width, the names of the first rank get the room of a key, unless a key has long names.
+const MIN_WIDE_TABLE: usize = 150;
+
 /// A column that is shown.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Slot {
@@ -136,8 +139,11 @@ impl TextTable {
         available: usize,
         wanted: impl Fn(usize, TableColumn, usize) -> Option<ColumnWidth>,
     ) -> Vec<Slot> {
+        let has_key =
+            self.filled().any(|(_, it, content)| it.hide_rank == 0 && content.has_long_names());
+        let key_rank = u8::from(!has_key && available >= MIN_WIDE_TABLE);
         let is_key = |column: TableColumn, content: &ColumnContent| {
-            column.hide_rank == 0 && content.has_long_names()
+            column.hide_rank == key_rank && content.has_long_names()
         };
         let n_keys = self.filled().filter(|&(_, column, content)| is_key(column, content)).count();
         let columns = self.filled().filter_map(|(idx, column, content)| {
