@@ -9,7 +9,7 @@ mod declared;
 mod failure;
 mod mismatch;
 mod reasons;
-mod restarts;
+mod shutdowns;
 mod tls;
 
 use std::cell::OnceCell;
@@ -21,7 +21,7 @@ pub(crate) use connection::{TcpConnection, is_kafka_address, is_kafka_name};
 pub(crate) use failure::ConnectionFailure;
 pub(crate) use mismatch::{MAX_WELL_KNOWN_PORT, Mismatch};
 pub(crate) use reasons::{Reason, is_removed};
-pub(crate) use restarts::{HANDOVER_ERRORS, is_expected as is_expected_in_restart, is_handover};
+pub(crate) use shutdowns::{HANDOVER_ERRORS, is_expected as is_expected_in_restart, is_handover};
 pub(crate) use tls::{TlsCause, TlsFailure};
 
 use crate::analysis::history::{
@@ -85,7 +85,7 @@ impl<'a> Endings<'a> {
         let peer = |it: &TcpConnection<'_>| (it.info.server, it.is_redirected);
         connections.sort_by_key(|connection| (peer(connection), connection.tcp.start));
         for connections in connections.chunk_by_mut(|a, b| peer(a) == peer(b)) {
-            restarts.extend(restarts::explain(connections, brokers));
+            restarts.extend(shutdowns::explain(connections, brokers));
             declared::explain(session, connections);
             mismatch::explain(session, connections);
             reasons::explain(connections);
@@ -153,7 +153,7 @@ impl<'a> Endings<'a> {
         let errors = self.index.sent_errors(exchange);
         !errors.is_empty()
             && self.restarts.contains(response.time)
-            && errors.iter().all(|&code| restarts::is_expected(code))
+            && errors.iter().all(|&code| shutdowns::is_expected(code))
     }
 }
 
