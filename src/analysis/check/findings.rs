@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 
 use super::{Severity, Who, client::RemovedVersions, evidence::Evidence};
+use crate::protocol::explain::ErrorCode;
 
 /// The kinds of findings. Their names are part of the JSON contract.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -155,11 +156,13 @@ pub(crate) struct Cited {
     /// For each connection, the first exchange with an occurrence and their number, stored or not.
     pub(super) senders: BTreeMap<u32, (u32, u64)>,
     pub(crate) who: Who,
+    /// For a symptom, the error code that it is about.
+    pub(crate) error_code: Option<ErrorCode>,
 }
 
 impl Cited {
     pub(super) fn new(finding: Finding, evidence: Vec<Evidence>) -> Cited {
-        Cited { finding, evidence, senders: BTreeMap::new(), who: Who::default() }
+        Cited { finding, evidence, senders: BTreeMap::new(), who: Who::default(), error_code: None }
     }
 }
 

@@ -7,6 +7,7 @@
 
 mod capture_loss;
 mod client;
+mod cluster;
 mod collector;
 mod compat;
 mod connections;
@@ -36,6 +37,7 @@ mod verdicts;
 mod who;
 
 pub use client::{Client, ClientUsage, RemovedVersions};
+pub(crate) use cluster::ClusterSummary;
 pub use compat::*;
 pub(crate) use coverage::Coverage;
 pub(crate) use evidence::{Evidence, Place, Places, Pointer, SegmentRef, places};

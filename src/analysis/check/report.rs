@@ -40,6 +40,7 @@ pub(crate) struct Entry {
 
 /// An incident, or a finding that nothing else accounts for.
 #[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::large_enum_variant, reason = "a report has few entries, and most are findings")]
 pub(crate) enum Root {
     Incident(Box<Incident>),
     Finding(Cited),
@@ -233,6 +234,8 @@ pub(crate) fn routine_summary(entries: &[Entry]) -> Option<String> {
             }
             Routine::CaptureLoss => format!("{} missing in whole or part", counted(n, "message")),
             Routine::StartUp => counted(n, "start-up error"),
+            Routine::Handover => format!("{} while leaders moved", counted(n, "failed request")),
+            Routine::Healed => format!("{} that a retry healed", counted(n, "error")),
             Routine::Restart => {
                 format!("{} during a controlled restart", counted(n, "failed request"))
             }
@@ -257,7 +260,7 @@ pub(super) fn merge(
             Cause::Finding(idx) => roots.get_mut(&idx).map(|(.., symptoms)| symptoms),
         });
         match symptoms {
-            Some(symptoms) => symptoms.push(finding),
+            Some(symptoms) => symptoms.push(Cited { error_code: about.error_code, ..finding }),
             None => {
                 roots.insert(idx, (finding, about, Vec::new()));
             }

@@ -2,9 +2,11 @@
 
 use foldhash::HashMap;
 
-use crate::analysis::history::{ErrorFate, History};
+use crate::analysis::history::{
+    ErrorClass, ErrorFate, History, endings::Reason, retries::is_transient,
+};
 use crate::analysis::trouble::is_at_edge;
-use crate::protocol::schema::error_codes::is_start_up;
+use crate::protocol::schema::error_codes::OUT_OF_ORDER_SEQUENCE_NUMBER;
 use crate::source::session::{Exchange, Message};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,32 +17,54 @@ pub(crate) enum Routine {
     StartUp,
     /// A request that a broker's controlled restart made fail.
     Restart,
+    /// A request that failed briefly while leaders moved on purpose, as in an election.
+    Handover,
+    /// Any other error whose retry succeeded in time.
+    Healed,
     /// The capture dropped some or all of a message.
     CaptureLoss,
 }
 
 impl Routine {
-    pub(crate) const ALL: [Routine; 4] =
-        [Routine::CaptureEdge, Routine::StartUp, Routine::Restart, Routine::CaptureLoss];
+    pub(crate) const ALL: [Routine; 6] = [
+        Routine::CaptureEdge,
+        Routine::StartUp,
+        Routine::Restart,
+        Routine::Handover,
+        Routine::Healed,
+        Routine::CaptureLoss,
+    ];
 }
 
 /// By exchange number, the harmless reason for each error or missing message that has one.
 pub(super) fn by_exchange(history: &History<'_>) -> HashMap<u32, Routine> {
-    let History { index, endings, .. } = *history;
+    let index = history.index;
     let reason = |exchange: &Exchange| {
         let codes = index.sent_errors(exchange);
         let connection = index.connection(exchange.connection)?;
         let from_client = connection.counts.a;
         let from_server = connection.counts.b;
         let is_brief_start = |&code: &i16| {
-            is_start_up(exchange.api_key(), code)
+            ErrorClass::of(exchange.api_key(), code).is_start_up()
                 && history.error_fates().get(exchange.n, code) != ErrorFate::Lasting
         };
+        if is_part_of_handover(history, exchange) {
+            let cluster = history.topology.cluster_of(exchange);
+            let is_restart = exchange
+                .response
+                .is_none_or(|it| history.brokers().is_restarting(cluster, it.time));
+            return Some(if is_restart { Routine::Restart } else { Routine::Handover });
+        }
+        // A client that had to rejoin or reset its position has not simply retried.
+        let is_healed = |&code: &i16| {
+            (is_transient(code) || code == OUT_OF_ORDER_SEQUENCE_NUMBER)
+                && history.error_fates().get(exchange.n, code) == ErrorFate::Healed
+        };
         match codes {
-            _ if endings.is_restart(exchange) => Some(Routine::Restart),
             [] if is_at_edge(exchange, connection) => Some(Routine::CaptureEdge),
             [] if from_client.lost + from_server.lost > 0 => Some(Routine::CaptureLoss),
             [_, ..] if codes.iter().all(is_brief_start) => Some(Routine::StartUp),
+            [_, ..] if codes.iter().all(is_healed) => Some(Routine::Healed),
             _ => None,
         }
     };
@@ -52,4 +76,14 @@ pub(super) fn by_exchange(history: &History<'_>) -> HashMap<u32, Routine> {
     };
     let unusual = index.exchanges().filter(is_unusual);
     unusual.filter_map(|exchange| Some((exchange.n, reason(&exchange)?))).collect()
+}
+
+/// Whether a handover accounts for the errors of an exchange, or a shutdown for its missing response.
+pub(super) fn is_part_of_handover(history: &History<'_>, exchange: &Exchange) -> bool {
+    if exchange.response.is_some() {
+        return history.error_fates().is_routine(exchange.n);
+    }
+    history.endings.connection(exchange.connection).is_some_and(|connection| {
+        connection.ending.reason == Some(Reason::Shutdown) && connection.is_pending(exchange)
+    })
 }

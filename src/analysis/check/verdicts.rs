@@ -2,7 +2,10 @@
 
 use foldhash::HashSet;
 
-use super::{Entry, Kind, Root, Severity, coverage::examined_period, deadlines::Deadlines};
+use super::{
+    Entry, Extent, Kind, Root, Severity, coverage::examined_period, deadlines::Deadlines,
+    routine::is_part_of_handover,
+};
 use crate::analysis::history::{History, waits::MIN_OVERDUE};
 use crate::analysis::trouble::{OVERDUE, Standing, Verdicts};
 
@@ -23,7 +26,14 @@ pub(crate) fn verdicts(history: &History<'_>, entries: &[Entry]) -> Verdicts {
             && (due.is_some_and(is_overdue)
                 || codes.any(|&code| !history.error_fates().is_harmless(exchange, code)))
     });
-    Verdicts { failed: failed.map(|exchange| exchange.n).collect(), evidence: cited(entries) }
+    let failed = HashSet::from_iter(failed.map(|exchange| exchange.n));
+    let alarms = entries.iter().filter(|entry| entry.severity() > Severity::Note);
+    let symptoms = alarms.flat_map(|entry| entry.listed_evidence(Extent::All));
+    let symptoms = HashSet::from_iter(symptoms.filter_map(|piece| piece.n));
+    let harmless =
+        index.exchanges().filter(|it| it.problems == 0 && is_part_of_handover(history, it));
+    let harmless = harmless.map(|it| it.n).filter(|n| !failed.contains(n) && !symptoms.contains(n));
+    Verdicts { harmless: harmless.collect(), failed, evidence: cited(entries) }
 }
 
 /// Every request of an old client has a removed version, and succeeds. The first stand for all.

@@ -2,12 +2,14 @@
 //! finding of `check` is derived from this history, and each of its parts is built once, on first
 //! use.
 
+pub(crate) mod brokers;
 mod capture_gaps;
 mod changes;
 mod declarations;
 pub(crate) mod defaults;
 pub(crate) mod endings;
-mod error_fates;
+mod error_class;
+pub(crate) mod error_fates;
 pub(crate) mod failure;
 mod fetch_attribution;
 pub(crate) mod fields;
@@ -29,6 +31,7 @@ use std::sync::{Arc, OnceLock};
 pub(crate) use capture_gaps::*;
 pub(crate) use changes::{Change, ChangeKind, Changes, Subject};
 pub(crate) use declarations::*;
+pub(crate) use error_class::{ErrorClass, is_redirect};
 pub(crate) use error_fates::{ErrorFate, ErrorFates};
 pub(crate) use fetch_attribution::FetchAttribution;
 pub(crate) use inferred_names::{infer_broker, infer_topic_names};
@@ -36,6 +39,7 @@ pub(crate) use partition_owners::{OwnershipPeriod, OwnershipState, PartitionOwne
 pub(crate) use shared_ids::{SharedIds, host_of};
 
 use self::{
+    brokers::BrokerHistory,
     endings::Endings,
     groups::{Group, groups_in},
     offsets::{Detail, Offsets},
@@ -62,6 +66,7 @@ pub(crate) struct History<'a> {
     capture_gaps: OnceLock<CaptureGaps>,
     changes: OnceLock<Changes>,
     reach: OnceLock<Reach<'a>>,
+    brokers: OnceLock<BrokerHistory<'a>>,
     error_fates: OnceLock<ErrorFates>,
 }
 
@@ -80,6 +85,7 @@ impl<'a> History<'a> {
             capture_gaps: OnceLock::new(),
             changes: OnceLock::new(),
             reach: OnceLock::new(),
+            brokers: OnceLock::new(),
             error_fates: OnceLock::new(),
         }
     }
@@ -117,6 +123,11 @@ impl<'a> History<'a> {
     /// Which brokers the clients reached.
     pub(crate) fn reach(&self) -> &Reach<'a> {
         self.reach.get_or_init(|| Reach::of(self))
+    }
+
+    /// The restarts and outages of the brokers.
+    pub(crate) fn brokers(&self) -> &BrokerHistory<'a> {
+        self.brokers.get_or_init(|| BrokerHistory::of(self))
     }
 
     pub(crate) fn error_fates(&self) -> &ErrorFates {

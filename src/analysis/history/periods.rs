@@ -63,6 +63,13 @@ pub(crate) fn is_reaction(cause: i64, effect: i64, limit: i64) -> bool {
     (0..=limit).contains(&effect.saturating_sub(cause))
 }
 
+/// The items whose time lies in `period`. `items` must be sorted by time.
+pub(crate) fn during<T>(items: &[(i64, T)], period: Period) -> impl Iterator<Item = &T> {
+    let n_earlier = items.partition_point(|&(time, _)| time < period.start);
+    let later = items.iter().skip(n_earlier);
+    later.map_while(move |(time, item)| period.contains(*time).then_some(item))
+}
+
 /// A set of points in time, stored as sorted, disjoint periods.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Periods(Vec<Period>);

@@ -14,8 +14,8 @@ pub(crate) struct Counts {
 /// How verdicts change the counts of exchanges that were judged by themselves.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Correction {
-    /// The exchanges with a verdict, which are all flagged.
-    n_exchanges: usize,
+    /// The exchanges with a verdict.
+    judged: Counts,
     /// What they had been counted as.
     counted: Counts,
 }
@@ -28,11 +28,12 @@ impl Counts {
         self.n_uneventful += usize::from(interest < Interest::Eventful);
     }
 
-    pub(crate) fn corrected(self, Correction { n_exchanges, counted }: Correction) -> Counts {
+    pub(crate) fn corrected(self, Correction { judged, counted }: Correction) -> Counts {
         Counts {
-            n_flagged: (self.n_flagged + n_exchanges).saturating_sub(counted.n_flagged),
+            n_flagged: (self.n_flagged + judged.n_flagged).saturating_sub(counted.n_flagged),
             n_routine: self.n_routine.saturating_sub(counted.n_routine),
-            n_uneventful: self.n_uneventful.saturating_sub(counted.n_uneventful),
+            n_uneventful: (self.n_uneventful + judged.n_uneventful)
+                .saturating_sub(counted.n_uneventful),
         }
     }
 }
@@ -40,12 +41,12 @@ impl Counts {
 impl Correction {
     pub(crate) fn of(session: &Session, index: &Index, verdicts: &Verdicts) -> Correction {
         let mut correction = Correction::default();
-        let numbers = verdicts.evidence.union(&verdicts.failed);
+        let numbers = verdicts.evidence.union(&verdicts.failed).chain(&verdicts.harmless);
         for exchange in numbers.filter_map(|&n| index.exchange(n as usize)) {
             let is_follower = || is_follower_fetch(session, &exchange);
             let interest = || Interest::of(session, index, &exchange, is_follower);
             correction.counted.add(Standing::of(session, index, &exchange), interest);
-            correction.n_exchanges += 1;
+            correction.judged.add(verdicts.standing(session, index, &exchange), interest);
         }
         correction
     }

@@ -1,6 +1,6 @@
 //! The one definition of trouble, by which exchanges are counted, coloured, visited and hidden.
 //!
-//! An exchange is first judged by itself. The [`Verdicts`] of `check` can only make it worse.
+//! An exchange is first judged by itself. The [`Verdicts`] of `check` then correct that.
 
 mod counts;
 mod routine;
@@ -12,7 +12,8 @@ use foldhash::HashSet;
 pub(crate) use counts::{Correction, Counts};
 pub(crate) use routine::{Interest, OVERDUE, ignored_trailing_bytes, is_follower_fetch};
 
-use crate::protocol::schema::{ApiKey, error_codes::is_protocol_step};
+use crate::analysis::history::ErrorClass;
+use crate::protocol::schema::ApiKey;
 use crate::source::session::{Connection, Exchange, Index, Session, Status};
 
 /// What is wrong with an exchange, from least to most.
@@ -35,6 +36,8 @@ pub(crate) struct Verdicts {
     pub(crate) evidence: HashSet<u32>,
     /// The exchanges that look harmless, but whose error lasted or whose response is overdue.
     pub(crate) failed: HashSet<u32>,
+    /// The exchanges that failed only as part of a handover. None is in the other sets.
+    pub(crate) harmless: HashSet<u32>,
 }
 
 impl Verdicts {
@@ -53,6 +56,7 @@ impl Verdicts {
         match exchange.n {
             n if self.evidence.contains(&n) => Standing::Evidence,
             n if self.failed.contains(&n) => Standing::Failed,
+            n if self.harmless.contains(&n) => Standing::Harmless,
             _ => Standing::of(session, index, exchange),
         }
     }
@@ -70,10 +74,11 @@ impl Standing {
                 .connection(exchange.connection)
                 .is_some_and(|connection| lacks_side_harmlessly(exchange, connection))
         };
-        let is_harmless = codes.iter().all(|&code| is_protocol_step(exchange.api_key(), code))
-            && (exchange.has_only_error_codes()
-                || lacks_side()
-                || ignored_trailing_bytes(session, index, exchange).is_some());
+        let is_harmless =
+            codes.iter().all(|&code| ErrorClass::of(exchange.api_key(), code).is_protocol_step())
+                && (exchange.has_only_error_codes()
+                    || lacks_side()
+                    || ignored_trailing_bytes(session, index, exchange).is_some());
         if is_harmless { Standing::Harmless } else { Standing::Failed }
     }
 

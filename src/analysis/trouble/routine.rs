@@ -28,18 +28,17 @@ const GROUP_HEARTBEATS: [ApiKey; 3] = [
 ];
 
 /// What brokers and controllers send to each other while no leader, voter or replica changes.
-const CONTROLLER_APIS: [ApiKey; 7] = [
+const CONTROLLER_APIS: [ApiKey; 6] = [
     ApiKey::ALLOCATE_PRODUCER_IDS,
     ApiKey::ASSIGN_REPLICAS_TO_DIRS,
     ApiKey::BEGIN_QUORUM_EPOCH,
     ApiKey::BROKER_HEARTBEAT,
     ApiKey::FETCH_SNAPSHOT,
-    ApiKey::UPDATE_METADATA,
     ApiKey::UPDATE_RAFT_VOTER,
 ];
 
 /// The writes, fetches, commits and lookups that a working client sends all the time.
-const STEADY_APIS: [ApiKey; 14] = [
+const STEADY_APIS: [ApiKey; 15] = [
     ApiKey::ADD_OFFSETS_TO_TXN,
     ApiKey::ADD_PARTITIONS_TO_TXN,
     ApiKey::END_TXN,
@@ -54,6 +53,7 @@ const STEADY_APIS: [ApiKey; 14] = [
     ApiKey::SHARE_ACKNOWLEDGE,
     ApiKey::SHARE_FETCH,
     ApiKey::TXN_OFFSET_COMMIT,
+    ApiKey::WRITE_TXN_MARKERS,
 ];
 
 /// How much an exchange has to tell, from least to most.
@@ -129,9 +129,11 @@ fn has_news(session: &Session, exchange: &Exchange, is_follower: impl FnOnce() -
     let any_of_both =
         |is_news| any_field(Direction::Request, is_news) || any_field(Direction::Response, is_news);
     match exchange.api_key() {
-        ApiKey::END_TXN => any_field(Direction::Request, |name, value| {
-            matches!((name, value), ("Committed", Value::Bool(false)))
-        }),
+        ApiKey::END_TXN | ApiKey::WRITE_TXN_MARKERS => {
+            any_field(Direction::Request, |name, value| {
+                matches!((name, value), ("Committed" | "TransactionResult", Value::Bool(false)))
+            })
+        }
         ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE => {
             any_field(Direction::Request, |_, value| {
                 // No other field of these requests is an int8 with such a value.
@@ -157,8 +159,7 @@ fn has_news(session: &Session, exchange: &Exchange, is_follower: impl FnOnce() -
             let joins_leaves_or_owns: fn(&str, Value<'_>) -> bool = |name, value| {
                 matches!(
                     (name, value),
-                    ("MemberEpoch", Value::Int32(..=0))
-                        | ("TopicId" | "SubtopologyId" | "StatusCode", _)
+                    ("MemberEpoch", Value::Int32(..=0)) | ("TopicId" | "StatusCode", _)
                 )
             };
             // An assignment is null unless it changes, and empty if it revokes everything.
@@ -167,7 +168,17 @@ fn has_news(session: &Session, exchange: &Exchange, is_follower: impl FnOnce() -
                     it.inner("Assignment").is_some() || it.array("ActiveTasks").is_some()
                 })
             };
-            any_of_both(joins_leaves_or_owns) || assigns()
+            // Streams also reports the offsets of its tasks from time to time, which is no change.
+            let owns_tasks = || {
+                fields(session, exchange, Direction::Request).is_some_and(|it| {
+                    ["ActiveTasks", "StandbyTasks", "WarmupTasks"]
+                        .iter()
+                        .any(|name| it.rows(name).next().is_some())
+                })
+            };
+            any_of_both(joins_leaves_or_owns)
+                || assigns()
+                || api == ApiKey::STREAMS_GROUP_HEARTBEAT && owns_tasks()
         }
         _ => false,
     }

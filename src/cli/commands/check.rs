@@ -3,8 +3,8 @@
 use std::{collections::HashMap, fmt::Write};
 
 use crate::analysis::check::{
-    Cited, Coverage, Entry, Evidence, Extent, Options, Places, Root, Severity, check_beside,
-    check_index_file, check_logs,
+    Cited, ClusterSummary, Coverage, Entry, Evidence, Extent, Options, Places, Root, Severity,
+    check_beside, check_index_file, check_logs,
 };
 use crate::analysis::history::endings::Endings;
 use crate::analysis::history::offsets::ClientKey;
@@ -25,8 +25,8 @@ use crate::cli::{
 use crate::output::render::{
     RowLimit,
     clients::{Length, clients_text},
-    coverage_json, coverage_lines, entries_summary, entries_text, entry_json, fitted_width,
-    reflowed,
+    cluster_lines, cluster_text, coverage_json, coverage_lines, entries_summary, entries_text,
+    entry_json, fitted_width, reflowed,
 };
 use crate::protocol::event::counted;
 use crate::source::log_segment::Logs;
@@ -84,13 +84,18 @@ fn run_on_capture(
             clients = (!args.json).then(|| Clients::of(history, &keep));
         });
     let places = Places::in_capture(&session, &index, &printed_evidence(args, &entries));
+    let cluster = ClusterSummary::of(&history, &keep, window);
+    if !args.json {
+        let (palette, width) = (output.palette(), fitted_width(screen::truncation(args.wide)));
+        output.stream(|out| cluster_text(out, &cluster_lines(&cluster, extent), palette, width))?;
+    }
     print_entries(args, &entries, &places, output)?;
     let has_facts = |clients: &Clients<'_>| {
         let has_attempts = clients.accounts.iter().any(|it| it.activity.has_failed_attempts());
         !entries.is_empty() || !index.is_empty() || has_attempts
     };
     if let Some(mut clients) = clients.filter(has_facts) {
-        link_findings(&mut clients, &entries, &index);
+        link_findings(&mut clients, &cluster, &entries, &index);
         let connections = index.connections();
         let n_silent = connections.iter().filter(|connection| connection.n_exchanges == 0).count();
         let others = match n_silent {
@@ -124,12 +129,20 @@ fn run_on_capture(
     Ok(args.fail_on.outcome(worst))
 }
 
-/// Ranks first the clients that a `who:` line names, and then those that a warning or error affects.
-fn link_findings(clients: &mut Clients<'_>, entries: &[Entry], index: &Index) {
+/// Ranks first the clients that did not recover, then those that a `who:` line names, and then
+/// those that a warning or error affects.
+fn link_findings(
+    clients: &mut Clients<'_>,
+    cluster: &ClusterSummary<'_>,
+    entries: &[Entry],
+    index: &Index,
+) {
     let mut ranks: HashMap<ClientKey<'_>, usize> = HashMap::new();
     let named = entries.iter().filter(|entry| entry.is_among_hosts);
     let failures = entries.iter().filter(|entry| entry.severity() > Severity::Note);
-    let named = named.flat_map(|entry| entry.who().clients()).map(|client| vec![client]);
+    let unrecovered = cluster.failed.iter().chain(&cluster.dropped).copied();
+    let named =
+        unrecovered.chain(named.flat_map(|entry| entry.who().clients())).map(|client| vec![client]);
     for (rank, involved) in named.chain(failures.map(|it| affected(it, index))).enumerate() {
         for client in involved {
             ranks.entry(client).or_insert(rank);

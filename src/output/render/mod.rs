@@ -42,8 +42,8 @@ pub(crate) use report::stats::{
     AccountTable, Fit, clients, host_json, host_table_text, named_transactions_text, timeline,
 };
 pub(crate) use report::{
-    AccountBuilder, account_text, changes_table, ending_cells, ending_text, endings_table,
-    offsets_table, topic_clients_table, waits_table,
+    AccountBuilder, account_text, changes_table, cluster_lines, cluster_text, ending_cells,
+    ending_text, endings_table, offsets_table, topic_clients_table, waits_table,
 };
 pub(crate) use report::{
     DifferenceText, TimelineStyle, coverage_json, coverage_lines, enclosing_keys, groups_text,

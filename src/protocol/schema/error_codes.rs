@@ -2,25 +2,9 @@
 
 use std::ops::RangeInclusive;
 
-use super::ApiKey;
-
 /// Kafka's codes are consecutive from -1. The upper bound allows for future ones. Framing depends on
 /// it, so a change can renumber exchanges.
 pub(crate) const PLAUSIBLE_CODES: RangeInclusive<i16> = -1..=160;
-
-/// Whether clients get this error when they connect or first find their coordinator.
-pub(crate) fn is_start_up(api: ApiKey, code: i16) -> bool {
-    match code {
-        MEMBER_ID_REQUIRED | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS => true,
-        UNSUPPORTED_VERSION => api == ApiKey::API_VERSIONS,
-        _ => false,
-    }
-}
-
-/// Whether every healthy client gets this code when it starts, rebalances or runs transactions.
-pub(crate) fn is_protocol_step(api: ApiKey, code: i16) -> bool {
-    is_start_up(api, code) || matches!(code, REBALANCE_IN_PROGRESS | CONCURRENT_TRANSACTIONS)
-}
 
 macro_rules! codes {
     ($($(#[$doc:meta])* $code:literal $name:ident)*) => {
@@ -40,9 +24,11 @@ codes! {
     5 LEADER_NOT_AVAILABLE
     6 NOT_LEADER_OR_FOLLOWER
     7 REQUEST_TIMED_OUT
+    8 BROKER_NOT_AVAILABLE
     9 REPLICA_NOT_AVAILABLE
     10 MESSAGE_TOO_LARGE
     12 OFFSET_METADATA_TOO_LARGE
+    13 NETWORK_EXCEPTION
     14 COORDINATOR_LOAD_IN_PROGRESS
     15 COORDINATOR_NOT_AVAILABLE
     16 NOT_COORDINATOR
@@ -91,7 +77,9 @@ codes! {
     70 FETCH_SESSION_ID_NOT_FOUND
     72 LISTENER_NOT_FOUND
     74 FENCED_LEADER_EPOCH
+    75 UNKNOWN_LEADER_EPOCH
     76 UNSUPPORTED_COMPRESSION_TYPE
+    78 OFFSET_NOT_AVAILABLE
     /// Not a failure: the coordinator assigns a member id and the member rejoins with it (KIP-394).
     79 MEMBER_ID_REQUIRED
     82 FENCED_INSTANCE_ID
@@ -105,6 +93,7 @@ codes! {
     112 UNSUPPORTED_ASSIGNOR
     113 STALE_MEMBER_EPOCH
     120 TRANSACTION_ABORTABLE
+    121 INVALID_RECORD_STATE
     128 INVALID_REGULAR_EXPRESSION
     129 REBOOTSTRAP_REQUIRED
 }

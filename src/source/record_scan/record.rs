@@ -26,6 +26,8 @@ pub(crate) struct Record<'a> {
     pub(crate) offset: Option<i64>,
     /// Milliseconds since the Unix epoch.
     pub(crate) timestamp: Option<i64>,
+    /// The timestamp in its own message, which differs if a Produce response gives an append time.
+    pub(crate) wire_timestamp: Option<i64>,
     /// Whether the broker set the timestamp.
     pub(crate) is_append_time: bool,
     pub(crate) key: Option<&'a [u8]>,
@@ -43,8 +45,14 @@ impl Record<'_> {
     /// The milliseconds from the record's timestamp to the time of its message; `None` if it is stored,
     /// or has no timestamp.
     pub(crate) fn age_ms(&self) -> Option<i64> {
-        let timestamp = self.timestamp.filter(|&millis| millis >= 0)?;
+        let timestamp = self.wire_timestamp.filter(|&millis| millis >= 0)?;
         self.provenance.time?.div_euclid(1_000_000).checked_sub(timestamp)
+    }
+
+    /// Whether redaction has replaced its key and value, so that it equals any record of that size.
+    pub(crate) fn is_redacted(&self) -> bool {
+        let mut bytes = [self.key, self.value].into_iter().flatten().flatten().peekable();
+        bytes.peek().is_some() && bytes.all(|&byte| byte == b'*')
     }
 
     /// A hash of the key and value. It omits the timestamp, which some clients renew in a retry.
@@ -282,6 +290,7 @@ pub(crate) struct OwnedRecord {
     ordinal: u32,
     offset: Option<i64>,
     timestamp: Option<i64>,
+    wire_timestamp: Option<i64>,
     is_append_time: bool,
     key: Option<Range<usize>>,
     value: Option<Range<usize>>,
@@ -311,6 +320,7 @@ impl OwnedRecord {
             ordinal: record.ordinal,
             offset: record.offset,
             timestamp: record.timestamp,
+            wire_timestamp: record.wire_timestamp,
             is_append_time: record.is_append_time,
             key,
             value,
@@ -330,6 +340,7 @@ impl OwnedRecord {
             ordinal: self.ordinal,
             offset: self.offset,
             timestamp: self.timestamp,
+            wire_timestamp: self.wire_timestamp,
             is_append_time: self.is_append_time,
             key: self.key.clone().and_then(|range| self.bytes.get(range)),
             value: self.value.clone().and_then(|range| self.bytes.get(range)),

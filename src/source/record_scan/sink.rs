@@ -290,6 +290,7 @@ impl<'a, 'v> RecordSink<'a, 'v> {
             ordinal: self.n_records.saturating_sub(1),
             offset,
             timestamp: append_time.or(pending.timestamp.filter(|&millis| millis != -1)),
+            wire_timestamp: pending.timestamp,
             is_append_time: append_time.is_some()
                 || overview.attributes.timestamp_type() == TimestampType::LogAppendTime,
             key,

@@ -12,6 +12,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{details, open_table::OpenTable};
 use crate::analysis::model::escape_user_input;
+use crate::output::render::cut_between_facts;
 use crate::protocol::event::Text;
 use crate::tui::{
     keys::Action,
@@ -32,6 +33,7 @@ const MIN_HEIGHT_FOR_DETAILS: u16 = 9;
 /// The parts of the screen.
 pub(super) struct Areas {
     pub siblings: Rect,
+    pub preface: Rect,
     pub timeline: Rect,
     pub grid: Rect,
     pub details: Rect,
@@ -64,11 +66,14 @@ impl<'a> Screen<'a> {
         let min_grid = HEADER_ROWS + len.min(MIN_ROWS);
         let essential = self.essential_height(body.width).min(body.height.saturating_sub(min_grid));
         let reserved = MIN_HEIGHT_FOR_DETAILS.max(min_grid + essential);
+        let room = body.height.saturating_sub(reserved).max(1).min(body.height / 6);
+        let (preface, body) =
+            split(body, u16::try_from(self.preface().len()).map_or(room, |len| len.min(room)));
         let height = view.map_or(0, |view| view.height(body.height, reserved));
         let (timeline, body) = split(body, height);
         if self.table.id.is_linked() {
             // The status line has the details.
-            return Areas { siblings, timeline, grid: body, details: Rect::default() };
+            return Areas { siblings, preface, timeline, grid: body, details: Rect::default() };
         }
         let limit = usize::from(body.height) * 2 / 5;
         let sampled = (0..SAMPLED_ROWS).map(|position| self.table.row(position));
@@ -84,7 +89,28 @@ impl<'a> Screen<'a> {
             }
         };
         let (grid, details) = split(body, height);
-        Areas { siblings, timeline, grid, details }
+        Areas { siblings, preface, timeline, grid, details }
+    }
+
+    fn preface(self) -> &'a [String] {
+        match (&self.table.data, self.zoom) {
+            (Some(data), None) => &data.preface,
+            _ => &[],
+        }
+    }
+
+    fn draw_preface(self, ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {
+        let n_more = self.preface().len().saturating_sub(area.height.into());
+        for (y, line) in (0..area.height).zip(self.preface()) {
+            let more = if y + 1 == area.height && n_more > 0 {
+                format!(" (+{n_more})")
+            } else {
+                String::new()
+            };
+            let line =
+                cut_between_facts(line, usize::from(area.width).saturating_sub(1 + more.len()));
+            text_at(buffer, area, 1, y, &(line + &more), ui.theme.notice());
+        }
     }
 
     /// The lines of the first rows' essential details, with the rule above them, less the one that
@@ -149,6 +175,7 @@ impl<'a> Screen<'a> {
             };
             text_at(buffer, areas.siblings, span.start + 1, 0, label.trim(), style);
         }
+        self.draw_preface(ui, areas.preface, buffer);
         let cells = |position| Some(table.row(position)?.cells.as_slice());
         let placeholder = match &table.data {
             Some(data) if data.rows.is_empty() => &data.placeholder,

@@ -17,6 +17,8 @@ mod proxied;
 mod reach;
 mod reactions;
 mod reads;
+mod restarts;
+mod retries;
 mod survival;
 mod symptoms;
 mod topology;

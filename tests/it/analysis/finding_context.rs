@@ -85,7 +85,7 @@ fn lost_records_lead_the_finding_that_caused_them() {
     let path = format!("{DIRECTORY}/{UNCLEAN_ELECTION}");
     let text = kafscope(&["check", &path], "").stdout;
     let headline = "warning [broker-unavailable] 355 records of ops.logins were lost (#1)";
-    assert_eq!(text.lines().next(), Some(headline));
+    assert_eq!(text.lines().nth(1), Some(headline));
     assert_eq!(text.matches("was truncated").count(), 1, "{text}");
     assert!(text.lines().find(|line| line.starts_with("  see:")).unwrap().ends_with("EndOffset"));
 }
@@ -93,7 +93,7 @@ fn lost_records_lead_the_finding_that_caused_them() {
 #[test]
 fn a_number_selects_its_finding_for_export() {
     let path = format!("{DIRECTORY}/{UNCLEAN_ELECTION}");
-    let text = kafscope(&["check", "--slow", "100", &path], "").stdout;
+    let text = kafscope(&["check", "--all", "--slow", "100", &path], "").stdout;
     let numbered: Vec<_> = text.lines().filter_map(|line| line.rsplit_once(" (#")).collect();
     assert!(numbered.len() > 1 && text.contains("[slow]"), "{text}");
     for (line, number) in numbered {

@@ -57,7 +57,9 @@ fn the_keys_fit_40_rows_and_lead_to_the_rest() {
     let mut session = Session::on(source(&shop()), 120, 40);
     session.press("?");
     let first = session.screen(120, 40);
-    assert!(first.contains("list all keys") && first.contains("legend"), "{first}");
+    assert!(first.contains("list all keys"), "{first}");
+    session.press("G");
+    assert!(session.screen(120, 40).contains("legend"));
     session.press("/ <enter> G");
     assert!(session.screen(120, 40).contains("mouse: click selects"));
     session.press("<esc>");

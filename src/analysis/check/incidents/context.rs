@@ -9,8 +9,8 @@ use super::{
     traffic::{ClientKey, Traffic},
 };
 use crate::analysis::check::{Who, evidence::Evidence};
-use crate::analysis::history::Subject;
-use crate::protocol::event::duration;
+use crate::analysis::history::{ErrorClass, Subject};
+use crate::protocol::{event::duration, schema::ApiKey};
 
 impl Incident {
     /// Records the last change to `subjects`, such as a leader move, before the harm
@@ -51,7 +51,12 @@ pub(super) fn assign_who(incidents: &mut [Incident], traffic: &Traffic<'_>) {
                 | LongWait
                 | SkippedBroker
         );
-        if !is_about_brokers && incident.who.is_none() {
+        // A client that keeps being sent elsewhere may be at fault, since it does not follow.
+        let class =
+            incident.figure("error_code").map(|code| ErrorClass::of(ApiKey::UNKNOWN, code as i16));
+        let is_about_cluster = matches!(incident.kind, ProduceFailures | PersistentError)
+            && class.is_some_and(|it| it.is_about_cluster() && it != ErrorClass::Redirect);
+        if !is_about_brokers && !is_about_cluster && incident.who.is_none() {
             incident.who = Some(clients_in_scope(incident, traffic));
         }
     }

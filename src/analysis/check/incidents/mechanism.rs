@@ -11,26 +11,18 @@ impl IncidentKind {
         let is_delay = self.has(Property::OnlyDelays);
         match code {
             _ if self == IncidentKind::SlowReplication => follows_late_replication(code),
-            UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID if is_delay => false,
+            UNKNOWN_TOPIC_OR_PARTITION
+            | UNKNOWN_TOPIC_ID
+            | KAFKA_STORAGE_ERROR
+            | LISTENER_NOT_FOUND
+                if is_delay =>
+            {
+                false
+            }
             _ if follows_disruption(code) => true,
             _ => is_claimed && !is_delay && self != IncidentKind::BrokerUnavailable,
         }
     }
-}
-
-/// Whether a code reports the state of a broker or partition, which concerns other clients too.
-pub(super) fn is_about_cluster(code: i16) -> bool {
-    lacks_replicas(code)
-        || matches!(
-            code,
-            UNKNOWN_SERVER_ERROR
-                | LEADER_NOT_AVAILABLE
-                | NOT_LEADER_OR_FOLLOWER
-                | REQUEST_TIMED_OUT
-                | NOT_COORDINATOR
-                | KAFKA_STORAGE_ERROR
-                | FENCED_LEADER_EPOCH
-        )
 }
 
 pub(super) fn lacks_replicas(code: i16) -> bool {
@@ -45,6 +37,8 @@ fn follows_late_replication(code: i16) -> bool {
             REQUEST_TIMED_OUT
                 | COORDINATOR_NOT_AVAILABLE
                 | CONCURRENT_TRANSACTIONS
+                | OFFSET_NOT_AVAILABLE
+                | REBALANCE_IN_PROGRESS
                 | UNSTABLE_OFFSET_COMMIT
                 | OUT_OF_ORDER_SEQUENCE_NUMBER
         )
@@ -68,6 +62,7 @@ fn follows_disruption(code: i16) -> bool {
                 | INVALID_PRODUCER_EPOCH
                 | PRODUCER_FENCED
                 | INVALID_TXN_STATE
+                | INVALID_RECORD_STATE
                 | TRANSACTION_ABORTABLE
                 | REBOOTSTRAP_REQUIRED
         )

@@ -12,10 +12,9 @@ use foldhash::HashMap;
 use super::{
     incident::{Circumstance, Incident, Scope},
     kind::{IncidentKind::*, Property},
-    mechanism::is_about_cluster,
 };
 use crate::analysis::history::{
-    History,
+    ErrorClass, History,
     defaults::REQUEST_TIMEOUT,
     offsets::ClientKey,
     periods::{Period, Periods},
@@ -186,7 +185,8 @@ fn errors_by_subject(history: &History<'_>, windows: &Periods) -> ErrorsBySubjec
     for exchange in history.index.exchanges().filter(|exchange| exchange.api.is_some()) {
         let api = exchange.api_key();
         let codes = history.index.sent_errors(&exchange);
-        let failures = || codes.iter().copied().filter(|&code| !is_protocol_step(api, code));
+        let failures =
+            || codes.iter().copied().filter(|&code| !ErrorClass::of(api, code).is_protocol_step());
         let Some(time) = exchange.response.map(|response| response.time) else {
             continue;
         };
@@ -197,7 +197,11 @@ fn errors_by_subject(history: &History<'_>, windows: &Periods) -> ErrorsBySubjec
         let response = ErrorResponse { time, n: exchange.n, connection: exchange.connection };
         for subject in subjects(history, &exchange) {
             let is_broker = matches!(subject, SharedSubject::Broker(_));
-            let shared = failures().filter(|&code| !is_broker || is_about_cluster(code));
+            let shared = failures().filter(|&code| {
+                !is_broker
+                    || code == UNKNOWN_SERVER_ERROR
+                    || ErrorClass::of(api, code).is_about_cluster()
+            });
             let kinds = errors.entry(subject).or_default();
             for code in shared.map(ErrorCode).take(MAX_KINDS) {
                 kinds.entry(ErrorKind { cluster, api, code }).or_default().push(response);

@@ -21,15 +21,12 @@ pub(crate) use connection::{TcpConnection, is_kafka_address, is_kafka_name};
 pub(crate) use failure::ConnectionFailure;
 pub(crate) use mismatch::{MAX_WELL_KNOWN_PORT, Mismatch};
 pub(crate) use reasons::{Reason, is_removed};
-pub(crate) use shutdowns::{HANDOVER_ERRORS, is_expected as is_expected_in_restart, is_handover};
+pub(crate) use shutdowns::{MAX_HANDOVER, Shutdown};
 pub(crate) use tls::{TlsCause, TlsFailure};
 
-use crate::analysis::history::{
-    periods::{Period, Periods},
-    topology::Topology,
-};
+use crate::analysis::history::topology::Topology;
 use crate::protocol::event::SECOND;
-use crate::source::session::{Close, Exchange, Index, Session};
+use crate::source::session::{Close, Index, Session};
 
 /// Within this time a running peer reacts to a segment: it responds, acknowledges, retransmits or
 /// closes the connection. It is the initial retransmission timeout (RFC 6298 section 2.1).
@@ -37,11 +34,9 @@ pub(crate) const MAX_REACTION: i64 = SECOND;
 
 /// The connections of a capture with their endings.
 pub(crate) struct Endings<'a> {
-    index: &'a Index,
     /// In the order of their numbers.
     pub(crate) connections: Vec<TcpConnection<'a>>,
-    /// The periods in which leaders move because of a controlled restart.
-    restarts: Periods,
+    pub(super) shutdowns: Vec<Shutdown>,
 }
 
 /// The end of one connection.
@@ -79,29 +74,24 @@ pub(crate) enum Outcome {
 impl<'a> Endings<'a> {
     pub(crate) fn of(session: &Session, index: &'a Index) -> Endings<'a> {
         let mut connections = TcpConnection::all(session, index);
-        let mut restarts: Vec<Period> = Vec::new();
+        let mut shutdowns = Vec::new();
         let topology = OnceCell::new();
         let brokers = || topology.get_or_init(|| Topology::of_brokers(session, index));
         let peer = |it: &TcpConnection<'_>| (it.info.server, it.is_redirected);
         connections.sort_by_key(|connection| (peer(connection), connection.tcp.start));
         for connections in connections.chunk_by_mut(|a, b| peer(a) == peer(b)) {
-            restarts.extend(shutdowns::explain(connections, brokers));
+            shutdowns.extend(shutdowns::explain(connections, brokers));
             declared::explain(session, connections);
             mismatch::explain(session, connections);
             reasons::explain(connections);
         }
         connections.sort_by_key(|connection| connection.n);
-        Endings { index, connections, restarts: restarts.into_iter().collect() }
+        Endings { connections, shutdowns }
     }
 
     /// Connection `n`, counting from 1.
     pub(crate) fn connection(&self, n: u32) -> Option<&TcpConnection<'a>> {
         self.connections.get(n.checked_sub(1)? as usize)
-    }
-
-    /// Whether leaders move at `time` because of a controlled restart.
-    pub(crate) fn is_restarting(&self, time: i64) -> bool {
-        self.restarts.contains(time)
     }
 
     /// The [`Endings::attempts`] that show whether a server can be reached. A sidecar accepts every
@@ -140,20 +130,6 @@ impl<'a> Endings<'a> {
         });
         connections.sort_by_key(|connection| connection.tcp.start);
         connections
-    }
-
-    /// Whether a controlled restart accounts for the missing response or the errors of an exchange.
-    pub(crate) fn is_restart(&self, exchange: &Exchange) -> bool {
-        let Some(response) = exchange.response else {
-            return self.connection(exchange.connection).is_some_and(|connection| {
-                connection.ending.reason == Some(Reason::Shutdown)
-                    && connection.is_pending(exchange)
-            });
-        };
-        let errors = self.index.sent_errors(exchange);
-        !errors.is_empty()
-            && self.restarts.contains(response.time)
-            && errors.iter().all(|&code| shutdowns::is_expected(code))
     }
 }
 

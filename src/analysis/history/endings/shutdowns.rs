@@ -4,27 +4,13 @@
 use std::collections::BTreeSet;
 
 use super::{Reason, TcpConnection};
-use crate::analysis::history::{defaults::REQUEST_TIMEOUT, periods::Period, topology::Topology};
+use crate::analysis::history::{defaults::REQUEST_TIMEOUT, is_redirect, topology::Topology};
 use crate::protocol::event::SECOND;
-use crate::protocol::explain::ErrorCode;
 use crate::source::session::Endpoint;
-
-/// The errors with which a running broker gives up a partition or group.
-pub(crate) const HANDOVER_ERRORS: &[&str] =
-    &["NOT_LEADER_OR_FOLLOWER", "FENCED_LEADER_EPOCH", "NOT_COORDINATOR"];
-
-/// The errors that a new leader or coordinator returns while it is still taking over.
-const TAKEOVER_ERRORS: &[&str] = &[
-    "LEADER_NOT_AVAILABLE",
-    "COORDINATOR_LOAD_IN_PROGRESS",
-    "COORDINATOR_NOT_AVAILABLE",
-    "UNKNOWN_LEADER_EPOCH",
-    "OFFSET_NOT_AVAILABLE",
-];
 
 /// The longest time between a broker handing over its partitions and stopping. A client may take
 /// `request.timeout.ms` to follow a leader.
-const MAX_HANDOVER: i64 = REQUEST_TIMEOUT;
+pub(crate) const MAX_HANDOVER: i64 = REQUEST_TIMEOUT;
 
 /// A stopping broker hands over its partitions, and later closes its sockets, one after another.
 /// Each of the two steps is assumed to take at most this long.
@@ -37,25 +23,21 @@ struct Stop {
     back: Option<i64>,
 }
 
-/// Whether a controlled restart causes this error.
-pub(crate) fn is_expected(code: i16) -> bool {
-    is_handover(code) || is_among(code, TAKEOVER_ERRORS)
+/// A controlled shutdown, as the connections to one server show it.
+pub(crate) struct Shutdown {
+    pub(crate) server: Endpoint,
+    /// When the server began to send its clients elsewhere.
+    pub(crate) handed_over: i64,
+    pub(crate) stopped: i64,
+    pub(crate) back: Option<i64>,
 }
 
-pub(crate) fn is_handover(code: i16) -> bool {
-    is_among(code, HANDOVER_ERRORS)
-}
-
-fn is_among(code: i16, names: &[&str]) -> bool {
-    ErrorCode(code).name().is_some_and(|name| names.contains(&name))
-}
-
-/// Marks the connections that a broker's controlled shutdowns closed or refused, and returns the
-/// periods of those restarts. `connections` are those to one server, in time order.
+/// Marks the connections that a broker's controlled shutdowns closed or refused, and returns
+/// those shutdowns. `connections` are those to one server, in time order.
 pub(super) fn explain<'t>(
     connections: &mut [TcpConnection<'_>],
     topology: impl Fn() -> &'t Topology,
-) -> Vec<Period> {
+) -> Vec<Shutdown> {
     let stops = stops(connections);
     if stops.is_empty() {
         return Vec::new();
@@ -66,7 +48,7 @@ pub(super) fn explain<'t>(
         for exchange in connection.exchanges() {
             let time = exchange.response.map(|response| response.time);
             let errors = connection.index.sent_errors(&exchange);
-            if errors.iter().any(|&code| is_handover(code)) {
+            if errors.iter().any(|&code| is_redirect(code)) {
                 handover_times.extend(time);
             } else if exchange.records > 0 {
                 record_times.extend(time);
@@ -91,7 +73,7 @@ pub(super) fn explain<'t>(
         .filter(|stop| stop.back.is_none())
         .zip(last_failed)
         .and_then(|(stop, attempt)| relisted(topology(), attempt.server(), stop.time));
-    for connection in connections {
+    for connection in &mut *connections {
         if connection.never_connected()
             && moved.is_some_and(|time| connection.tcp.end > time + SPREAD)
         {
@@ -108,10 +90,21 @@ pub(super) fn explain<'t>(
             connection.ending.reason = Some(Reason::Shutdown);
         }
     }
-    let period = |stop: &Stop| {
-        Period::new(stop.time - MAX_HANDOVER, stop.back.unwrap_or(stop.time) + MAX_HANDOVER)
-    };
-    shutdowns.iter().map(period).collect()
+    let shutdowns = shutdowns.iter().filter_map(|stop| {
+        // Earlier redirects, after which it still served records, were those of an election.
+        let n_served = record_times.partition_point(|&time| time <= stop.time + SPREAD);
+        let last_served =
+            record_times.get(..n_served)?.last().map_or(i64::MIN, |time| time - SPREAD);
+        let handed_over =
+            *handover_times.range(last_served.max(stop.time - MAX_HANDOVER)..).next()?;
+        Some(Shutdown {
+            server: connections.first()?.server(),
+            handed_over: handed_over.min(stop.time),
+            stopped: stop.time,
+            back: stop.back,
+        })
+    });
+    shutdowns.collect()
 }
 
 /// When Metadata again lists the broker that stopped at `server`, which may have a new address. If

@@ -15,16 +15,20 @@ use super::{
     guarantees::FetchAudit,
     log::{Log, Position, Replica, Writes},
     names::InferredName,
+    progress::lost_coordinators,
     reading::Reading,
     repeated_acks::RepeatedAck,
     truncations::Truncation,
 };
 use crate::analysis::history::{
     ExchangeFilter,
+    periods::Period,
     topology::{Topic, TopicPartition, Topology},
 };
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Index, Message, Partition, PartitionReader, PartitionRules, Session};
+use crate::source::session::{
+    Exchange, Index, Message, Partition, PartitionReader, PartitionRules, Session,
+};
 
 /// A message is read only up to its first capture gap or decoding error, because the offsets after
 /// that are unreliable.
@@ -44,6 +48,8 @@ pub(crate) struct Offsets<'a> {
     /// The accepted commits, by group id and partition. Groups with the same id in two clusters
     /// share an entry, but no partitions.
     pub(crate) committed: BTreeMap<String, HashMap<Partition, Vec<Position>>>,
+    /// See [`lost_coordinators`]. Only with [`Detail::Writes`].
+    pub(super) lost_coordinators: HashMap<u32, i64>,
     pub(crate) groups: BTreeMap<String, Coordination<'a>>,
     /// The clients that list or describe groups, which no consumer does.
     pub(crate) admin_clients: BTreeSet<ClientKey<'a>>,
@@ -79,6 +85,7 @@ impl<'a> Offsets<'a> {
             fetchers: HashMap::default(),
             fetched: HashMap::default(),
             committed: BTreeMap::new(),
+            lost_coordinators: HashMap::default(),
             groups: BTreeMap::new(),
             admin_clients: BTreeSet::new(),
             writes: HashMap::default(),
@@ -158,8 +165,43 @@ impl<'a> Offsets<'a> {
         offsets.find_truncations(session, index, topology, others());
         offsets.find_repeated_acks(session, index);
         offsets.settle_breaches(index);
-        offsets.duplicates = retries.stored(&offsets.writes, renumbered);
+        if detail == Detail::Writes {
+            offsets.lost_coordinators = lost_coordinators(index, &offsets);
+        }
+        let has_one_leader = |partition, before: Position, after: Position| {
+            let server = |at: Position| index.exchange(at.n as usize).map(|it| it.server());
+            let identity = offsets.identity(partition);
+            let leader = |at: Position| {
+                topology.state_at(&identity, at.time).map(|it| (it.row.leader, it.row.epoch))
+            };
+            server(before) == server(after) && leader(before) == leader(after)
+        };
+        offsets.duplicates = retries.stored(index, &offsets.writes, renumbered, has_one_leader);
         offsets
+    }
+
+    /// Whether the server of `exchange` served a partition in `period`. Only the leader accepts a write, but
+    /// a follower may serve a fetch, so those count only if `exchange` is no write.
+    pub(crate) fn has_served(
+        &self,
+        exchange: &Exchange,
+        partition: &TopicPartition,
+        period: Period,
+    ) -> bool {
+        let server = exchange.server();
+        let origin = (server, exchange.time());
+        let partition =
+            self.reader.partition_at(origin, Some(&partition.topic.name), partition.index);
+        let Some(log) = partition.and_then(|it| self.logs.get(&((server.addr, server.port), it)))
+        else {
+            return false;
+        };
+        let next_append = log.appends.get(log.appends.partition_point(|it| it.time < period.start));
+        let next_fetch =
+            log.watermarks.get(log.watermarks.partition_point(|it| it.time < period.start));
+        next_append.is_some_and(|it| it.time <= period.end)
+            || exchange.api_key() != ApiKey::PRODUCE
+                && next_fetch.is_some_and(|it| it.time <= period.end)
     }
 
     /// The name, cluster and generation of the topic that [`Partition::topic`] refers to by number.

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::analysis::history::defaults::{DELIVERY_TIMEOUT, MAX_IN_FLIGHT, MIN_RETRY_BACKOFF};
 use crate::protocol::event::SECOND;
-use crate::protocol::records::MAGIC_AT;
+use crate::protocol::records::{MAGIC_AT, Overview, TimestampType};
 use crate::protocol::schema::{Direction, error_codes::*};
 use crate::source::record_scan::{Outcome, Record};
 use crate::source::session::{Exchange, Index, Partition, PartitionReader, Session, Status};
@@ -48,6 +48,7 @@ pub(crate) struct Duplicate {
     is_distinctive: bool,
     records: i64,
     crc: [u8; 4],
+    first_timestamp: Option<i64>,
 }
 
 /// The attempts of one client on one partition that may still be retried.
@@ -67,8 +68,8 @@ type Contents = HashMap<u64, VecDeque<Option<i64>>>;
 struct Hole {
     /// The first offset of the hole that no unacknowledged batch has been matched with.
     start: i64,
-    /// When the batch before the hole was acknowledged.
-    since: i64,
+    /// The base offset of the batch before the hole.
+    previous: Position,
     /// The base offset of the batch after the hole.
     next: Position,
 }
@@ -80,6 +81,10 @@ pub(super) struct Retries {
     /// For each partition, the number of records that may have been appended without an
     /// acknowledgement.
     unsettled: HashMap<Partition, i64>,
+    /// The writes without an acknowledgement or a retry, in time order. They may fill a hole too.
+    unretried: HashMap<Partition, Vec<Exchange>>,
+    /// In the unsettled partitions, the first timestamp of each fetched batch, by its base offset.
+    fetched: HashMap<(Partition, i64), i64>,
 }
 
 impl Retries {
@@ -118,7 +123,7 @@ impl Retries {
                 let first = batches(records).next().filter(|(overview, _)| {
                     overview.batch.is_none_or(|header| header.producer_id < 0)
                 });
-                let Some((_, batch)) = first else {
+                let Some((overview, batch)) = first else {
                     continue;
                 };
                 let state = pending.entry((client, row.partition)).or_default();
@@ -142,6 +147,7 @@ impl Retries {
                         is_distinctive: false,
                         records: count_records(records),
                         crc: crc(batch),
+                        first_timestamp: first_timestamp(&overview),
                     });
                 }
                 is_wanted |= !state.attempts.is_empty();
@@ -159,7 +165,14 @@ impl Retries {
         for attempt in all.iter().filter(|attempt| attempt.offset.is_none()) {
             *unsettled.entry(attempt.partition).or_default() += attempt.records;
         }
-        all.retain(|attempt| attempt.repeated >= attempt.records.max(1));
+        let mut unretried: HashMap<Partition, Vec<Exchange>> = HashMap::default();
+        for attempt in all.extract_if(.., |attempt| attempt.repeated < attempt.records.max(1)) {
+            if attempt.offset.is_none()
+                && attempt.error.is_none_or(|code| AFTER_APPEND.contains(&code))
+            {
+                unretried.entry(attempt.partition).or_default().push(attempt.first);
+            }
+        }
         // Redaction makes unrelated records equal, so such a match counts only if the same producer
         // also has a reliable match in the topic.
         let producer =
@@ -172,7 +185,7 @@ impl Retries {
         {
             by_crc.entry((attempt.partition, attempt.crc)).or_default().push(at);
         }
-        Retries { all, by_crc, unsettled }
+        Retries { all, by_crc, unsettled, unretried, fetched: HashMap::default() }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -182,6 +195,11 @@ impl Retries {
     /// Looks for first attempts among fetched batches. A broker stores a batch with its CRC.
     pub(super) fn fetched(&mut self, partition: Partition, records: &[u8]) {
         for (batch, bytes) in batches(records) {
+            if let Some((offset, timestamp)) = batch.base_offset.zip(first_timestamp(&batch))
+                && self.unsettled.contains_key(&partition)
+            {
+                self.fetched.insert((partition, offset), timestamp);
+            }
             let Some(waiting) = self.by_crc.get_mut(&(partition, crc(bytes))) else {
                 continue;
             };
@@ -204,11 +222,14 @@ impl Retries {
 
     /// The retried batches whose first attempt was stored too: it was acknowledged, was fetched, or
     /// fills a hole between acknowledged offsets. Holes count only if the captured attempts could
-    /// fill all of them, since otherwise an uncaptured producer is writing.
+    /// fill all of them, since otherwise an uncaptured producer is writing. A hole does not count if the
+    /// leader changed across it, or if the capture shows another record or writer there.
     pub(super) fn stored(
         mut self,
+        index: &Index,
         writes: &HashMap<Partition, Writes>,
         renumbered: impl Fn(Partition) -> Partition,
+        has_one_leader: impl Fn(Partition, Position, Position) -> bool,
     ) -> Vec<Duplicate> {
         let mut holes: HashMap<Partition, Vec<Hole>> = HashMap::default();
         for (&partition, &unsettled) in &self.unsettled {
@@ -219,7 +240,7 @@ impl Retries {
             let found: Vec<_> = pairs
                 .map(|(&(base, n_records), &(next, _))| Hole {
                     start: base.offset.saturating_add(n_records),
-                    since: base.time,
+                    previous: base,
                     next,
                 })
                 .filter(|hole| hole.start < hole.next.offset)
@@ -230,7 +251,22 @@ impl Retries {
             }
         }
         for attempt in &mut self.all {
+            let unretried = self.unretried.get(&attempt.partition).map_or(&[][..], Vec::as_slice);
+            let numbers = [attempt.partition, renumbered(attempt.partition)];
             attempt.partition = renumbered(attempt.partition);
+            let may_be_own = |hole: &Hole| {
+                let fetched = numbers.iter().find_map(|&it| self.fetched.get(&(it, hole.start)));
+                if let Some((&fetched, own)) = fetched.zip(attempt.first_timestamp) {
+                    return fetched == own;
+                }
+                let n_earlier = unretried.partition_point(|it| it.time() < hole.previous.time);
+                let mut rivals =
+                    unretried.iter().skip(n_earlier).take_while(|it| it.time() <= hole.next.time);
+                attempt.error != Some(NOT_LEADER_OR_FOLLOWER)
+                    && has_one_leader(attempt.partition, hole.previous, hole.next)
+                    && rivals
+                        .all(|it| ClientKey::of(index, it) == ClientKey::of(index, &attempt.first))
+            };
             let Some((holes, retry)) = holes.get_mut(&attempt.partition).zip(attempt.retry) else {
                 continue;
             };
@@ -242,10 +278,12 @@ impl Retries {
                 .take_while(|hole| hole.next.time >= attempt.first.time())
                 .find(|hole| {
                     hole.next.offset - hole.start >= attempt.records
-                        && attempt.offset.is_none_or(|offset| offset == hole.start)
+                        && attempt
+                            .offset
+                            .map_or_else(|| may_be_own(hole), |offset| offset == hole.start)
                 });
             if let Some(hole) = fitting {
-                attempt.hole_since = attempt.offset.is_none().then_some(hole.since);
+                attempt.hole_since = attempt.offset.is_none().then_some(hole.previous.time);
                 attempt.offset = Some(hole.start);
                 hole.start += attempt.records;
             }
@@ -272,6 +310,14 @@ fn is_doubtful(index: &Index, exchange: &Exchange, later: usize) -> bool {
             || index.sent_errors(exchange).iter().any(|code| AFTER_APPEND.contains(code)))
 }
 
+/// The producer's timestamp of the first record. Unlike the CRC, it survives recompression.
+fn first_timestamp(batch: &Overview) -> Option<i64> {
+    if batch.attributes.timestamp_type() == TimestampType::LogAppendTime {
+        return None;
+    }
+    batch.base_timestamp
+}
+
 pub(super) fn crc(batch: &[u8]) -> [u8; 4] {
     let bytes = batch.get(MAGIC_AT + 1..).and_then(<[u8]>::first_chunk);
     bytes.copied().unwrap_or_default()
@@ -282,8 +328,7 @@ impl Pending {
     /// in each earlier attempt that has the same key and value.
     fn add(&mut self, all: &mut [Duplicate], exchange: &Exchange, record: &Record<'_>) {
         let content = record.content_hash();
-        let bytes = || [record.key, record.value].into_iter().flatten().flatten();
-        let is_masked = bytes().next().is_some() && bytes().all(|&byte| byte == b'*');
+        let is_masked = record.is_redacted();
         for (at, contents) in &mut self.attempts {
             let Some(attempt) = all.get_mut(*at) else {
                 continue;

@@ -1,10 +1,13 @@
 //! How far a consumer has come in a partition by the end of the capture.
 
+use foldhash::HashMap;
+
 use super::{
     collect::Offsets, consumer_progress::ConsumerProgress, fetch_run::FetchRun, log::Position,
 };
 use crate::analysis::history::defaults::AUTO_COMMIT_INTERVAL;
-use crate::source::session::Partition;
+use crate::protocol::schema::error_codes::NOT_COORDINATOR;
+use crate::source::session::{Index, Partition};
 
 /// The first and last offsets that the capture shows to be appended to a partition, and fetched and
 /// committed by one consumer. `None` means unknown.
@@ -16,6 +19,8 @@ pub(crate) struct Progress {
     pub(crate) log_end: Option<i64>,
     /// Whether a consumer without a group read to the end of the log and then stopped.
     is_finished: bool,
+    /// Whether it read on after it lost the coordinator of its last commit, and may commit unseen.
+    has_new_coordinator: bool,
 }
 
 impl Progress {
@@ -38,7 +43,11 @@ impl Progress {
             .map(|(first, (at, n))| (first.0, after(at, at.offset.saturating_add(*n))));
         let accepted = || progress.fetch_runs.iter().filter(|fetch_run| fetch_run.bounds.is_some());
         let fetched = accepted().next().zip(accepted().next_back());
+        let lost = commits.last().and_then(|last| offsets.lost_coordinators.get(&last.n));
         Progress {
+            has_new_coordinator: lost
+                .zip(fetched)
+                .is_some_and(|(&lost, (_, last))| last.position.time > lost),
             appended,
             fetched: fetched.map(|(first, last)| (first.start, after(&last.position, last.end))),
             committed: commits.first().copied().zip(commits.last().copied()),
@@ -54,7 +63,10 @@ impl Progress {
     /// The number of offsets between the end of the log and the consumer's last commit, or its last
     /// fetched record if it has no commits. A consumer that has finished has no lag.
     pub(crate) fn lag(&self) -> Option<i64> {
-        let (_, last) = self.committed.or(self.fetched).filter(|_| !self.is_finished)?;
+        if self.is_finished || self.has_new_coordinator {
+            return None;
+        }
+        let (_, last) = self.committed.or(self.fetched)?;
         Some(self.log_end?.saturating_sub(last.offset).max(0))
     }
 }
@@ -77,4 +89,26 @@ fn stopped_at_log_end(
             && last_growth.saturating_sub(answered) >= AUTO_COMMIT_INTERVAL
             && !offsets.is_fetching(fetch_run.connection, partition, last_growth),
     )
+}
+
+/// For the exchange of each last commit, when its broker then disowned the group or hung up.
+pub(super) fn lost_coordinators(index: &Index, offsets: &Offsets<'_>) -> HashMap<u32, i64> {
+    let mut losses = HashMap::default();
+    for exchange in index.exchanges_by_time() {
+        let is_cut_off =
+            index.connection(exchange.connection).is_some_and(|it| it.is_closed_by_server());
+        if index.sent_errors(&exchange).contains(&NOT_COORDINATOR) {
+            losses.insert(exchange.connection, exchange.time());
+        } else if is_cut_off {
+            losses
+                .insert(exchange.connection, exchange.time().saturating_add(AUTO_COMMIT_INTERVAL));
+        }
+    }
+    let last_commits =
+        offsets.committed.values().flat_map(HashMap::values).filter_map(|all| all.last());
+    let lost = last_commits.filter_map(|commit| {
+        let time = *losses.get(&index.exchange(commit.n as usize)?.connection)?;
+        (time > commit.time).then_some((commit.n, time))
+    });
+    lost.collect()
 }

@@ -15,10 +15,11 @@ use crate::analysis::history::{
     History,
     endings::TcpConnection,
     offsets::ClientKey,
+    periods::Period,
     retries::{Resolution, outlasts_retries},
     topology::{Listener, Node, TopicPartition, canonical_server},
 };
-use crate::protocol::schema::error_codes::NOT_COORDINATOR;
+use crate::protocol::schema::error_codes::{COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR};
 use crate::source::session::{Endpoint, Exchange};
 
 /// A request that was rejected by a server which was never seen to be the right broker for it.
@@ -95,14 +96,16 @@ impl<'a> Search<'_, 'a> {
             let intended = Node { cluster: partition.topic.instance.cluster, id: update.leader? };
             let may_have_led = self
                 .answering_broker(&exchange)
-                .map_or(ever.len() > 1, |node| ever.contains(&node.id));
+                .map_or(ever.len() > 1, |node| ever.contains(&node.id))
+                || self.history.offsets().has_served(&exchange, partition, Period::ALWAYS);
             (!may_have_led)
                 .then(|| self.stray(exchange, intended, is_new || update.epoch == Some(0)))
         });
         strays.collect()
     }
 
-    /// Adds the requests that a server rejected although FindCoordinator always named one broker.
+    /// Adds the requests that a server rejected although FindCoordinator always named one broker. A
+    /// server that has acted as the client's coordinator is not the wrong one.
     fn add_coordinator_strays(&self, rejected: &[Exchange], strays: &mut Strays<'a>) {
         let index = self.history.index;
         let mut coordinators = HashMap::default();
@@ -110,8 +113,10 @@ impl<'a> Search<'_, 'a> {
             let client = ClientKey::of(index, &exchange);
             if index.sent_errors(&exchange).contains(&NOT_COORDINATOR)
                 && index.connection(exchange.connection).is_some_and(|info| info.from_start)
-                && let Some(intended) =
-                    *coordinators.entry(client).or_insert_with(|| self.sole_coordinator(client))
+                && let Some((named_at, intended)) = *coordinators
+                    .entry((client, exchange.server()))
+                    .or_insert_with(|| self.sole_coordinator(client, exchange.server()))
+                && named_at <= exchange.time()
             {
                 let stray = self.stray(exchange, intended, true);
                 let server = canonical_server(exchange.server());
@@ -121,11 +126,21 @@ impl<'a> Search<'_, 'a> {
         }
     }
 
-    fn sole_coordinator(&self, client: ClientKey<'a>) -> Option<Node> {
-        let sent = self.connections(client).iter().flat_map(|connection| connection.exchanges());
-        let mut named = sent.filter_map(|exchange| named_coordinator(self.history, &exchange));
-        let first = named.next()?;
-        named.all(|node| node == first).then_some(first)
+    /// When the client was first told of its only coordinator; `None` if `server` acted as one too.
+    fn sole_coordinator(&self, client: ClientKey<'a>, server: Endpoint) -> Option<(i64, Node)> {
+        let sent = || self.connections(client).iter().flat_map(|connection| connection.exchanges());
+        let codes = |exchange: &Exchange| self.history.index.sent_errors(exchange);
+        let refused = sent().filter(|exchange| codes(exchange).contains(&NOT_COORDINATOR));
+        let apis = BTreeSet::from_iter(refused.map(|exchange| exchange.api_key()));
+        let mut answers = sent().filter(|it| it.server() == server && apis.contains(&it.api_key()));
+        if answers.any(|it| it.is_accepted() || codes(&it).contains(&COORDINATOR_LOAD_IN_PROGRESS))
+        {
+            return None;
+        }
+        let named =
+            sent().filter_map(|it| Some((it.time(), named_coordinator(self.history, &it)?)));
+        let named = Vec::from_iter(named);
+        named.iter().copied().min().filter(|(_, first)| named.iter().all(|(_, node)| node == first))
     }
 
     fn stray(&self, exchange: Exchange, intended: Node, is_informed: bool) -> Stray {

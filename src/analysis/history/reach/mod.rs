@@ -22,8 +22,9 @@ pub(crate) use served::Served;
 
 use super::{
     History,
-    endings::{TcpConnection, is_handover},
+    endings::TcpConnection,
     fields::fields,
+    is_redirect,
     offsets::ClientKey,
     topology::{Listener, MetadataSnapshot, Node, canonical},
 };
@@ -71,7 +72,7 @@ impl<'a> Reach<'a> {
         let clients = Clients::of(history);
         let index = history.index;
         let is_rejected =
-            |sent: &Exchange| index.sent_errors(sent).iter().copied().any(is_handover);
+            |sent: &Exchange| index.sent_errors(sent).iter().copied().any(is_redirect);
         let rejected: Vec<_> = index.exchanges().filter(is_rejected).collect();
         let mut rejections = rejections::collect(history, &rejected);
         let mut misses = failed::find(history, &served, &clients);

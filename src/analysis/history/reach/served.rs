@@ -61,6 +61,15 @@ impl<'a> Served<'a> {
         served
     }
 
+    /// Whether a listed broker has no traffic of clients in the capture.
+    pub(crate) fn lacks_brokers(&self) -> bool {
+        self.n_seen < self.n_listed
+    }
+
+    pub(crate) fn has_clients(&self, history: &History<'_>, node: Node) -> bool {
+        self.connections(node).iter().any(|it| !it.is_between_brokers(history))
+    }
+
     fn count_brokers(&mut self, history: &History<'_>) {
         let cluster = history.session.cluster();
         // Metadata lists every running broker. Other responses also name controllers.
@@ -69,10 +78,7 @@ impl<'a> Served<'a> {
             self.unseen.extend(cluster.node_ids());
             self.n_listed = self.unseen.len();
         } else {
-            let has_clients = |node: Node| {
-                self.connections(node).iter().any(|it| !it.is_between_brokers(history))
-            };
-            let unseen = listed.keys().filter(|&&node| !has_clients(node));
+            let unseen = listed.keys().filter(|&&node| !self.has_clients(history, node));
             self.unseen = unseen.filter_map(|node| i32::try_from(node.id).ok()).collect();
             self.n_listed = listed.len();
         }

@@ -64,6 +64,7 @@ impl PartitionState {
 
 /// The first Metadata response that shows a change of a partition's leader. A negative node id
 /// stands for no leader.
+#[derive(Clone)]
 pub(crate) struct LeaderMove {
     pub(crate) n: u32,
     pub(crate) time: i64,

@@ -8,9 +8,10 @@ use super::{
     phrases::{Sides, after, sorted},
     reader::Messages,
 };
+use crate::analysis::history::ErrorClass;
 use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
-use crate::protocol::schema::{ApiKey, Direction, error_codes::is_protocol_step};
+use crate::protocol::schema::{ApiKey, Direction};
 
 #[derive(Default)]
 pub(super) struct Errors {
@@ -43,7 +44,7 @@ impl Errors {
         let failures = messages.subjects(Direction::Response).failures;
         // The index has only the envelope's own code.
         codes.extend(failures.iter().map(|&(code, _)| code).filter(|_| api == ApiKey::ENVELOPE));
-        codes.sort_unstable_by_key(|&code| (is_protocol_step(api, code), code));
+        codes.sort_unstable_by_key(|&code| (ErrorClass::of(api, code).is_protocol_step(), code));
         codes.dedup();
         Errors { codes, failures, request: messages.subjects(Direction::Request) }
     }

@@ -9,11 +9,11 @@ use super::{
     errors::ErrorLog,
     is_preliminary,
     transfer::{TransferDraft, TransferReader},
-    writes::WriteLedger,
 };
 use crate::analysis::history::{
-    ExchangeFilter, History,
-    endings::{Brokers, Standing, TcpConnection, is_expected_in_restart},
+    ErrorClass, ExchangeFilter, History,
+    endings::{Brokers, Standing, TcpConnection},
+    error_fates::WriteLedger,
     offsets::{ClientKey, JumpCause, Position},
     periods::{Period, Periods},
 };
@@ -386,7 +386,9 @@ impl Draft {
         lacks_brokers: bool,
     ) -> Activity {
         let is_complete = !self.activity.is_incomplete;
-        let shows_retry = |code| is_complete && !(lacks_brokers && is_expected_in_restart(code));
+        let shows_retry = |code| {
+            is_complete && !(lacks_brokers && ErrorClass::of(ApiKey::PRODUCE, code).follows_move())
+        };
         let (fates, unhealed) = self.ledger.finish(reader.capture_end, shows_retry);
         if let Some(produced) = &mut self.produced {
             produced.n_distinct = Some(fates.total());

@@ -9,15 +9,14 @@ mod connections;
 mod errors;
 mod recovery;
 mod transfer;
-mod writes;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub(crate) use crate::analysis::history::error_fates::Fates;
 pub(crate) use connections::{ConnectionEnd, EndCount, Stage};
 pub(crate) use errors::{ErrorCounts, retry_api};
 pub(crate) use recovery::{Cause, Recovery};
 pub(crate) use transfer::{Pause, Transfer};
-pub(crate) use writes::Fates;
 
 use crate::analysis::history::{offsets::ClientKey, periods::Period};
 use crate::protocol::schema::ApiKey;

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::ClientAccount;
 use crate::analysis::history::{
-    Change, ChangeKind, History, Subject,
+    ChangeKind, ErrorClass, History, Subject,
+    brokers::{Broker, BrokerState},
     defaults::REQUEST_TIMEOUT,
-    endings::is_expected_in_restart,
-    topology::{AdminOperation, Node},
+    topology::AdminOperation,
 };
-use crate::protocol::schema::error_codes::*;
+use crate::protocol::schema::{ApiKey, error_codes::*};
 
 /// From this count on, an error that no change explains is a pattern of its client, even if every
 /// retry succeeds. Starting a client causes fewer.
@@ -31,7 +31,7 @@ pub(crate) struct Recovery {
 /// A change that makes clients retry.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Cause {
-    /// Metadata stopped or started to list a broker, or both.
+    /// A broker went, came, or both.
     Broker {
         id: i64,
         has_left: bool,
@@ -73,13 +73,8 @@ struct Causes(BTreeMap<(Cause, usize), Vec<i64>>);
 impl Causes {
     fn of(history: &History<'_>) -> Causes {
         let mut causes: BTreeMap<_, Vec<i64>> = BTreeMap::new();
-        let mut brokers: BTreeMap<Node, Vec<&Change>> = BTreeMap::new();
         for change in &history.changes().all {
             let key = match (&change.subject, &change.kind) {
-                (&Subject::Broker(node), ChangeKind::BrokerLeft | ChangeKind::BrokerJoined) => {
-                    brokers.entry(node).or_default().push(change);
-                    continue;
-                }
                 (
                     Subject::Topic(topic),
                     ChangeKind::Admin(AdminOperation::CreateTopic) | ChangeKind::Recreated,
@@ -94,18 +89,17 @@ impl Causes {
             };
             causes.entry(key).or_default().push(change.time);
         }
-        for (node, changes) in brokers {
-            let departure = changes.iter().find(|change| change.kind == ChangeKind::BrokerLeft);
+        for event in &history.brokers().events {
+            let Broker::Node(node) = event.broker else { continue };
             let cause = Cause::Broker {
                 id: node.id,
-                has_left: departure.is_some(),
-                is_listed: changes.last().is_some_and(|last| last.kind == ChangeKind::BrokerJoined),
-                is_controlled: departure
-                    .is_some_and(|left| history.endings.is_restarting(left.time)),
+                has_left: event.has_left,
+                is_listed: event.time_of(BrokerState::Back).is_some(),
+                is_controlled: event.is_controlled(),
             };
-            causes
-                .insert((cause, node.cluster), changes.iter().map(|change| change.time).collect());
+            causes.entry((cause, node.cluster)).or_default().extend(event.states.values());
         }
+        causes.values_mut().for_each(|times| times.sort_unstable());
         Causes(causes)
     }
 
@@ -138,7 +132,7 @@ impl Cause {
     fn can_explain(self, code: i16) -> bool {
         let is_about_leader = matches!(code, NOT_LEADER_OR_FOLLOWER | LEADER_NOT_AVAILABLE);
         match self {
-            Cause::Broker { .. } => is_expected_in_restart(code),
+            Cause::Broker { .. } => ErrorClass::of(ApiKey::UNKNOWN, code).follows_move(),
             Cause::TopicCreated => {
                 is_about_leader || matches!(code, UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID)
             }

@@ -215,7 +215,7 @@ fn print_timeline(
         }
     }
     let has_lanes = timeline.is_some();
-    let changes = changes_table(&history, keep);
+    let changes = changes_table(&history, keep, args.all || args.json);
     let has_changes = print_account(args, &changes, scope.fit, has_lanes, output)?;
     Ok(outcome(has_lanes || has_changes))
 }

@@ -1,6 +1,9 @@
 //! Formats the outcome of `check` on a capture, incidents included, as text and JSON.
 
-use std::fmt::{self, Write};
+use std::{
+    collections::BTreeSet,
+    fmt::{self, Write},
+};
 
 use serde_json::{Map, Value as Json, json};
 
@@ -12,7 +15,7 @@ use crate::analysis::check::{
     Circumstance, Cited, Entry, Evidence, Extent, Incident, Kind, Occurrence, Place, Places, QUIET,
     Root, Scope, Severity, routine_summary,
 };
-use crate::analysis::history::periods::Period;
+use crate::analysis::history::{periods::Period, retries::is_transient};
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted, timestamp};
 use crate::output::render::text::{Palette, time_of_day, wrap};
 use crate::protocol::event::{Text, counted};
@@ -24,6 +27,26 @@ const LISTED_PERIODS: usize = 3;
 
 /// The addresses that a line of text lists.
 pub(crate) const LISTED_HOSTS: usize = 3;
+
+/// More symptoms of one kind, such as error responses, share a line.
+const LISTED_SYMPTOMS: usize = 3;
+
+/// Writes the lines about the cluster that precede the entries.
+pub(crate) fn cluster_text(
+    out: &mut impl Write,
+    lines: &[String],
+    palette: Palette,
+    width: Option<usize>,
+) -> fmt::Result {
+    const LABEL: &str = "cluster: ";
+    let title = palette.title();
+    for (idx, line) in lines.iter().enumerate() {
+        let label =
+            if idx == 0 { format!("{title}{LABEL}{title:#}") } else { " ".repeat(LABEL.len()) };
+        paragraph(out, &label, LABEL.len() + 2, line, width)?;
+    }
+    Ok(())
+}
 
 /// Writes the entries. Incidents are wrapped to `width`, if there is one, and name the place of
 /// their primary evidence if `places` has it.
@@ -61,7 +84,7 @@ pub(crate) fn entries_text<'e>(
         let primary = entry.evidence().get(entry.primary_idx());
         let place = primary.and_then(|piece| Some(place_text(piece, places.of(piece)?)));
         let max_hosts = if extent == Extent::All { usize::MAX } else { LISTED_HOSTS };
-        for (label, text) in entry_details(entry, max_hosts) {
+        for (label, text) in entry_details(entry, max_hosts, extent) {
             let see = place.as_ref().filter(|_| label == DetailLabel::Evidence);
             for (name, text) in
                 [(label.name(), &text)].into_iter().chain(see.map(|place| ("see", place)))
@@ -129,24 +152,19 @@ fn paragraph(
 }
 
 /// The labelled, escaped lines under an entry's headline.
-pub(crate) fn entry_details(entry: &Entry, max_hosts: usize) -> Vec<(DetailLabel, String)> {
-    let findings = entry.findings.iter().map(|finding| {
-        let (kind, subject) = (finding.kind.name(), escape_str(&finding.subject));
-        let all = finding.occurrences.as_slice();
-        let locations = locations(all.get(..LISTED_EVIDENCE).unwrap_or(all), finding.count);
-        // The description of an error code is long and adds nothing to its cause.
-        let text = match finding.kind {
-            Kind::ErrorResponse => format!("[{kind}] {subject}{locations}"),
-            _ => format!("[{kind}] {subject}: {}{locations}", escape_unquoted(&finding.detail)),
-        };
-        (DetailLabel::Symptom, text)
-    });
+pub(crate) fn entry_details(
+    entry: &Entry,
+    max_hosts: usize,
+    extent: Extent,
+) -> Vec<(DetailLabel, String)> {
+    let findings =
+        symptom_texts(&entry.findings, extent).into_iter().map(|text| (DetailLabel::Symptom, text));
     let context = |fact: &Circumstance| (DetailLabel::Context, escape_unquoted(&fact.to_string()));
     let errors = entry.nearby_errors.iter().map(context);
     let who = who_text(entry, max_hosts).map(|text| (DetailLabel::Who, text));
     let Root::Incident(incident) = &entry.root else {
         let fix = entry.defect_advice().map(|advice| (DetailLabel::Fix, advice.to_owned()));
-        return who.into_iter().chain(errors).chain(findings).chain(fix).collect();
+        return who.into_iter().chain(errors).chain(fix).chain(findings).collect();
     };
     let mut details = Vec::new();
     if let Some(headline) = incident.headline() {
@@ -160,6 +178,7 @@ pub(crate) fn entry_details(entry: &Entry, max_hosts: usize) -> Vec<(DetailLabel
     details.extend(incident.last_change.iter().map(context));
     details.extend(periods_text(&incident.periods()).map(|text| (DetailLabel::When, text)));
     details.push((DetailLabel::Evidence, evidence_text(incident)));
+    details.push((DetailLabel::Fix, escape_unquoted(&incident.advice)));
     for symptom in &incident.symptoms {
         let text = format!(
             "[{}] {}: {}",
@@ -170,8 +189,50 @@ pub(crate) fn entry_details(entry: &Entry, max_hosts: usize) -> Vec<(DetailLabel
         details.push((DetailLabel::Symptom, text));
     }
     details.extend(findings);
-    details.push((DetailLabel::Fix, escape_unquoted(&incident.advice).to_string()));
     details
+}
+
+/// A line for each finding that an entry explains. Many retriable errors or missing responses share one.
+fn symptom_texts(findings: &[Cited], extent: Extent) -> Vec<String> {
+    let mut texts = Vec::new();
+    let (mut errors, mut unanswered) = (Vec::new(), Vec::new());
+    for finding in findings {
+        match finding.kind {
+            Kind::Unanswered => unanswered.push(finding),
+            Kind::ErrorResponse if finding.error_code.is_some_and(|it| is_transient(it.0)) => {
+                errors.push(finding)
+            }
+            _ => texts.push(symptom_text(finding)),
+        }
+    }
+    for (kind, noun, alike) in [
+        (Kind::Unanswered, "request", unanswered),
+        (Kind::ErrorResponse, "retriable error", errors),
+    ] {
+        if extent == Extent::All || alike.len() <= LISTED_SYMPTOMS {
+            texts.extend(alike.into_iter().map(symptom_text));
+            continue;
+        }
+        let mut seen = BTreeSet::new();
+        let names = alike.iter().map(|it| {
+            it.error_code.map_or_else(|| escape_str(&it.subject), |code| code.to_string())
+        });
+        let names = Text::list(LISTED_SYMPTOMS, names.filter(|name| seen.insert(name.clone())));
+        let total = counted(alike.iter().map(|finding| finding.count).sum::<u64>(), noun);
+        texts.push(format!("[{}] {total}: {names} (listed by --all)", kind.name()));
+    }
+    texts
+}
+
+fn symptom_text(finding: &Cited) -> String {
+    let (kind, subject) = (finding.kind.name(), escape_str(&finding.subject));
+    let all = finding.occurrences.as_slice();
+    let locations = locations(all.get(..LISTED_EVIDENCE).unwrap_or(all), finding.count);
+    // The description of an error code is long and adds nothing to its cause.
+    match finding.kind {
+        Kind::ErrorResponse => format!("[{kind}] {subject}{locations}"),
+        _ => format!("[{kind}] {subject}: {}{locations}", escape_unquoted(&finding.detail)),
+    }
 }
 
 /// E.g. `sarama at 10.0.0.7, 10.0.0.9 and 3 more`; `None` if that would say nothing new.

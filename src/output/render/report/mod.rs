@@ -1,11 +1,13 @@
 //! The results of analyses as text and JSON: statistics, findings and comparisons.
 
+mod cluster;
 mod comparison;
 mod coverage;
 mod findings;
 mod incidents;
 pub(crate) mod stats;
 
+pub(crate) use cluster::cluster_lines;
 pub(crate) use comparison::{DifferenceText, enclosing_keys};
 pub use comparison::{
     changes_text, differences_text, encoding_changes, encoding_text, facts_text, side_by_side_text,
@@ -13,6 +15,7 @@ pub use comparison::{
 pub(super) use comparison::{fitted_facts_text, fitted_side_by_side_text};
 pub(crate) use coverage::{coverage_json, coverage_lines};
 pub use findings::{finding_json, findings_summary, findings_text};
+pub(crate) use incidents::cluster_text;
 pub(crate) use incidents::{
     LISTED_HOSTS, entries_summary, entries_text, entry_details, entry_json,
 };

@@ -4,12 +4,12 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use super::TableInput;
 use crate::analysis::check::{
-    Coverage, Entry, Extent, Options, check_beside, timeline::spans, verdicts,
+    ClusterSummary, Coverage, Entry, Extent, Options, check_beside, timeline::spans, verdicts,
 };
 use crate::analysis::history::{History, endings::Endings, groups::Group};
 use crate::analysis::stats::{GroupOffsets, clients::Clients, group_offsets, timeline::Timeline};
 use crate::analysis::trouble::Correction;
-use crate::output::render::{clients::RowAccounts, coverage_lines};
+use crate::output::render::{clients::RowAccounts, cluster_lines, coverage_lines};
 use crate::source::session::Exchange;
 
 /// What the tables need of the history, which cannot be kept because it borrows the index.
@@ -26,6 +26,8 @@ pub(super) struct Analysis {
 pub(super) struct Findings {
     pub entries: Vec<Entry>,
     pub timeline: Option<Timeline>,
+    /// What happened to the cluster.
+    pub cluster: Vec<String>,
     /// Says what was examined.
     pub coverage: String,
 }
@@ -78,6 +80,7 @@ impl Findings {
             timeline
         });
         let coverage = coverage_lines(&Coverage::of(&history)).join("; ");
-        (Findings { entries, timeline, coverage }, history)
+        let cluster = cluster_lines(&ClusterSummary::of(&history, keep, window), Extent::All);
+        (Findings { entries, timeline, cluster, coverage }, history)
     }
 }

@@ -141,6 +141,11 @@ fn of_findings(findings: &Findings, index: &Index) -> BuiltTable {
     let mut built = of_entries(&findings.entries, Some(index));
     built.timeline.clone_from(&findings.timeline);
     built.data.placeholder += &format!("; {}", findings.coverage);
+    built.data.preface.clone_from(&findings.cluster);
+    // The preface may lack the room for all of them.
+    if let Some(first) = built.data.rows.first_mut() {
+        first.details.extend(findings.cluster.iter().map(|line| Detail::new("cluster", line)));
+    }
     for row in &mut built.data.rows {
         row.details.push(Detail::new("", &findings.coverage).toned(Tone::Dim));
     }

@@ -207,7 +207,7 @@ fn period(entry: &Entry) -> Option<(i64, i64)> {
 /// takes.
 fn details(entry: &Entry) -> (Vec<Detail>, usize) {
     let summary = entry.summary();
-    let mut lines = entry_details(entry, MAX_HOSTS);
+    let mut lines = entry_details(entry, MAX_HOSTS, Extent::All);
     // The row has the headline, so the sentence must name its own subject.
     lines.retain(|&(label, _)| label != DetailLabel::What);
     if let Root::Finding(finding) = &entry.root {

@@ -142,6 +142,8 @@ pub(crate) struct TableData {
     pub sort: Option<SortOrder>,
     /// The row that is selected at first, as an index into `rows`; `None` for the top one.
     pub initial_row: Option<usize>,
+    /// Lines above the table and its timeline, as far as there is room.
+    pub preface: Vec<String>,
     /// A caveat about the whole table, shown above the details.
     pub note: Option<String>,
     /// Shown instead of the rows if there are none.

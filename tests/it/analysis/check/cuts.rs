@@ -1,8 +1,9 @@
 //! Where a capture ends must not decide what is reported of the time before.
 
-use std::{collections::BTreeSet, fs};
+use std::{collections::BTreeSet, fs, ops::Range};
 
 use crate::support::{
+    program::kafscope,
     raised::raised,
     random::Random,
     recording::{DIRECTORY, recordings},
@@ -38,15 +39,19 @@ impl Pcap {
         self.packets.last().unwrap().0
     }
 
-    /// The kind and subject of what `check` raises from `start` to `end`, with or without notes.
-    fn raised(&self, start: usize, end: usize, has_notes: bool) -> BTreeSet<[String; 2]> {
+    fn cut(&self, start: usize, end: usize) -> Vec<u8> {
         let kept = self.packets.iter().filter(|(time, _)| (start..=end).contains(time));
-        let file = kept.fold(self.header.clone(), |mut file, (_, packet)| {
+        kept.fold(self.header.clone(), |mut file, (_, packet)| {
             file.extend(packet);
             file
-        });
-        let shown =
-            raised(&file).into_iter().filter(|[severity, ..]| has_notes || severity != "note");
+        })
+    }
+
+    /// The kind and subject of what `check` raises from `start` to `end`, with or without notes.
+    fn raised(&self, start: usize, end: usize, has_notes: bool) -> BTreeSet<[String; 2]> {
+        let shown = raised(&self.cut(start, end))
+            .into_iter()
+            .filter(|[severity, ..]| has_notes || severity != "note");
         shown.map(|[_, kind, subject]| [kind, subject]).collect()
     }
 }
@@ -98,6 +103,38 @@ fn a_cut_of_a_healthy_capture_gains_no_warning() {
                 BTreeSet::new(),
                 "{path}, {start} to {end} ms"
             );
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn no_cut_of_a_rolling_restart_claims_a_crash_or_blames_a_client() {
+    /// The milliseconds from each SIGTERM until clients have settled after the broker's election.
+    const RESTARTS: [Range<usize>; 3] = [13_000..78_000, 78_000..141_000, 141_000..192_000];
+    let pcap = Pcap::read(&format!("{NETWORK}/rolling-restart.pcap.zst"));
+    let mut random = Random(7);
+    let mut cuts = Vec::from(RESTARTS);
+    for _ in 0..sweep::size(30, 400) {
+        let start = random.below(pcap.length() - 10_000);
+        cuts.push(start..start + 10_000 + random.below(120_000));
+    }
+    for Range { start, end } in cuts {
+        let text = kafscope(&["check", "-"], pcap.cut(start, end)).stdout;
+        let splits = |time| RESTARTS.iter().any(|it| it.start < time && time < it.end);
+        let warnings = text.lines().filter(|line| line.starts_with("warning ["));
+        let n_warnings =
+            warnings.filter(|it| !it.contains("[slow-") && !it.contains("[long-wait]")).count();
+        assert!(n_warnings <= usize::from(splits(start) || splits(end)), "{start}..{end}: {text}");
+        for claim in [
+            "without handing over",
+            "was fenced",
+            "not sent again",
+            "[duplicate-writes]",
+            "[stale-leader]",
+            "warning [advertised-listener]",
+        ] {
+            assert!(!text.contains(claim), "{start}..{end}: {text}");
         }
     }
 }

@@ -34,7 +34,7 @@ fn a_crash_is_one_incident_for_all_ports_with_the_time_to_recover() {
     let finding = net.only("broker-unavailable");
     assert_eq!(finding["subject"], "broker 2 at 10.0.1.2:9092 and 10.0.1.2:9094");
     let figures = json!({"lost_connections": 2, "failed_attempts": 5, "leader_moves": 1,
-        "failover_ms": 9_000, "downtime_ms": 20_000});
+        "failover_ms": 9_000, "downtime_ms": 20_000, "min_downtime_ms": 9_000});
     assert_eq!(finding["figures"], figures);
 }
 

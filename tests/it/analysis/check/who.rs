@@ -101,10 +101,15 @@ fn lag_names_the_consumer_and_not_the_producer() {
 }
 
 #[test]
-fn a_shared_quota_names_the_largest_sender_first() {
+fn a_shared_quota_names_the_largest_sender_first_or_alone() {
+    assert_eq!(who_shares_quota(300), "app at 10.0.0.2, 10.0.0.3, 10.0.0.1");
+    assert_eq!(who_shares_quota(5_000), "app at 10.0.0.2");
+}
+
+fn who_shares_quota(largest: usize) -> String {
     let mut traffic = Traffic::new();
     for _ in 0..20 {
-        for (host, len) in [(1, 10), (2, 5_000), (3, 100)] {
+        for (host, len) in [(1, 10), (2, largest), (3, 100)] {
             let records = json!([{"records": [{"value": "61".repeat(len)}]}]);
             let topics = json!([{"Name": "orders", "PartitionData": [{"Records": records}]}]);
             let responses = json!([{"Name": "orders", "PartitionResponses": [{}]}]);
@@ -119,7 +124,7 @@ fn a_shared_quota_names_the_largest_sender_first() {
         }
         traffic.wait(1_000_000);
     }
-    assert_eq!(who(&traffic.file()).unwrap(), "app at 10.0.0.2, 10.0.0.3, 10.0.0.1");
+    who(&traffic.file()).unwrap()
 }
 
 #[test]

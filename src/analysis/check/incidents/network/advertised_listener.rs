@@ -2,10 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{
-    blocked_paths::BlockedPath,
-    connections::{TcpConnection, broker_names, canonical, outcome},
-};
+use super::connections::{TcpConnection, broker_names, canonical, outcome};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
@@ -16,6 +13,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{
+    brokers::BlockedPath,
     defaults::BROKER_SESSION_TIMEOUT,
     reach::{Miss, MissKind},
 };

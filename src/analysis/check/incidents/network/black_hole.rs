@@ -47,7 +47,7 @@ struct Stuck<'c> {
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
     let mut by_cluster: BTreeMap<usize, Vec<&TcpConnection<'_>>> = BTreeMap::new();
     for connection in
-        connections.by_server.values().filter(|connections| is_broker(connections)).flatten()
+        connections.by_server.values().filter(|connections| is_broker(*connections)).flatten()
     {
         by_cluster.entry(cluster_of(traffic, connection)).or_default().push(connection);
     }

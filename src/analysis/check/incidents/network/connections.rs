@@ -7,10 +7,11 @@ use std::{
 
 pub(super) use crate::analysis::check::incidents::connections::scope_of;
 use crate::analysis::check::incidents::{phrases::list, traffic::Traffic};
+pub(super) use crate::analysis::history::brokers::{is_broker, may_be_same_cluster};
 pub(super) use crate::analysis::history::endings::TcpConnection;
 use crate::analysis::history::topology::Node;
 pub(super) use crate::analysis::history::topology::canonical;
-use crate::source::session::{Endpoint, Handshake, TopicInstances};
+use crate::source::session::{Endpoint, Handshake};
 
 /// All connections of a capture.
 pub(super) struct Connections<'a> {
@@ -50,21 +51,9 @@ pub(super) fn sole(mut hosts: impl Iterator<Item = IpAddr>) -> Option<IpAddr> {
     hosts.all(|host| host == first).then_some(first)
 }
 
-/// Whether two cluster numbers are equal, or either is unknown.
-pub(super) fn may_be_same_cluster(a: usize, b: usize) -> bool {
-    a == b || [a, b].contains(&TopicInstances::UNKNOWN_CLUSTER)
-}
-
 /// The number of the cluster to which a connection's server belongs.
 pub(super) fn cluster_of(traffic: &Traffic<'_>, connection: &TcpConnection<'_>) -> usize {
     traffic.history.topology.instances.cluster_of(connection.info.server, connection.tcp.start)
-}
-
-/// Whether the connections to one server show that it is a broker.
-pub(super) fn is_broker(connections: &[TcpConnection<'_>]) -> bool {
-    let mut served = connections.iter().filter(|connection| connection.last_heard().is_some());
-    connections.iter().any(|connection| connection.info.n_exchanges > 0)
-        || served.any(|connection| connection.is_kafka)
 }
 
 /// What became of some failed attempts, as a verb phrase.

@@ -7,18 +7,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{
-    broker_unavailable::has_error,
-    connections::{Connections, may_be_same_cluster},
-    delays::{Delay, MIN_DELAY},
-};
+use super::{connections::Connections, delays::Delay};
 use crate::analysis::check::incidents::{kind::IncidentKind, traffic::Traffic};
 use crate::analysis::history::{
-    defaults::{
-        BROKER_HEARTBEAT_INTERVAL, BROKER_SESSION_TIMEOUT, CLASSIC_HEARTBEAT_INTERVAL,
-        RETRY_BACKOFF,
-    },
-    endings::HANDOVER_ERRORS,
+    brokers::MIN_FAILOVER,
+    defaults::{CLASSIC_HEARTBEAT_INTERVAL, RETRY_BACKOFF},
     periods::{Period, Periods},
     waits::{RequestClass, WaitPart},
 };
@@ -27,10 +20,6 @@ use crate::source::session::{Endpoint, Handshake};
 
 /// A single delay with a known cause is reported if it lasts for `heartbeat.interval.ms`.
 pub(super) const LONG_DELAY: i64 = CLASSIC_HEARTBEAT_INTERVAL;
-
-/// The shortest time in which the controller can fence a broker that has fallen silent:
-/// `broker.session.timeout.ms` less `broker.heartbeat.interval.ms`.
-pub(super) const MIN_FAILOVER: i64 = BROKER_SESSION_TIMEOUT - BROKER_HEARTBEAT_INTERVAL;
 
 /// The longest pause between a request timing out and its retry: `retry.backoff.ms` and the time to
 /// open a new connection.
@@ -61,24 +50,17 @@ pub(super) fn total_length(episodes: &[Episode<'_>]) -> i64 {
     episodes.iter().map(|episode| episode.period.length()).sum()
 }
 
-/// When each broker was answering requests, and when leaders and coordinators changed.
+/// When each broker was answering requests.
 pub(super) struct BrokerActivity<'c, 'a> {
     traffic: &'c Traffic<'a>,
     /// When each server began its responses, rounded to 10 ms to bound the memory.
     response_times: BTreeMap<Endpoint, BTreeSet<i64>>,
     /// When each server had an open connection that it had already served.
     serving: BTreeMap<Endpoint, Periods>,
-    /// When a leader or coordinator was seen to change, by cluster.
-    handovers: BTreeMap<usize, BTreeSet<i64>>,
 }
 
 impl<'c, 'a> BrokerActivity<'c, 'a> {
     pub(super) fn of(traffic: &'c Traffic<'a>, connections: &Connections<'_>) -> Self {
-        let moves = traffic.history.topology.moves.iter().filter(|moved| moved.from.id >= 0);
-        let mut handovers: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
-        for moved in moves {
-            handovers.entry(moved.from.cluster).or_default().insert(moved.time);
-        }
         let mut response_times: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
         let mut serving: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for connection in connections.all() {
@@ -90,9 +72,6 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
                 let Some(response) = exchange.response else { continue };
                 since.get_or_insert(response.time);
                 times.insert(response.time - response.time % (10 * MILLISECOND));
-                if has_error(traffic, &exchange, HANDOVER_ERRORS) {
-                    handovers.entry(traffic.cluster(&exchange)).or_default().insert(response.time);
-                }
             }
             if let Some(since) = since {
                 let closed = connection.tcp.close.map_or(i64::MAX, |(time, ..)| time);
@@ -103,7 +82,7 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
             .into_iter()
             .map(|(server, periods)| (server, periods.into_iter().collect()))
             .collect();
-        BrokerActivity { traffic, response_times, serving, handovers }
+        BrokerActivity { traffic, response_times, serving }
     }
 
     /// Whether an episode looks like part of a rolling restart: all its delays are too short for a
@@ -112,9 +91,7 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
         let Period { start, end } = episode.period;
         let around = Period::new(start - MIN_FAILOVER, end + MIN_FAILOVER);
         episode.delays.iter().all(|delay| delay.period.length() < MIN_FAILOVER)
-            && self.handovers.iter().any(|(&other, times)| {
-                may_be_same_cluster(cluster, other) && has_time_in(times, around)
-            })
+            && self.traffic.history.brokers().has_change(cluster, around)
     }
 
     /// Finds the cause of an episode, and keeps only the delays that show that cause.
@@ -166,7 +143,9 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
         let is_silent =
             !self.is_responsive(delays.iter().max_by_key(|delay| delay.period.length())?);
         let is_slow = local_time * 2 >= episode.length() || local_time > 0 && is_silent;
-        if (is_slow || is_silent) && self.is_fenced(server, delays) {
+        let waited = delays.iter().map(|delay| delay.period).reduce(Period::union)?;
+        if (is_slow || is_silent) && self.traffic.history.brokers().freeze(server, waited).is_some()
+        {
             return Some(IncidentKind::BrokerUnavailable);
         }
         is_slow.then_some(IncidentKind::SlowBroker)
@@ -176,32 +155,6 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
     pub(super) fn is_responsive(&self, delay: &Delay) -> bool {
         let middle = delay.middle();
         self.response_times.get(&delay.server).is_some_and(|times| has_time_in(times, middle))
-    }
-
-    /// Whether a broker left Metadata, or lost its partitions, while requests waited for it.
-    fn is_fenced(&self, server: Endpoint, delays: &[&Delay]) -> bool {
-        let Some(period) = delays.iter().map(|delay| delay.period).reduce(Period::union) else {
-            return false;
-        };
-        let topology = &self.traffic.history.topology;
-        let is_omitted = topology.broker_at(server, period.start).is_some_and(|node| {
-            topology
-                .snapshots_from(period.start)
-                .iter()
-                .take_while(|snapshot| snapshot.time <= period.end + MIN_DELAY)
-                .any(|snapshot| snapshot.omits(node))
-        });
-        let is_rejected =
-            |delay: &&Delay| has_error(self.traffic, &delay.exchange, HANDOVER_ERRORS);
-        match period.length() {
-            MIN_FAILOVER.. => is_omitted || delays.iter().any(is_rejected),
-            // A broker that shuts down also leaves Metadata, but never answers the waiting
-            // requests.
-            LONG_DELAY.. => {
-                is_omitted && delays.iter().any(|delay| delay.exchange.response.is_some())
-            }
-            _ => false,
-        }
     }
 }
 

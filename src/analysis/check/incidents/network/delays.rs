@@ -5,12 +5,10 @@ use std::net::IpAddr;
 
 use foldhash::HashMap;
 
-use super::{
-    connections::{Connections, TcpConnection},
-    outages::unanswered,
-};
+use super::connections::{Connections, TcpConnection};
 use crate::analysis::check::incidents::traffic::Traffic;
 use crate::analysis::history::{
+    brokers::unanswered,
     defaults::RETRY_BACKOFF_MAX,
     periods::Period,
     waits::{RequestClass, UnintendedWait, WaitPart},

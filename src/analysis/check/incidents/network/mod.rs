@@ -13,7 +13,6 @@ mod no_progress;
 mod not_forwarded;
 mod offline_partition;
 mod other_hosts;
-mod outages;
 mod security_mismatch;
 mod slow_brokers;
 
@@ -27,12 +26,12 @@ fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let connections = Connections::of(traffic);
     // The longest step runs while other threads build the history that the rest waits for.
     let delays = delays::find(traffic, &connections);
-    let blocked = blocked_paths::find(&connections);
+    let blocked = &traffic.history.brokers().blocked_paths;
     let mut incidents = security_mismatch::detect(traffic, &connections);
-    incidents.extend(advertised_listener::detect(traffic, &blocked));
-    incidents.extend(blocked_paths::detect(traffic, &blocked, &incidents));
+    incidents.extend(advertised_listener::detect(traffic, blocked));
+    incidents.extend(blocked_paths::detect(traffic, blocked, &incidents));
     incidents.extend(offline_partition::detect(traffic));
-    incidents.extend(broker_unavailable::detect(traffic, &connections, &blocked));
+    incidents.extend(broker_unavailable::detect(traffic, &connections));
     slow_brokers::detect(traffic, &connections, delays, &mut incidents);
     network_stall::detect(traffic, &connections, &mut incidents);
     incidents.extend(connection_churn::detect(traffic, &connections));

@@ -94,11 +94,18 @@ pub(super) fn detect(
         !connection.tcp.stalls.is_empty() && !explained.contains(&connection.n)
     };
     let mut by_cause: BTreeMap<(StallCause, bool, usize), Vec<Delay<'_>>> = BTreeMap::new();
-    let brokers = connections.by_server.values().filter(|connections| is_broker(connections));
+    let brokers = connections.by_server.values().filter(|connections| is_broker(*connections));
     for connection in brokers.flatten().filter(is_stalled) {
         let exchanges: Vec<Exchange> =
             connection.exchanges().filter(|exchange| exchange.request.is_some()).collect();
+        let is_frozen = |time| {
+            traffic.history.brokers().freeze(connection.server(), Period::at(time)).is_some()
+        };
         for &stall in &connection.tcp.stalls {
+            // The kernel of a frozen broker drops new connections once the listen queue is full.
+            if is_frozen(connection.tcp.start) && is_frozen(stall.start) {
+                continue;
+            }
             let is_request = stall.sender == connection.info.client_end();
             if let Some(delay) = delay(connection, &exchanges, stall, is_request) {
                 // Packet loss is a property of the path, whichever direction it hits.

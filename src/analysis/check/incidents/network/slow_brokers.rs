@@ -11,18 +11,26 @@ use std::{
 use super::{
     broker_unavailable::{failover_errors, is_affected},
     connections::{Connections, broker_names, path_name, sole},
-    delay_causes::{BrokerActivity, Episode, LONG_DELAY, MIN_FAILOVER, episodes, total_length},
+    delay_causes::{BrokerActivity, Episode, LONG_DELAY, episodes, total_length},
     delays::{Delay, MIN_DELAY},
     network_stall::stalled_connections,
     other_hosts::OtherHosts,
-    outages::unanswered,
 };
 use crate::analysis::check::{
     evidence::Evidence,
-    incidents::{incident::Incident, kind::IncidentKind, phrases::occasions, traffic::Traffic},
+    incidents::{
+        incident::{Circumstance, Incident},
+        kind::IncidentKind,
+        phrases::occasions,
+        traffic::Traffic,
+    },
 };
 use crate::analysis::history::{
-    Subject, defaults::OFFSETS_COMMIT_TIMEOUT, periods::Period, waits::WaitPart,
+    Subject,
+    brokers::{Broker, BrokerState, MIN_FAILOVER, unanswered},
+    defaults::OFFSETS_COMMIT_TIMEOUT,
+    periods::Period,
+    waits::WaitPart,
 };
 use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::schema::ApiKey;
@@ -218,8 +226,14 @@ fn incident(
         None => "",
     };
     let occasions = occasions(&lengths);
+    let mut freezes =
+        delays.iter().filter_map(|it| traffic.history.brokers().freeze(it.server, it.period));
+    let is_fenced = freezes.any(|freeze| freeze.is_fenced);
     let what = match kind {
-        BrokerUnavailable => format!("stopped answering {occasions}, and was fenced"),
+        BrokerUnavailable if is_fenced => format!("stopped answering {occasions}, and was fenced"),
+        BrokerUnavailable => {
+            format!("stopped answering {occasions}, and then sent its clients elsewhere")
+        }
         SlowBroker if longest < MIN_DELAY => format!("slowed down {occasions}"),
         SlowBroker => format!("stalled {occasions}"),
         SlowReplication => format!("replication held up writes {occasions}"),
@@ -245,6 +259,9 @@ fn incident(
         periods: episodes.iter().map(|episode| episode.period).collect(),
         ..Incident::new(kind, subject, evidence)
     };
+    if kind == SlowReplication {
+        return Some(Incident { last_change: departure(traffic, worst), ..incident });
+    }
     if kind != LongWait {
         return Some(incident);
     }
@@ -256,6 +273,26 @@ fn incident(
     let subjects: Vec<_> = brokers.chain(partitions.cloned().map(Subject::Partition)).collect();
     let onset = delays.iter().map(|delay| delay.exchange.time()).min()?;
     Some(incident.after_last_change(traffic, &subjects, onset))
+}
+
+/// The broker that left Metadata while a write waited for its replicas, or just afterwards.
+fn departure(traffic: &Traffic<'_>, write: &Delay) -> Option<Circumstance> {
+    let period = Period::new(write.period.start, write.period.end + LONG_DELAY);
+    traffic.history.brokers().events.iter().find_map(|event| {
+        let Broker::Node(node) = event.broker else { return None };
+        let time = event.time_of(BrokerState::Unlisted)?;
+        if !period.contains(time) || node.cluster != traffic.cluster(&write.exchange) {
+            return None;
+        }
+        let delay = duration(time - period.start);
+        Some(Circumstance {
+            text: format!(
+                "{delay} after the longest wait began, broker {} was missing from Metadata",
+                node.id
+            ),
+            n: traffic.history.topology.snapshots_from(time).first().map(|it| it.exchange.n),
+        })
+    })
 }
 
 /// The remedy for the part of the broker or of the path in which the time went.

@@ -291,6 +291,8 @@ fn lag(
             client: Some(client),
             server: Some(server),
         });
+    let (unit, seconds) = if produced < 1.0 { ("minute", 60.0) } else { ("second", 1.0) };
+    let [n_read, n_written] = [consumed, produced].map(|rate: f64| (rate * seconds).round() as i64);
     let consumed = consumed.round() as i64;
     let produced = produced.round() as i64;
     let mut scope = traffic.scope_without_topics(&exchanges);
@@ -300,11 +302,11 @@ fn lag(
     let period = end.saturating_sub(start);
     let incident = Incident {
         summary: format!(
-            "fell at least {} behind on {}: it reads {consumed} of the {} written there per \
-             second, so its lag grew from {from} to {to} in {}",
+            "fell at least {} behind on {}: it reads {n_read} of the {} written there per \
+             {unit}, so its lag grew from {from} to {to} in {}",
             duration(delay),
             list_partitions(affected.iter().map(|&it| (offsets.reader.topic(it), it.index))),
-            counted(produced, "record"),
+            counted(n_written, "record"),
             duration(period),
         ),
         advice: advice_for_slow_transfers(traffic, consumer, &affected, Period::new(start, end))

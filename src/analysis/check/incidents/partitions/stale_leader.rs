@@ -13,7 +13,6 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     defaults::RETRY_BACKOFF,
-    offsets::latest,
     periods::Period,
     reach::{LeaderHistory, LeaderUpdate},
     retries::Resolution,
@@ -83,7 +82,10 @@ fn episodes(
             // The grace period starts no earlier than this connection's first rejection, because
             // the leader update may have gone to another instance with the same client id.
             let informed = update.time.max(response.last_time);
-            if is_elsewhere && exchange.time().saturating_sub(informed) >= GRACE {
+            // A broker that has served the partition since then has led it again.
+            let since = Period::new(informed.saturating_add(GRACE), exchange.time());
+            let is_outdated = || traffic.history.offsets().has_served(exchange, partition, since);
+            if is_elsewhere && !is_outdated() && exchange.time().saturating_sub(informed) >= GRACE {
                 let (_, requests) = stale.entry(known).or_insert((update, Vec::new()));
                 requests.push(*exchange);
             }
@@ -120,14 +122,13 @@ fn is_early(
         last.time(),
         first.time().saturating_add(Resolution::Unresolved.min_duration()),
     );
-    let offsets = traffic.history.offsets();
-    let server = first.server();
+    // A broker that has just restarted takes seconds to start serving.
+    let is_cold =
+        traffic.history.brokers().events.iter().any(|it| it.aftermath().contains(first.time()));
+    let late = first.time().saturating_add(Resolution::AwaitingFailover.min_duration());
+    let takeover = if is_cold { Period::new(soon.start, late) } else { soon };
     returned.is_some_and(|update| soon.contains(update.time))
-        || offsets.logs.iter().any(|(&(broker, at), log)| {
-            (broker, at.index) == ((server.addr, server.port), partition.index)
-                && latest(&log.appends, soon.end).is_some_and(|append| soon.contains(append.time))
-                && offsets.identity(at) == *partition
-        })
+        || traffic.history.offsets().has_served(first, partition, takeover)
 }
 
 /// The leader updates that change which broker the client should use, in time order.

@@ -2,9 +2,9 @@
 //! which the client gives up. The incident is dropped later if a more specific incident explains
 //! it.
 
+mod episodes;
 mod operations;
 mod remedies;
-mod runs;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,14 +15,16 @@ use super::{
     traffic::Traffic,
 };
 use crate::analysis::check::evidence::{Evidence, FieldRef};
-use crate::analysis::history::{Absence, Subject, periods::Period, retries::is_transient};
+use crate::analysis::history::{
+    Absence, Subject, error_fates::RunEnd, periods::Period, retries::is_transient,
+};
 use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::schema::{ApiKey, error_codes::REBALANCE_IN_PROGRESS};
 use crate::source::session::Exchange;
+use episodes::{Episode, Verdict};
 use remedies::{Remedy, remedy};
-use runs::{Run, Verdict};
 
-/// What the runs of failures in one incident have in common, beside their API, code and cluster.
+/// What the episodes in one incident have in common, beside their API, code and cluster.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Fault {
     /// A retriable error is a state of the cluster, which all groups suffer alike.
@@ -32,77 +34,70 @@ enum Fault {
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let index = traffic.index;
-    let mut apis = BTreeSet::new();
-    for exchange in index.exchanges() {
-        let api = exchange.api_key();
-        let mut codes = index.sent_errors(&exchange).iter();
-        if exchange.api.is_some() && codes.any(|&code| operations::counts(traffic, &exchange, code))
-        {
-            apis.insert(api.0);
-        }
-    }
     let mut incidents = Vec::new();
-    for api in apis.into_iter().map(ApiKey) {
+    for (api, mut lasting) in episodes::lasting(traffic) {
         let needed = (api == ApiKey::CREATE_TOPICS).then(|| creations::needed(traffic));
-        let mut by_fault: BTreeMap<_, Vec<(Run, Verdict)>> = BTreeMap::new();
-        let mut lasting = runs::lasting(traffic, api);
+        let mut by_fault: BTreeMap<_, Vec<Episode>> = BTreeMap::new();
         // A rebalance that keeps starting again is the result of any other error in it.
-        let is_rebalance = |run: &Run| run.code.0 == REBALANCE_IN_PROGRESS;
-        let others = lasting.iter().filter(|(run, _)| !is_rebalance(run));
-        let failing = BTreeSet::from_iter(others.map(|(run, _)| run.group.clone()));
-        lasting.retain(|(run, _)| !is_rebalance(run) || !failing.contains(&run.group));
-        for (run, verdict) in lasting {
+        let is_rebalance = |episode: &Episode| episode.code.0 == REBALANCE_IN_PROGRESS;
+        let others = lasting.iter().filter(|episode| !is_rebalance(episode));
+        let failing = BTreeSet::from_iter(others.map(|episode| episode.owner.group.clone()));
+        lasting.retain(|episode| !is_rebalance(episode) || !failing.contains(&episode.owner.group));
+        for episode in lasting {
             let is_needed =
                 |failed: &Exchange| needed.as_ref().is_none_or(|needed| needed.contains(&failed.n));
-            if verdict != Verdict::GaveUp || run.exchanges.iter().any(is_needed) {
-                let key = (run.code.0, run.cluster, fault(traffic, &run));
-                by_fault.entry(key).or_default().push((run, verdict));
+            if episode.verdict != Verdict::GaveUp || episode.exchanges.iter().any(is_needed) {
+                let key = (episode.code.0, episode.cluster, fault(traffic, &episode));
+                by_fault.entry(key).or_default().push(episode);
             }
         }
-        for mut runs in by_fault.into_values() {
-            let is_brief = retain_worst(&mut runs, |(_, verdict)| *verdict == Verdict::Brief);
-            incidents.extend(incident(traffic, api, &runs).map(|it| it.note_if(is_brief)));
+        for mut episodes in by_fault.into_values() {
+            let is_brief = retain_worst(&mut episodes, |episode| episode.verdict == Verdict::Brief);
+            incidents.extend(incident(traffic, api, &episodes).map(|it| it.note_if(is_brief)));
         }
     }
     incidents
 }
 
-fn fault(traffic: &Traffic<'_>, run: &Run) -> Fault {
-    match run.exchanges.first() {
-        Some(first) if !is_transient(run.code.0) => {
-            Fault::Request { group: run.group.clone(), remedy: remedy(traffic, first, run.code) }
-        }
-        _ => Fault::Cluster { affects_groups: run.group.is_some() },
+fn fault(traffic: &Traffic<'_>, episode: &Episode) -> Fault {
+    match episode.exchanges.first() {
+        Some(first) if !is_transient(episode.code.0) => Fault::Request {
+            group: episode.owner.group.clone(),
+            remedy: remedy(traffic, first, episode.code),
+        },
+        _ => Fault::Cluster { affects_groups: episode.owner.group.is_some() },
     }
 }
 
-/// Reports as one incident the runs of failures that have the same fault.
-fn incident(traffic: &Traffic<'_>, api: ApiKey, runs: &[(Run, Verdict)]) -> Option<Incident> {
-    let mut failed: Vec<_> = runs.iter().flat_map(|(run, _)| &run.exchanges).collect();
+/// Reports as one incident the episodes that have the same fault.
+fn incident(traffic: &Traffic<'_>, api: ApiKey, episodes: &[Episode]) -> Option<Incident> {
+    let mut failed: Vec<_> = episodes.iter().flat_map(|episode| &episode.exchanges).collect();
     failed.sort_by_key(|exchange| (exchange.time(), exchange.n));
     let first = *failed.first()?;
-    let span = runs.iter().map(|(run, _)| run.duration()).max()?;
-    let Run { code, ref group, .. } = runs.first()?.0;
+    let span = episodes.iter().map(|episode| episode.duration()).max()?;
+    let Episode { code, ref owner, .. } = *episodes.first()?;
     let mut scope = traffic.scope(failed.iter().copied());
-    scope.groups.extend(runs.iter().filter_map(|(run, _)| run.group.clone()));
+    scope.groups.extend(episodes.iter().filter_map(|episode| episode.owner.group.clone()));
 
-    let all_are = |wanted| runs.iter().all(|(_, verdict)| *verdict == wanted);
-    let how_long = match runs {
+    let all_are = |wanted| episodes.iter().all(|episode| episode.verdict == wanted);
+    let how_long = match episodes {
         _ if all_are(Verdict::GaveUp) => String::new(),
         [_] => format!(" for {}", duration(span)),
         _ => format!(" for up to {}", duration(span)),
     };
     let ending = if all_are(Verdict::GaveUp) {
-        if failed.len() == runs.len() { ", with no retry" } else { ", with no further retry" }
+        if failed.len() == episodes.len() { ", with no retry" } else { ", with no further retry" }
+    } else if all_are(Verdict::Fatal) {
+        ", and then with a fatal error"
     } else if all_are(Verdict::Resolved) || all_are(Verdict::Brief) {
-        " before one succeeded"
+        let is_retry = episodes.iter().all(|episode| episode.end == RunEnd::Succeeded);
+        if is_retry { " before one succeeded" } else { "; a later request succeeded" }
     } else {
         ""
     };
     let remedy = remedy(traffic, first, code);
-    let subjects = subjects(traffic, first, group.as_deref());
-    let gave_up = runs.iter().filter(|_| all_are(Verdict::GaveUp));
+    let subjects = subjects(traffic, first, owner.group.as_deref());
+    let gave_up = episodes.iter().filter(|_| all_are(Verdict::GaveUp));
     let cite = |exchange| Evidence::field(exchange, FieldRef::error(code.0), code.to_string());
     let incident = Incident {
         summary: format!(
@@ -119,7 +114,7 @@ fn incident(traffic: &Traffic<'_>, api: ApiKey, runs: &[(Run, Verdict)]) -> Opti
             ("failed_requests", failed.len() as i64),
             ("duration_ms", span / MILLISECOND),
         ],
-        absences: gave_up.filter_map(|(run, _)| no_retry(traffic, run)).collect(),
+        absences: gave_up.filter_map(|episode| no_retry(traffic, episode)).collect(),
         ..Incident::new(
             IncidentKind::PersistentError,
             format!("{api} {code}"),
@@ -147,11 +142,11 @@ fn subjects(traffic: &Traffic<'_>, failed: &Exchange, group: Option<&str>) -> Ve
 
 /// The period and hosts that the capture must cover to prove that a client did not retry after its
 /// last failure.
-fn no_retry(traffic: &Traffic<'_>, run: &Run) -> Option<Absence> {
-    let last = run.exchanges.last()?;
+fn no_retry(traffic: &Traffic<'_>, episode: &Episode) -> Option<Absence> {
+    let last = episode.exchanges.last()?;
     let connection = traffic.index.connection(last.connection)?;
     Some(Absence {
-        period: Period::new(last.time(), last.time().saturating_add(runs::MIN_FINAL_SILENCE)),
+        period: Period::new(last.time(), last.time().saturating_add(episodes::MIN_FINAL_SILENCE)),
         client: Some(connection.client.addr),
         server: Some(connection.server),
     })

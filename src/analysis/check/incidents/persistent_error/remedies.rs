@@ -1,6 +1,5 @@
 //! Explains a failed operation from its request and the cluster, or else from its error code.
 
-use super::operations::group;
 use crate::analysis::check::incidents::{
     requests::wording::{general_advice, quoted},
     settings::Setting,
@@ -13,7 +12,7 @@ use crate::analysis::history::{
 use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
-use crate::source::session::Exchange;
+use crate::source::session::{Entity, Exchange};
 
 /// The default replication factor of `__consumer_offsets` and `__transaction_state`.
 const INTERNAL_REPLICAS: usize = 3;
@@ -68,7 +67,8 @@ pub(super) fn remedy(traffic: &Traffic<'_>, failed: &Exchange, code: ErrorCode) 
 fn no_coordinator(traffic: &Traffic<'_>, failed: &Exchange) -> Option<Remedy> {
     let topology = &traffic.history.topology;
     let cluster = topology.cluster_of(failed);
-    let (topic, settings, api) = match group(traffic, failed) {
+    let groups = traffic.session.entity_ids(failed, Entity::Group);
+    let (topic, settings, api) = match groups.first() {
         Some(_) => {
             ("__consumer_offsets", "offsets.topic.replication.factor", ApiKey::OFFSET_COMMIT)
         }

@@ -7,11 +7,15 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::{
     outcomes::Target,
-    streaks::{Failure, Streak, incident, persist, streaks},
+    streaks::{Streak, incident, persist, streaks_in},
     wording::{clients, quoted},
 };
 use crate::analysis::check::incidents::{
     incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
+};
+use crate::analysis::history::{
+    ErrorClass,
+    error_fates::{Failure, RunEnd, follow},
 };
 use crate::analysis::stats::{Software, software};
 use crate::protocol::event::{Text, times};
@@ -44,9 +48,11 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     last_steps.retain(|step| !is_start(step) || !traffic.index.sent_errors(step).is_empty());
     last_steps.sort_by_key(|step| (step.time(), step.n));
     let rejected_tokens = take_rejected_tokens(traffic, &mut last_steps);
-    let is_failure = |code| matches!(code, SASL_AUTHENTICATION_FAILED | UNSUPPORTED_SASL_MECHANISM);
+    let is_failure =
+        |it: &Failure| matches!(it.code, SASL_AUTHENTICATION_FAILED | UNSUPPORTED_SASL_MECHANISM);
+    let runs = follow(&traffic.history, last_steps.into_iter());
     let mut by_client: BTreeMap<_, Vec<Streak<'_>>> = BTreeMap::new();
-    for streak in streaks(traffic, last_steps, is_failure).into_iter().chain(rejected_tokens) {
+    for streak in streaks_in(traffic, &runs, is_failure).into_iter().chain(rejected_tokens) {
         let code = streak.failures.last().map_or(0, |last| last.code);
         let cluster = streak.failures.first().and_then(|first| traffic.cluster_at(first.n));
         by_client.entry((clients([streak.client]), code, cluster)).or_default().push(streak);
@@ -95,12 +101,15 @@ fn take_rejected_tokens<'a>(
             target: Target { name: String::new(), partition: None },
             failures: vec![Failure {
                 n: token.n,
+                api: ApiKey::SASL_AUTHENTICATE,
                 code: SASL_AUTHENTICATION_FAILED,
+                class: ErrorClass::Fatal,
                 sent: token.time(),
                 answered: token.time(),
             }],
             message: None,
             recovery: recovery.copied(),
+            end: RunEnd::Fatal,
         })
     });
     streaks.collect()

@@ -43,7 +43,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     // Denied Describe and List requests are normal: monitoring tools ask for more than their ACLs
     // allow, and work without the answer.
     for api in apis.into_values().filter(|&api| !is_read_only_admin(api)) {
-        for streak in streaks(traffic, traffic.of_api(api), is_denial) {
+        for streak in streaks(traffic, api, is_denial) {
             let code = streak.failures.last().map_or(NONE, |last| last.code);
             let cluster = streak.failures.first().and_then(|first| traffic.cluster_at(first.n));
             by_client.entry((clients([streak.client]), code, cluster)).or_default().push(streak);

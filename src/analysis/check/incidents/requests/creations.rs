@@ -47,7 +47,7 @@ pub(super) fn refused(traffic: &Traffic<'_>) -> HashMap<(String, usize), Vec<Ref
         {
             continue;
         }
-        for Outcome { target, code, message } in outcomes(traffic, &names, &exchange, is_refusal) {
+        for Outcome { target, code, message } in outcomes(traffic, &names, &exchange) {
             let key = (target.name, traffic.cluster(&exchange));
             if !is_refusal(code) {
                 refused.remove(&key);

@@ -93,12 +93,11 @@ impl Layout {
 }
 
 /// Reads the error code of each topic or partition in a response. Other APIs yield a single result,
-/// with the first error code that `is_failure` selects.
+/// with the first error code.
 pub(super) fn outcomes(
     traffic: &Traffic<'_>,
     cluster: &Cluster,
     exchange: &Exchange,
-    is_failure: fn(i16) -> bool,
 ) -> Vec<Outcome> {
     let Some(response) = traffic.response(exchange) else {
         return Vec::new();
@@ -111,8 +110,7 @@ pub(super) fn outcomes(
         message.filter(|text| !text.is_empty()).map(str::to_owned)
     };
     let Some(layout) = Layout::of_response(exchange) else {
-        let mut codes = traffic.index.sent_errors(exchange).iter().copied();
-        let code = codes.find(|&code| is_failure(code)).unwrap_or(NONE);
+        let code = traffic.index.sent_errors(exchange).first().copied().unwrap_or(NONE);
         return vec![Outcome {
             target: Target {
                 name: traffic

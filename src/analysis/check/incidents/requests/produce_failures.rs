@@ -9,28 +9,27 @@ use super::{
     outcomes::Target,
     recent_requests::RecentRequests,
     refusals::{Diagnosis, diagnose},
-    streaks::{Failure, Streak, absence, incident, longest, persist, streaks},
+    streaks::{Streak, absence, incident, longest, streaks},
     wording::{clients, epoch_advice, general_advice, named, quoted},
 };
 use crate::analysis::check::incidents::{
     incident::{Incident, retain_worst},
     kind::IncidentKind,
     libraries::Library,
+    mechanism::lacks_replicas,
     settings::Setting,
     traffic::Traffic,
 };
 use crate::analysis::history::{
-    defaults::MAX_IN_FLIGHT,
-    endings::{Reason, is_handover},
+    ErrorClass,
+    defaults::{DELIVERY_TIMEOUT, MAX_IN_FLIGHT, REQUEST_TIMEOUT},
+    error_fates::{Failure, RunEnd},
+    periods::Period,
     retries::Resolution,
 };
 use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
-
-/// Errors that producers can recover from although Kafka does not class them all as retriable.
-const RECOVERABLE: [i16; 3] =
-    [OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID, CONCURRENT_TRANSACTIONS];
 
 /// How many consecutive OUT_OF_ORDER_SEQUENCE_NUMBER errors of a partition are examined: two rounds
 /// of the batches that can be in flight. Longer runs of errors are judged by their duration.
@@ -44,28 +43,24 @@ const MAX_ROUTINE_STREAK: i64 = Resolution::AwaitingFailover.min_duration();
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Verdict {
     Final,
+    /// The producer went on without the refused records.
+    Dropped,
     Persistent,
-    /// A retry was accepted within `request.timeout.ms`, which is only a note.
+    /// Each streak is short, but together they take most of several minutes.
+    Recurring,
+    /// Writes were accepted again within `request.timeout.ms`, which is only a note.
     Brief,
 }
 
 /// Reports one incident per cluster and error code, since one cause often affects many topics and
 /// clients.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    // DUPLICATE_SEQUENCE_NUMBER is not a failure: the broker has already written the batch.
-    let is_failure = |code| !matches!(code, NONE | DUPLICATE_SEQUENCE_NUMBER);
     let mut producers = Producers { traffic, requests: RecentRequests::default() };
     let mut by_code: BTreeMap<_, Vec<(Verdict, Streak<'_>)>> = BTreeMap::new();
-    for mut streak in streaks(traffic, traffic.of_api(ApiKey::PRODUCE), is_failure) {
-        drop_handover(traffic, &mut streak);
-        // Errors from a restarting broker are ignored: the successful retry goes to another broker,
-        // which the capture may lack.
-        let is_restart = |failure: &Failure| {
-            failure.exchange(traffic).is_some_and(|exchange| traffic.endings.is_restart(&exchange))
-        };
-        if let Some((code, verdict)) = judge(&mut producers, &streak)
-            && !streak.failures.iter().all(is_restart)
-        {
+    let streaks = streaks(traffic, ApiKey::PRODUCE, |_| true);
+    let recurring = recurring(&streaks);
+    for (idx, streak) in streaks.into_iter().enumerate() {
+        if let Some((code, verdict)) = judge(&mut producers, &streak, recurring.contains(&idx)) {
             let cluster = streak.failures.first().and_then(|first| traffic.cluster_at(first.n));
             by_code.entry((code, cluster)).or_default().push((verdict, streak));
         }
@@ -78,38 +73,38 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     incidents.collect()
 }
 
-/// Drops the first failures of a streak if they sent the producer to a broker that may not have been
-/// captured. A broker that rejects writes as it gives up a partition at 5 s, and again as it takes
-/// it back at 40 s, has not rejected them for 35 s.
-fn drop_handover(traffic: &Traffic<'_>, streak: &mut Streak<'_>) {
-    let is_retry = |earlier: &Failure, later: &Failure| {
-        later.sent.saturating_sub(earlier.answered) < Resolution::Unresolved.min_duration()
-    };
-    let first = streak.failures.chunk_by(is_retry).next().unwrap_or_default();
-    let n_first = first.len();
-    if n_first == streak.failures.len()
-        || persist(first, false)
-        || !first.iter().all(|failure| is_handover(failure.code))
-    {
-        return;
+/// The indexes of the streaks that together keep a producer from writing to a partition for most of
+/// `delivery.timeout.ms` or longer. Waiting for the previous transaction is no such failure.
+fn recurring(streaks: &[Streak<'_>]) -> HashSet<usize> {
+    let mut by_partition: BTreeMap<_, Vec<(usize, Period)>> = BTreeMap::new();
+    for (idx, streak) in streaks.iter().enumerate() {
+        if streak.failures.iter().any(|failure| failure.class.is_about_cluster()) {
+            let periods = by_partition.entry((streak.client, &streak.target)).or_default();
+            periods.extend(streak.period().map(|period| (idx, period)));
+        }
     }
-    let exchange = first.last().and_then(|last| last.exchange(traffic));
-    let connection = exchange.and_then(|last| traffic.endings.connection(last.connection));
-    let served = &traffic.history.reach().served;
-    if served.n_seen < served.n_listed
-        || connection.is_some_and(|connection| connection.ending.reason == Some(Reason::Shutdown))
-    {
-        streak.failures.drain(..n_first);
-        streak.message = None;
-    }
+    let series = by_partition.values().flat_map(|periods| {
+        periods.chunk_by(|(_, a), (_, b)| b.start.saturating_sub(a.end) <= REQUEST_TIMEOUT)
+    });
+    let lasting = series.filter(|series| {
+        let periods = series.iter().map(|&(_, period)| period);
+        let whole = periods.clone().reduce(Period::union).map_or(0, Period::length);
+        whole >= DELIVERY_TIMEOUT
+            && periods.map(Period::length).fold(0, i64::saturating_add) > whole / 2
+    });
+    lasting.flatten().map(|&(idx, _)| idx).collect()
 }
 
 /// The error code under which a partition's consecutive failures are reported; `None` if the
 /// producer recovered in time.
-fn judge(producers: &mut Producers<'_, '_>, streak: &Streak<'_>) -> Option<(i16, Verdict)> {
+fn judge(
+    producers: &mut Producers<'_, '_>,
+    streak: &Streak<'_>,
+    is_recurring: bool,
+) -> Option<(i16, Verdict)> {
     let is_final = |failure: &&Failure| match failure.code {
         MESSAGE_TOO_LARGE => !producers.will_split(&streak.target, failure),
-        code => ErrorCode(code).is_retriable() == Some(false) && !RECOVERABLE.contains(&code),
+        code => failure.class == ErrorClass::Fatal && ErrorCode(code).name().is_some(),
     };
     if let Some(failure) = streak.failures.iter().find(is_final) {
         return Some((failure.code, Verdict::Final));
@@ -120,10 +115,20 @@ fn judge(producers: &mut Producers<'_, '_>, streak: &Streak<'_>) -> Option<(i16,
     // Under load, a healthy producer waits several seconds for the markers of its last transaction.
     let awaits_markers = streak.failures.iter().any(|it| it.code == CONCURRENT_TRANSACTIONS)
         && streak.duration() < MAX_ROUTINE_STREAK;
-    if awaits_markers || !streak.persists_if(false) {
+    if !is_recurring && (awaits_markers || !streak.persists_if(false)) {
         return None;
     }
-    let is_brief = !streak.persists_if(producers.is_retry_accepted(streak));
+    let verdict = if streak.end == RunEnd::Abandoned {
+        Verdict::Dropped
+    } else if streak
+        .persists_if(producers.is_retry_accepted(streak) || streak.end == RunEnd::Undecided)
+    {
+        Verdict::Persistent
+    } else if is_recurring {
+        Verdict::Recurring
+    } else {
+        Verdict::Brief
+    };
     let mut counts: BTreeMap<i16, usize> = BTreeMap::new();
     for failure in &streak.failures {
         *counts.entry(failure.code).or_default() += 1;
@@ -132,7 +137,7 @@ fn judge(producers: &mut Producers<'_, '_>, streak: &Streak<'_>) -> Option<(i16,
     // batch gets that error too.
     let rank = |&(code, count): &(i16, usize)| (code != OUT_OF_ORDER_SEQUENCE_NUMBER, count);
     let (code, _) = counts.into_iter().max_by_key(rank)?;
-    Some((code, if is_brief { Verdict::Brief } else { Verdict::Persistent }))
+    Some((code, verdict))
 }
 
 /// Whether the capture ends before the producer has closed its connection or had time to retry.
@@ -248,6 +253,12 @@ fn report(
     let mut incident = incident(traffic, IncidentKind::ProduceFailures, subject, &streaks);
     incident.scope.topics = topics().map(str::to_owned).collect();
     incident.explained_exchanges = other_errors;
+    let mut failures = streaks.iter().flat_map(|streak| &streak.failures);
+    let awaits_coordinator =
+        failures.all(|failure| failure.class == ErrorClass::CoordinatorLoading);
+    if lacks_replicas(code) && !awaits_coordinator {
+        incident.explained_exchanges.extend(refused_lookups(traffic, &streaks));
+    }
     let n_failed = incident.evidence.len();
     let n_requests = count_requests(traffic, &streaks);
     let consequence = match verdict {
@@ -255,8 +266,17 @@ fn report(
             "those records may not have been written".to_owned()
         }
         Verdict::Final => "those records were not written".to_owned(),
-        Verdict::Persistent => format!("retries failed for {}", duration(lasted)),
-        Verdict::Brief => format!("retries failed for {} before one succeeded", duration(lasted)),
+        Verdict::Dropped => format!(
+            "writes failed for {}, and refused records were not sent again",
+            duration(lasted)
+        ),
+        Verdict::Recurring => {
+            format!("writes failed most of the time, for up to {} in a row", duration(lasted))
+        }
+        Verdict::Brief if streaks.iter().all(|streak| streak.end == RunEnd::Succeeded) => {
+            format!("retries failed for {} before one succeeded", duration(lasted))
+        }
+        Verdict::Persistent | Verdict::Brief => format!("retries failed for {}", duration(lasted)),
     };
     let library = traffic.library_of(&incident);
     let diagnosis = streaks.first().and_then(|streak| diagnose(traffic, streak, library));
@@ -292,6 +312,9 @@ fn report(
             "check that the topic and partition exist; if Metadata lists them, check the leader's log"
                 .to_owned()
         }
+        NOT_ENOUGH_REPLICAS if awaits_coordinator => {
+            "check the transaction's coordinator, for whose error this code stands".to_owned()
+        }
         INVALID_PRODUCER_EPOCH | PRODUCER_FENCED => epoch_advice(library),
         _ => general_advice(code),
     });
@@ -299,6 +322,21 @@ fn report(
         Some(refused) => incident.with_refused(refused),
         None => incident.with_refused_field(traffic),
     }
+}
+
+/// The ListOffsets requests that were refused for a partition while it lacked replicas. A new leader
+/// gives no offsets until its high watermark has caught up, which takes those replicas.
+fn refused_lookups(traffic: &Traffic<'_>, writes: &[Streak<'_>]) -> Vec<u32> {
+    let mut shortages: BTreeMap<&Target, Vec<Period>> = BTreeMap::new();
+    for streak in writes {
+        shortages.entry(&streak.target).or_default().extend(streak.period());
+    }
+    let is_refusal = |code| matches!(code, OFFSET_NOT_AVAILABLE | LEADER_NOT_AVAILABLE);
+    let lookups = streaks(traffic, ApiKey::LIST_OFFSETS, is_refusal).into_iter().filter(|lookup| {
+        let mut periods = shortages.get(&lookup.target).into_iter().flatten();
+        lookup.period().is_some_and(|own| periods.any(|period| period.overlaps(own)))
+    });
+    lookups.flat_map(|lookup| lookup.failures).map(|failure| failure.n).collect()
 }
 
 /// The number of Produce requests that the clients of some streaks sent to their topics.

@@ -149,7 +149,7 @@ impl Refusal<'_, '_> {
             batch.batch_field("base_sequence").map(|_| batch)
         })?;
         let cluster = traffic.session.cluster();
-        let is_acknowledged = outcomes(traffic, &cluster, &previous.exchange, |code| code != NONE)
+        let is_acknowledged = outcomes(traffic, &cluster, &previous.exchange)
             .iter()
             .any(|outcome| outcome.target == *self.target && outcome.code == NONE);
         let is_same = |name| previous.batch_field(name) == self.batch_field(name);

@@ -1,9 +1,8 @@
-//! Tells errors that persist from those that a retry resolves.
+//! Selects from the runs of failures what one detector is about.
 //!
-//! A streak is a run of consecutive failures of one client on one target. It ends with the first
-//! other result for that target, or with the capture.
+//! A streak is the part of a run in which all failures have that detector's codes.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
 use super::outcomes::{Layout, Outcome, Target, outcomes};
 use crate::analysis::check::{
@@ -17,11 +16,13 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     Absence,
     defaults::RETRY_BACKOFF_MAX,
+    error_fates::{Failure, Run, RunEnd, outlast, span},
     periods::Period,
-    retries::{Resolution, outlasts_retries},
+    retries::Resolution,
 };
 use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
 
 /// Consecutive failures of one client on one target.
@@ -30,19 +31,12 @@ pub(super) struct Streak<'a> {
     pub(super) target: Target,
     /// The rejected requests in time order; never empty.
     pub(super) failures: Vec<Failure>,
-    /// The first error message from the broker.
+    /// The broker's message about the first failure.
     pub(super) message: Option<String>,
-    /// The exchange that ended the streak.
+    /// The exchange in which the operation next had another result.
     pub(super) recovery: Option<Exchange>,
-}
-
-/// One rejected request.
-#[derive(Clone, Copy)]
-pub(super) struct Failure {
-    pub(super) n: u32,
-    pub(super) code: i16,
-    pub(super) sent: i64,
-    pub(super) answered: i64,
+    /// How its run ended.
+    pub(super) end: RunEnd,
 }
 
 impl Failure {
@@ -55,6 +49,10 @@ impl Streak<'_> {
     /// Nanoseconds from the first request to the last rejection.
     pub(super) fn duration(&self) -> i64 {
         span(&self.failures)
+    }
+
+    pub(super) fn period(&self) -> Option<Period> {
+        Some(Period::new(self.failures.first()?.sent, self.failures.last()?.answered))
     }
 
     /// Whether the error outlasted ordinary retries.
@@ -72,84 +70,61 @@ impl Streak<'_> {
 /// Whether failures, in time order, are numerous and long enough to report.
 pub(super) fn persist(failures: &[Failure], is_resolved: bool) -> bool {
     let resolution = if is_resolved { Resolution::Resolved } else { Resolution::Unresolved };
-    outlasts_retries(failures.iter().map(|failure| failure.sent), span(failures), resolution)
+    outlast(failures, resolution)
 }
 
-fn span(failures: &[Failure]) -> i64 {
-    let ends = failures.first().zip(failures.last());
-    ends.map_or(0, |(first, last)| last.answered.saturating_sub(first.sent))
-}
-
-/// The open streaks of one client, by target name and partition.
-type OpenStreaks<'a> = HashMap<String, HashMap<Option<i64>, Streak<'a>>>;
-
-/// Finds the streaks of the codes that `is_failure` selects, in order of their first failure.
-///
-/// `exchanges` must be in time order. A successful one is decoded only if it may end a streak.
+/// The streaks of the codes of `api` that `is_failure` selects, in order of their first failure.
 pub(super) fn streaks<'a>(
     traffic: &Traffic<'a>,
-    exchanges: impl IntoIterator<Item = Exchange>,
+    api: ApiKey,
     is_failure: fn(i16) -> bool,
 ) -> Vec<Streak<'a>> {
-    let cluster = traffic.session.cluster();
-    let mut open: HashMap<(usize, ClientKey<'a>), OpenStreaks<'a>> = HashMap::new();
-    let mut streaks = Vec::new();
-    for exchange in exchanges {
-        let has_failure = traffic.index.sent_errors(&exchange).iter().any(|&code| is_failure(code));
-        let Some(response) = exchange.response.filter(|_| has_failure || !open.is_empty()) else {
-            continue;
-        };
-        let client = traffic.client(&exchange);
-        let key = (traffic.history.topology.cluster_of(&exchange), client);
-        let may_end = |names: &OpenStreaks<'_>| {
-            traffic.index.topics(&exchange).any(|topic| names.contains_key(topic))
-                || exchange.topics_cut
-                || Layout::of_response(&exchange).is_none()
-        };
-        if !has_failure && !open.get(&key).is_some_and(may_end) {
-            continue;
-        }
-        let names = open.entry(key).or_default();
-        for Outcome { target, code, message } in outcomes(traffic, &cluster, &exchange, is_failure)
-        {
-            if is_failure(code) {
-                let partitions = names.entry(target.name.clone()).or_default();
-                let streak = partitions.entry(target.partition).or_insert(Streak {
-                    client,
-                    target,
-                    failures: Vec::new(),
-                    message: None,
-                    recovery: None,
-                });
-                streak.message = streak.message.take().or(message);
-                streak.failures.push(Failure {
-                    n: exchange.n,
-                    code,
-                    sent: exchange.time(),
-                    answered: response.time,
-                });
-            } else if let Some(partitions) = names.get_mut(&target.name) {
-                streaks.extend(
-                    partitions
-                        .remove(&target.partition)
-                        .map(|streak| Streak { recovery: Some(exchange), ..streak }),
-                );
-                if partitions.is_empty() {
-                    names.remove(&target.name);
-                }
+    let runs = traffic.history.error_fates().runs();
+    streaks_in(traffic, runs, |failure| failure.api == api && is_failure(failure.code))
+}
+
+/// The streaks of the failures that are wanted, unless a handover accounts for them.
+pub(super) fn streaks_in<'a>(
+    traffic: &Traffic<'a>,
+    runs: &[Run],
+    is_wanted: impl Fn(&Failure) -> bool,
+) -> Vec<Streak<'a>> {
+    let mut by_start: BTreeMap<(i64, u32), Vec<_>> = BTreeMap::new();
+    for run in runs.iter().filter(|run| !run.is_routine) {
+        let mut parts = run.failures.chunk_by(|a, b| is_wanted(a) == is_wanted(b)).peekable();
+        while let Some(part @ [first, ..]) = parts.next() {
+            if is_wanted(first) {
+                let next = parts.peek().and_then(|next| Some(next.first()?.n)).or(run.next_success);
+                by_start.entry((first.sent, first.n)).or_default().push((run, part, next));
             }
         }
-        if names.is_empty() {
-            open.remove(&key);
+    }
+    let cluster = traffic.session.cluster();
+    let mut streaks = Vec::new();
+    for ((_, n), parts) in by_start {
+        let Some(exchange) = traffic.index.exchange(n as usize) else { continue };
+        // Thousands of partitions can fail in one response, which is decoded once.
+        let outcomes = outcomes(traffic, &cluster, &exchange).into_iter();
+        let messages =
+            BTreeMap::from_iter(outcomes.map(|Outcome { target, message, .. }| (target, message)));
+        for (run, failures, next) in parts {
+            let found = match Layout::of_response(&exchange) {
+                Some(_) => messages.get_key_value(&Target {
+                    name: run.target.topic.as_deref().unwrap_or_default().to_owned(),
+                    partition: run.target.partition.map(i64::from),
+                }),
+                None => messages.first_key_value(),
+            };
+            streaks.extend(found.map(|(target, message)| Streak {
+                client: traffic.client(&exchange),
+                target: target.clone(),
+                failures: failures.to_vec(),
+                message: message.clone(),
+                recovery: next.and_then(|n| traffic.index.exchange(n as usize)),
+                end: run.end,
+            }));
         }
     }
-    let unresolved = open.into_values().flat_map(HashMap::into_values);
-    streaks.extend(unresolved.flat_map(HashMap::into_values));
-    streaks.sort_by(|a, b| {
-        let start =
-            |streak: &Streak<'_>| streak.failures.first().map(|first| (first.sent, first.n));
-        (start(a), &a.target).cmp(&(start(b), &b.target))
-    });
     streaks
 }
 

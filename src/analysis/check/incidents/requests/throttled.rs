@@ -105,9 +105,17 @@ fn report(
         let detail = format!("throttled for {}", duration(throttle.period.length()));
         Evidence::field(&throttle.exchange, FieldRef::response(&["ThrottleTimeMs"]), detail)
     });
+    let (who, n_victims) = senders(traffic, &throttles);
+    let victims = match n_victims {
+        0 => String::new(),
+        n => format!(
+            "; one host used most of the quota, which also held back {}",
+            counted(n, "other host")
+        ),
+    };
     Some(Incident {
         summary: format!(
-            "a quota held it back for {} of {}, in {} to {}; the longest delay was {}",
+            "a quota held it back for {} of {}, in {} to {}; the longest delay was {}{victims}",
             duration(delay),
             duration(period),
             counted(throttles.len(), "response"),
@@ -117,10 +125,7 @@ fn report(
         advice: advice.to_owned(),
         primary: throttles.iter().position(|throttle| throttle.period.length() == longest),
         scope: traffic.scope(throttles.iter().map(|throttle| &throttle.exchange)),
-        who: Some(Who::ranked(throttles.iter().map(|Throttle { exchange, .. }| {
-            let messages = exchange.request.iter().chain(&exchange.response);
-            (traffic.client(exchange), messages.map(|message| u64::from(message.size)).sum())
-        }))),
+        who: Some(who),
         figures: vec![
             ("throttled_responses", throttles.len() as i64),
             ("throttled_ms", delay / MILLISECOND),
@@ -129,4 +134,18 @@ fn report(
         ],
         ..Incident::new(IncidentKind::Throttled, client.text(), evidence.collect())
     })
+}
+
+/// The senders by their bytes. If one has four fifths of them, the others are only counted.
+fn senders(traffic: &Traffic<'_>, throttles: &[Throttle]) -> (Who, usize) {
+    let mut bytes: BTreeMap<ClientKey<'_>, u64> = BTreeMap::new();
+    for Throttle { exchange, .. } in throttles {
+        let sizes = exchange.request.iter().chain(&exchange.response).map(|it| u64::from(it.size));
+        *bytes.entry(traffic.client(exchange)).or_default() += sizes.sum::<u64>();
+    }
+    let total: u64 = bytes.values().sum();
+    match bytes.iter().find(|&(_, &own)| 5 * own >= 4 * total) {
+        Some((&dominant, _)) => (Who::of([dominant]), bytes.len() - 1),
+        None => (Who::ranked(bytes), 0),
+    }
 }

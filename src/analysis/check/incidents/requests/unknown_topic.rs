@@ -36,7 +36,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let is_unknown = |code| {
         matches!(code, UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID | INVALID_TOPIC_EXCEPTION)
     };
-    let of_api = |api| streaks(traffic, traffic.of_api(api), is_unknown);
+    let of_api = |api| streaks(traffic, api, is_unknown);
     let mut candidates: Vec<Streak<'_>> = APIS.into_iter().flat_map(of_api).collect();
     let mut requests = RecentRequests::default();
     candidates.retain(|streak| {

@@ -181,7 +181,9 @@ fn reasons(it: Sides<'_>) -> Text {
 
 /// A `read_committed` consumer gets nothing between the last stable offset and the high watermark.
 fn open_transactions(it: Sides<'_>) -> Text {
-    if it.request.text("IsolationLevel") != "read_committed" {
+    // A leader that names a read replica reads nothing, however far the stable records go.
+    let is_redirected = it.response.ints(READ_REPLICA).next().is_some();
+    if it.request.text("IsolationLevel") != "read_committed" || is_redirected {
         return Text::default();
     }
     let blocked = it.response.partitions.iter().filter_map(|partition| {

@@ -8,7 +8,7 @@ use super::{
     timeline::{Anchor, Figures, linked},
 };
 use crate::analysis::check::{
-    Entry, Options, Root,
+    Entry, Extent, Options, Root,
     timeline::{check_with_timeline, spans},
 };
 use crate::analysis::history::{ExchangeFilter, History, endings::Endings};
@@ -119,7 +119,7 @@ fn finding_list(out: &mut dyn Write, entries: &[&Entry], links: &ResolvedLinks<'
             Markup(&rest),
             entry.number_suffix(),
         )?;
-        for (label, text) in entry_details(entry, LISTED_HOSTS) {
+        for (label, text) in entry_details(entry, LISTED_HOSTS, Extent::All) {
             if label != DetailLabel::Evidence || entry.evidence().is_empty() {
                 let name = label.name();
                 write!(out, "<dt>{name}</dt><dd>{}</dd>", Markup(&text))?;

@@ -1,5 +1,7 @@
 //! The table of what changed in the clusters and their groups.
 
+use std::collections::BTreeMap;
+
 use serde_json::json;
 
 use super::{
@@ -7,15 +9,44 @@ use super::{
     cells::{number, number_column, text, text_column},
     rfc3339,
 };
-use crate::analysis::history::{Change, ExchangeFilter, History};
+use crate::analysis::history::{
+    Change, ChangeKind, ExchangeFilter, History, Subject,
+    brokers::{Broker, BrokerEvent, BrokerState},
+    endings::MAX_HANDOVER,
+};
 use crate::analysis::model::escape_unquoted;
-use crate::output::render::text::time_of_day;
+use crate::output::render::{report::cluster::event_text, text::time_of_day};
+use crate::protocol::event::counted;
+
+/// A restart or outage with more changes than this stands for them in one row.
+const MAX_LISTED_CHANGES: usize = 5;
 
 /// The filter selects changes by the exchange that shows them; it hides no earlier state.
-pub(crate) fn changes_table(history: &History<'_>, keep: ExchangeFilter<'_>) -> AccountTable {
+pub(crate) fn changes_table(
+    history: &History<'_>,
+    keep: ExchangeFilter<'_>,
+    lists_all: bool,
+) -> AccountTable {
     let index = history.index;
     let is_kept = |change: &&Change| index.exchange(change.n as usize).is_some_and(|it| keep(&it));
     let changes = history.changes().all.iter().filter(is_kept);
+    let events = if lists_all { &[][..] } else { &history.brokers().events };
+    let mut by_event: BTreeMap<Option<usize>, Vec<&Change>> = BTreeMap::new();
+    for change in changes {
+        let n_begun = events.partition_point(|event| event.absence().start <= change.time);
+        let event_idx = events.iter().take(n_begun).rposition(|event| is_part_of(change, event));
+        by_event.entry(event_idx).or_default().push(change);
+    }
+    let mut rows = Vec::new();
+    for (event_idx, changes) in by_event {
+        match event_idx.and_then(|idx| events.get(idx)) {
+            Some(event) if changes.len() > MAX_LISTED_CHANGES => {
+                rows.push((event.absence().start, event_row(event, &changes)));
+            }
+            _ => rows.extend(changes.into_iter().map(|change| (change.time, row(change)))),
+        }
+    }
+    rows.sort_by_key(|&(time, _)| time);
     AccountTable {
         noun: "change",
         columns: vec![
@@ -23,8 +54,41 @@ pub(crate) fn changes_table(history: &History<'_>, keep: ExchangeFilter<'_>) -> 
             number_column("exchange", "n", 1),
             text_column("change", 30, 0),
         ],
-        rows: changes.map(row).collect(),
+        rows: rows.into_iter().map(|(_, row)| row).collect(),
         note: Some("The time is when the capture first shows a change.".to_owned()),
+    }
+}
+
+/// Whether a change follows from an `event` that has begun. Metadata may show it much later. A partition
+/// that is left without a leader keeps its own row.
+fn is_part_of(change: &Change, event: &BrokerEvent) -> bool {
+    let Broker::Node(node) = event.broker else { return false };
+    let is_recent = event.aftermath().contains(change.time)
+        || event
+            .time_of(BrokerState::LeadingAgain)
+            .is_some_and(|time| change.time <= time + MAX_HANDOVER);
+    let is_in_cluster = match &change.subject {
+        Subject::Broker(other) => *other == node,
+        Subject::Partition(partition) => partition.topic.instance.cluster == node.cluster,
+        Subject::Topic(_) | Subject::Group(_) => false,
+    };
+    is_in_cluster
+        && match change.kind {
+            ChangeKind::BrokerLeft | ChangeKind::BrokerJoined => true,
+            ChangeKind::LeaderMoved { from, to } => {
+                to >= 0 && is_recent && [from, to].contains(&node.id)
+            }
+            ChangeKind::IsrChanged(_) => is_recent,
+            _ => false,
+        }
+}
+
+fn event_row(event: &BrokerEvent, changes: &[&Change]) -> AccountRow {
+    let description =
+        format!("{} ({}, listed by --all)", event_text(event), counted(changes.len(), "change"));
+    AccountRow {
+        cells: vec![text(time_of_day(event.absence().start)), text(""), text(description)],
+        ..AccountRow::default()
     }
 }
 

@@ -43,6 +43,7 @@ pub(super) fn detect<'a>(traffic: &Traffic<'a>, progress: &Progress<'a>) -> Vec<
         }
     }
     by_client.retain(|_, lookups| lookups.len() >= MIN_BOOTSTRAPS);
+    let uncaptured = if by_client.is_empty() { BTreeSet::new() } else { uncaptured(traffic) };
     let incidents = by_client.into_iter().filter_map(|(client, mut lookups)| {
         // A list of all topics or brokers is a result in itself.
         lookups.retain(|lookup| {
@@ -50,9 +51,23 @@ pub(super) fn detect<'a>(traffic: &Traffic<'a>, progress: &Progress<'a>) -> Vec<
                 || traffic.request(lookup).is_some_and(|it| it.rows("Topics").next().is_some())
         });
         lookups.sort_by_key(Exchange::time);
-        incident(traffic, client, &lookups)
+        incident(traffic, client, &lookups, &uncaptured)
     });
     incidents.collect()
+}
+
+/// The addresses of the brokers at which clients may work unseen. If others work at a captured broker
+/// and nobody at these, the capture was taken on that broker.
+fn uncaptured(traffic: &Traffic<'_>) -> BTreeSet<String> {
+    let (history, served) = (&traffic.history, &traffic.history.reach().served);
+    let mut work = traffic.of_api(ApiKey::PRODUCE).chain(traffic.of_api(ApiKey::FETCH));
+    if !served.lacks_brokers() || work.next().is_none() {
+        return BTreeSet::new();
+    }
+    let nodes = history.topology.brokers.addresses.keys().copied();
+    let unseen = BTreeSet::from_iter(nodes.filter(|&node| !served.has_clients(history, node)));
+    let listeners = history.topology.snapshots.iter().flat_map(|it| it.listeners());
+    listeners.filter(|it| unseen.contains(&it.node)).map(ToString::to_string).collect()
 }
 
 /// The addresses of the leaders or the coordinator that a lookup names.
@@ -73,6 +88,7 @@ fn incident(
     traffic: &Traffic<'_>,
     client: ClientKey<'_>,
     lookups: &[Exchange],
+    uncaptured: &BTreeSet<String>,
 ) -> Option<Incident> {
     let last = lookups.last()?;
     let period = Period::new(lookups.first()?.time(), last.time());
@@ -83,7 +99,10 @@ fn incident(
     let connections: BTreeSet<_> = lookups.iter().map(|lookup| lookup.connection).collect();
     let is_sent_on = addresses.iter().any(|address| *address != last.server().to_string());
     let is_restarting = connections.len() >= MIN_BOOTSTRAPS && is_sent_on;
-    if addresses.is_empty() || lookups.len() < MIN_LOOKUPS && !is_restarting {
+    if addresses.is_empty()
+        || !addresses.is_disjoint(uncaptured)
+        || lookups.len() < MIN_LOOKUPS && !is_restarting
+    {
         return None;
     }
     let scope = traffic.scope(lookups);

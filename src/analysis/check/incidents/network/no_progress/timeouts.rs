@@ -4,7 +4,12 @@
 //! A consumer that stops in the middle of a long poll does so once. One that is started again and
 //! again looks up its position, closes its fetch session or receives records in between.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    cell::LazyCell,
+    collections::{BTreeMap, BTreeSet},
+};
+
+use foldhash::HashMap;
 
 use super::client_of;
 use crate::analysis::check::{
@@ -54,19 +59,35 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]) 
             by_request.entry(key).or_default().push(GivenUp { request, wait });
         }
     }
+    by_request.retain(|_, all| all.len() >= MIN_TIMEOUTS);
+    let reads = LazyCell::new(|| reads_by_client(traffic));
     let incidents = by_request.into_iter().filter_map(|((client, _), mut all)| {
         all.sort_by_key(|it| it.wait.length());
         let timeout = all.get(all.len() / 2)?.wait.length();
         all.retain(|it| (it.wait.length() - timeout).abs() <= timeout / 10);
         all.sort_by_key(|it| it.wait.start);
-        (n_in_succession(traffic, &all) >= MIN_TIMEOUTS)
+        (n_in_succession(traffic, &all, &reads) >= MIN_TIMEOUTS)
             .then(|| incident(traffic, client, &all, timeout))?
     });
     incidents.collect()
 }
 
+/// The numbers of each client's fetches, and of its lookups of a position.
+fn reads_by_client<'a>(traffic: &Traffic<'a>) -> HashMap<ClientKey<'a>, Vec<u32>> {
+    let mut reads: HashMap<_, Vec<u32>> = HashMap::default();
+    let apis = [ApiKey::LIST_OFFSETS, ApiKey::OFFSET_FETCH, ApiKey::FETCH];
+    for exchange in apis.into_iter().flat_map(|api| traffic.of_api(api)) {
+        reads.entry(traffic.client(&exchange)).or_default().push(exchange.n);
+    }
+    reads
+}
+
 /// How many of the requests one running client sent, each after it had given up the one before.
-fn n_in_succession(traffic: &Traffic<'_>, all: &[GivenUp]) -> usize {
+fn n_in_succession<'a>(
+    traffic: &Traffic<'a>,
+    all: &[GivenUp],
+    reads: &HashMap<ClientKey<'a>, Vec<u32>>,
+) -> usize {
     let [first, _, _, ..] = all else {
         return all.len();
     };
@@ -79,10 +100,12 @@ fn n_in_succession(traffic: &Traffic<'_>, all: &[GivenUp]) -> usize {
                 && !given_up.contains(&exchange.n)
                 && (exchange.records > 0 || closes_session(traffic, exchange))
     };
-    let is_fetch = first.request.api_key() == ApiKey::FETCH;
-    let apis = [ApiKey::LIST_OFFSETS, ApiKey::OFFSET_FETCH, ApiKey::FETCH];
-    let exchanges = apis.into_iter().filter(|_| is_fetch).flat_map(|api| traffic.of_api(api));
-    let own = exchanges.filter(|it| traffic.client(it) == client && is_new_run(it));
+    let own = if first.request.api_key() == ApiKey::FETCH { reads.get(&client) } else { None };
+    let own = own
+        .into_iter()
+        .flatten()
+        .filter_map(|&n| traffic.index.exchange(n as usize))
+        .filter(is_new_run);
     let mut starts = Vec::from_iter(own.map(|exchange| exchange.time()));
     starts.sort_unstable();
     let n_starts_until = |time: i64| starts.partition_point(|&start| start <= time);

@@ -6,52 +6,55 @@
 
 use std::collections::BTreeSet;
 
-use super::{
-    blocked_paths::BlockedPath,
-    connections::{Connections, TcpConnection, is_broker},
-};
+use super::{ByServer, Identities, blocked_paths::BlockedPath, is_broker, silences::Silence};
 use crate::analysis::history::{
     defaults::{RECONNECT_BACKOFF_MAX, REQUEST_TIMEOUT},
+    endings::TcpConnection,
     periods::Period,
     reach::Served,
     topology::{Node, Topology},
     waits::MIN_OVERDUE,
 };
-use crate::source::session::{Endpoint, Exchange, Status};
+use crate::source::session::{Endpoint, Exchange, Handshake, Status};
 
 /// A period in which one broker was out of service.
-pub(super) struct Outage<'c> {
+pub(crate) struct Outage<'c> {
     /// The broker whose partitions and registration show whether the outage was planned. If the
     /// address does not identify a broker, this is the [`departed_broker`], which is never named.
-    pub(super) node: Option<Node>,
-    pub(super) servers: BTreeSet<Endpoint>,
-    /// The time of the first interrupted connection or failed attempt.
-    pub(super) start: i64,
-    /// When the broker served a new connection again.
-    pub(super) recovered: Option<i64>,
+    pub(crate) node: Option<Node>,
+    pub(crate) servers: BTreeSet<Endpoint>,
+    /// The time of the first unanswered request, interrupted connection or failed attempt.
+    pub(crate) start: i64,
+    /// The first sign of service afterwards.
+    pub(crate) recovered: Option<i64>,
     /// Whether a connection outlived all failed attempts, so that the process cannot have ended.
-    pub(super) has_survivor: bool,
+    pub(crate) has_survivor: bool,
+    /// The silence in which the attempts failed, if the process outlived it.
+    pub(crate) silence: Option<Silence>,
     /// The established connections that the outage interrupted.
-    pub(super) interrupted: Vec<&'c TcpConnection<'c>>,
+    pub(crate) interrupted: Vec<&'c TcpConnection<'c>>,
     /// The connection attempts that failed during the outage.
-    pub(super) attempts: Vec<&'c TcpConnection<'c>>,
+    pub(crate) attempts: Vec<&'c TcpConnection<'c>>,
 }
 
 /// Returns the possible outages. An outage without failed connection attempts needs more evidence.
 /// Attempts on `blocked` paths say nothing about the broker.
 pub(super) fn find<'c>(
-    connections: &'c Connections<'c>,
+    by_server: &ByServer<'c>,
+    silences: &[Silence],
+    identities: &Identities<'_, '_>,
     blocked: &[BlockedPath<'_>],
     topology: &Topology,
 ) -> Vec<Outage<'c>> {
     let ignored: BTreeSet<_> =
         blocked.iter().flat_map(|path| &path.attempts).map(|attempt| attempt.n).collect();
     let mut port_outages = Vec::new();
-    for (&server, connections) in &connections.by_server {
+    for (&server, connections) in by_server {
         let mut port = Port { server, open: Vec::new(), last_heard: None, was_up: false };
-        let is_broker = is_broker(connections);
+        let is_broker = is_broker(connections.iter().copied());
         let mut attempts = Vec::new();
-        for connection in connections.iter().filter(|connection| !ignored.contains(&connection.n)) {
+        for &connection in connections.iter().filter(|connection| !ignored.contains(&connection.n))
+        {
             // A broker that answers a SYN is running.
             let is_unreached = connection.never_connected() && !connection.is_half_open();
             if is_unreached || is_broker && is_unserved(connection) {
@@ -71,6 +74,12 @@ pub(super) fn find<'c>(
             }
         }
         port_outages.extend(port.outage(attempts, None, topology));
+    }
+    for outage in &mut port_outages {
+        outage.extend_to_silence(silences);
+        if outage.node.is_none() && !outage.attempts.is_empty() {
+            outage.node = outage.servers.iter().find_map(|&it| identities.at(it, outage.start));
+        }
     }
     // A silent port is weak evidence. Such ports come last, so that they join the outages that
     // failed attempts show.
@@ -106,7 +115,7 @@ fn is_unserved(connection: &TcpConnection<'_>) -> bool {
 }
 
 /// The requests at the end of a connection that have no response.
-pub(super) fn unanswered(connection: &TcpConnection<'_>) -> impl Iterator<Item = Exchange> {
+pub(crate) fn unanswered(connection: &TcpConnection<'_>) -> impl Iterator<Item = Exchange> {
     let latest = connection.exchanges().rev();
     let open = latest.take_while(|exchange| exchange.response.is_none());
     open.filter(|exchange| exchange.status == Status::Unanswered)
@@ -198,6 +207,7 @@ impl<'c> Port<'c> {
             start,
             recovered,
             has_survivor,
+            silence: None,
             interrupted,
             attempts,
         })
@@ -224,15 +234,49 @@ fn departed_broker(topology: &Topology, server: Endpoint, outage: Period) -> Opt
 }
 
 impl<'c> Outage<'c> {
-    /// The last time at which the broker is known to have been out of service.
-    pub(super) fn end(&self) -> i64 {
+    /// The kernel of a frozen broker accepts connections until the listen queue is full, so the failed
+    /// attempts can be a small part of the outage. `silences` are sorted by server and time.
+    fn extend_to_silence(&mut self, silences: &[Silence]) {
+        let Some((first, last)) = self.attempts.first().zip(self.attempts.last()) else { return };
+        let idx = silences
+            .partition_point(|it| (it.server, it.period.end) < (first.server(), last.tcp.start));
+        if let Some(silence) = silences.get(idx)
+            && silence.server == first.server()
+            && silence.period.contains(first.tcp.start)
+            && (self.has_survivor || silence.is_acknowledged)
+            && self.attempts.iter().all(|attempt| attempt.tcp.handshake != Handshake::Refused)
+        {
+            self.start = self.start.min(silence.period.start);
+            self.recovered = silence.is_over.then_some(silence.period.end);
+            self.silence = Some(silence.clone());
+        }
+    }
+
+    /// The last time at which a client found the broker out of service.
+    pub(crate) fn last_failure(&self) -> i64 {
         let attempts = self.attempts.iter().map(|connection| connection.tcp.end);
-        self.recovered.or(attempts.max()).unwrap_or(self.start)
+        let last =
+            attempts.chain(self.silence.as_ref().map(|it| it.last_wait)).fold(self.start, i64::max);
+        last.min(self.recovered.unwrap_or(last))
+    }
+
+    /// Whether the capture shows it begin. Failed attempts alone may come long after that.
+    pub(crate) fn shows_start(&self) -> bool {
+        !self.interrupted.is_empty() || self.silence.is_some()
+    }
+
+    pub(crate) fn is_fenced(&self, topology: &Topology) -> bool {
+        self.node.is_some_and(|node| topology.brokers.first_omission(node, self.start).is_some())
+    }
+
+    /// The first sign of service, or else the last failure.
+    pub(crate) fn end(&self) -> i64 {
+        self.recovered.unwrap_or_else(|| self.last_failure())
     }
 
     /// Ends the outage when its broker is back at another IP address. Later attempts at the old
     /// address say nothing about the broker.
-    pub(super) fn end_at_new_address(&mut self, served: &Served<'_>) {
+    pub(crate) fn end_at_new_address(&mut self, served: &Served<'_>) {
         let Some(node) = self.node.filter(|_| self.recovered.is_none()) else {
             return;
         };
@@ -265,8 +309,13 @@ impl<'c> Outage<'c> {
 
     fn join(&mut self, other: Outage<'c>) {
         self.node = self.node.or(other.node);
-        self.servers.extend(other.servers);
-        self.recovered = self.recovered.max(other.recovered);
+        self.servers.extend(&other.servers);
+        // One port may be tried again much later than the other.
+        let last_failure = self.last_failure().max(other.last_failure());
+        let returns = [self.recovered, other.recovered].into_iter().flatten();
+        self.recovered =
+            returns.clone().filter(|&time| time >= last_failure).min().or(returns.max());
+        self.silence = self.silence.take().or(other.silence);
         self.has_survivor |= other.has_survivor;
         self.interrupted.extend(other.interrupted);
         self.attempts.extend(other.attempts);

@@ -10,10 +10,11 @@ use std::{
 
 use foldhash::{HashMap, HashSet};
 
+use super::targets::Target;
 use crate::analysis::history::retries::is_transient;
 use crate::analysis::history::{
     History,
-    defaults::DELIVERY_TIMEOUT,
+    defaults::{DELIVERY_TIMEOUT, RETRY_BACKOFF_MAX},
     offsets::{RepeatedAck, visit_records},
     retries::Resolution,
 };
@@ -45,7 +46,7 @@ impl Fates {
 }
 
 #[derive(Default)]
-pub(super) struct WriteLedger {
+pub(crate) struct WriteLedger {
     fates: Fates,
     /// The unacknowledged attempts with equal contents, oldest first.
     open: HashMap<Content, VecDeque<Attempt>>,
@@ -57,6 +58,15 @@ pub(super) struct WriteLedger {
     abandoned: Vec<Attempt>,
     /// The errors of requests whose records cannot be read.
     untraced: BTreeSet<i16>,
+    incomparable: HashSet<u32>,
+}
+
+/// The refused records that were not seen to be acknowledged.
+pub(super) struct Leftovers {
+    /// By the exchange and partition of their last refusal: whether that was also their last attempt.
+    pub(super) is_refused: HashMap<(u32, Target), bool>,
+    /// The exchanges whose records cannot be read, or have been redacted.
+    pub(super) incomparable: HashSet<u32>,
 }
 
 type Topic = Option<Arc<str>>;
@@ -73,16 +83,19 @@ struct Content {
 struct Attempt {
     /// When the record was first sent.
     since: i64,
+    sent: i64,
     connection: u32,
     /// When the attempt was rejected.
     rejected: Option<i64>,
     /// The last error that the record got.
     error: Option<i16>,
+    /// The exchange and the partition that had this error.
+    refusal: Option<(u32, Target)>,
 }
 
 impl WriteLedger {
     /// Adds a Produce request. They must be in time order.
-    pub(super) fn add(&mut self, history: &History<'_>, exchange: &Exchange) {
+    pub(crate) fn add(&mut self, history: &History<'_>, exchange: &Exchange) {
         if !exchange.answered && exchange.response.is_none() {
             self.fates.n_unknown += u64::from(exchange.records);
             return;
@@ -107,6 +120,7 @@ impl WriteLedger {
         });
         if n_read < exchange.records.max(1) {
             self.untraced.extend(history.index.errors(exchange));
+            self.incomparable.insert(exchange.n);
         }
         for partition in partitions {
             if let Some(remaining @ 1..) = self.watched.remove(&partition) {
@@ -135,11 +149,21 @@ impl WriteLedger {
             Some(Outcome::Failed(code)) => Some(code),
             _ => None,
         };
+        if record.is_redacted() && record.producer.is_none() {
+            self.incomparable.insert(exchange.n);
+        }
+        let target = Target { topic: topic.clone(), partition: record.provenance.partition };
         let attempt = Attempt {
             since: earlier.as_ref().map_or(exchange.time(), |earlier| earlier.since),
+            sent: exchange.time(),
             connection: exchange.connection,
             rejected: error.and(exchange.response).map(|response| response.time),
-            error: error.or(earlier.and_then(|earlier| earlier.error)),
+            error: error.or(earlier.as_ref().and_then(|earlier| earlier.error)),
+            refusal: if error.is_some() {
+                Some((exchange.n, target))
+            } else {
+                earlier.and_then(|it| it.refusal)
+            },
         };
         let content = if error.is_none_or(is_transient) { loose } else { exact };
         self.open.entry(content).or_default().push_back(attempt);
@@ -147,13 +171,17 @@ impl WriteLedger {
         self.last_attempt = exchange.time();
     }
 
-    /// Removes the attempt that `retry` repeats. A retry follows the error or, if there was no
-    /// response, uses a new connection.
+    /// Removes the attempt that `retry` repeats. A retry follows the error or, if the client gave
+    /// up waiting for the response, uses a new connection.
     fn take(&mut self, content: &Content, retry: &Exchange) -> Option<Attempt> {
         let attempts = self.open.get_mut(content)?;
         let oldest = attempts.front()?;
         let is_retry = match oldest.rejected {
-            Some(time) => time <= retry.time(),
+            Some(time) if time <= retry.time() => true,
+            Some(_) => {
+                oldest.connection != retry.connection
+                    && retry.time().saturating_sub(oldest.sent) >= RETRY_BACKOFF_MAX
+            }
             None => oldest.connection != retry.connection,
         };
         let attempt = is_retry.then(|| attempts.pop_front())?;
@@ -164,15 +192,23 @@ impl WriteLedger {
     }
 
     /// Corrects the counts for a batch that was added as written, but not stored.
-    pub(super) fn add_repeated_ack(&mut self, ack: &RepeatedAck) {
+    pub(crate) fn add_repeated_ack(&mut self, ack: &RepeatedAck) {
         let n_records = u64::from(ack.header.records_count.unsigned_abs());
         self.fates.n_written = self.fates.n_written.saturating_sub(n_records);
         self.fates.n_lost += ack.n_lost as u64;
     }
 
+    pub(super) fn leftovers(mut self) -> Leftovers {
+        self.abandon();
+        let attempts = self.abandoned.into_iter();
+        let is_refused =
+            attempts.filter_map(|it| Some((it.refusal?, it.rejected.is_some()))).collect();
+        Leftovers { is_refused, incomparable: self.incomparable }
+    }
+
     /// Returns the fates, and the errors after which some record was not acknowledged.
     /// `shows_retry` says whether the capture would have the retry after an error.
-    pub(super) fn finish(
+    pub(crate) fn finish(
         mut self,
         capture_end: i64,
         shows_retry: impl Fn(i16) -> bool,

@@ -1,0 +1,93 @@
+//! Finds the hosts that could not connect to a broker while it served others. That is no outage.
+
+use std::{collections::BTreeMap, net::IpAddr};
+
+use super::{ByServer, is_broker};
+use crate::analysis::history::{
+    defaults::RECONNECT_BACKOFF_MAX,
+    endings::TcpConnection,
+    periods::{Period, Periods},
+};
+use crate::source::session::{Endpoint, StallCause};
+
+/// The failures of one host to connect to one broker, while the broker served other hosts.
+pub(crate) struct BlockedPath<'c> {
+    pub(crate) host: IpAddr,
+    pub(crate) server: Endpoint,
+    pub(crate) attempts: Vec<&'c TcpConnection<'c>>,
+    /// The host's other connections to the broker that were retransmitting meanwhile.
+    pub(crate) stalled: Vec<&'c TcpConnection<'c>>,
+    pub(crate) periods: Vec<Period>,
+}
+
+pub(super) fn find<'c>(by_server: &ByServer<'c>) -> Vec<BlockedPath<'c>> {
+    let mut paths = Vec::new();
+    for (&server, connections) in by_server {
+        if !connections.iter().any(|it| it.never_connected())
+            || !is_broker(connections.iter().copied())
+        {
+            continue;
+        }
+        let mut by_host: BTreeMap<IpAddr, Vec<_>> = BTreeMap::new();
+        for &connection in connections {
+            by_host.entry(connection.host()).or_default().push(connection);
+        }
+        let (failing, others): (BTreeMap<_, _>, BTreeMap<_, _>) = by_host
+            .into_iter()
+            .partition(|(_, own)| own.iter().any(|connection| connection.never_connected()));
+        let service: Periods = others.into_values().flatten().flat_map(service_times).collect();
+        for (host, own) in failing {
+            paths.extend(BlockedPath::of(host, server, &own, &service));
+        }
+    }
+    paths
+}
+
+/// When a broker was serving a connection: at each response or, if responses are encrypted, for as
+/// long as the connection ran without a stall.
+fn service_times(connection: &TcpConnection<'_>) -> Vec<Period> {
+    if connection.exchange_numbers.is_empty() && connection.tcp.stalls.is_empty() {
+        let lifetime = connection.last_heard().map(|end| Period::new(connection.tcp.start, end));
+        return lifetime.into_iter().collect();
+    }
+    let responses = connection.exchanges().filter_map(|exchange| exchange.response);
+    responses.map(|response| Period::at(response.time)).collect()
+}
+
+impl<'c> BlockedPath<'c> {
+    /// Compares the `connections` of a host with the times at which other hosts got `service`.
+    fn of(
+        host: IpAddr,
+        server: Endpoint,
+        connections: &[&'c TcpConnection<'c>],
+        service: &Periods,
+    ) -> Option<BlockedPath<'c>> {
+        let mut attempts = Vec::new();
+        let mut periods = Vec::new();
+        for run in connections.split(|connection| connection.is_established()) {
+            let failed = || run.iter().copied().filter(|connection| connection.never_connected());
+            let spans =
+                failed().map(|attempt| Period::new(attempt.attempt_start(), attempt.tcp.end));
+            let Some(period) = spans.reduce(Period::union) else { continue };
+            // A broker that stops closes its listening socket first, and responds a moment longer.
+            let margin = RECONNECT_BACKOFF_MAX.max(period.length() / 4);
+            if service.within(Period::new(period.start + margin, period.end)).next().is_some() {
+                attempts.extend(failed());
+                periods.push(period);
+            }
+        }
+        let blocked = periods.iter().copied().reduce(Period::union)?;
+        let mut stalled = Vec::new();
+        for &connection in connections {
+            if let Some(stall) = connection.tcp.stalls.last()
+                && stall.cause == StallCause::Retransmission
+                && stall.start <= blocked.end
+                && (stall.end >= blocked.start || connection.last_heard() <= Some(stall.start))
+            {
+                stalled.push(connection);
+                periods.push(Period::new(stall.start, stall.end));
+            }
+        }
+        Some(BlockedPath { host, server, attempts, stalled, periods })
+    }
+}

@@ -1,0 +1,79 @@
+//! Decides whether the write that followed a run of failures was its retry: only the same records are.
+
+use foldhash::{HashMap, HashSet};
+
+use super::{
+    runs::{MAX_BACKOFF, Run, RunEnd, span},
+    write_ledger::WriteLedger,
+};
+use crate::analysis::history::{
+    Absence, ErrorClass, History, defaults::REQUEST_TIMEOUT, offsets::ClientKey, periods::Period,
+};
+use crate::protocol::schema::ApiKey;
+use crate::source::session::Exchange;
+
+/// Corrects the end of each run of writes whose records were not all acknowledged afterwards.
+pub(super) fn verify(history: &History<'_>, runs: &mut [Run]) {
+    let index = history.index;
+    let last_exchange = |run: &Run| index.exchange(run.failures.last()?.n as usize);
+    let runs = runs.iter_mut().filter(|run| needs_proof(run));
+    let runs = Vec::from_iter(runs.filter_map(|run| Some((last_exchange(run)?, run))));
+    if runs.is_empty() {
+        return;
+    }
+    let clients = runs.iter().map(|(last, _)| (ClientKey::of(index, last), WriteLedger::default()));
+    let mut ledgers = HashMap::from_iter(clients);
+    let mut partly_captured = HashSet::default();
+    let relays = history.session.relays(index);
+    for write in index.exchanges_by_time().filter(|it| it.api_key() == ApiKey::PRODUCE) {
+        let client = ClientKey::of(index, &write);
+        if let Some(ledger) = ledgers.get_mut(&client)
+            && !relays.is_upstream(write.connection)
+        {
+            ledger.add(history, &write);
+            if write.request.is_none_or(|request| !request.is_fully_captured()) {
+                partly_captured.insert(client);
+            }
+        }
+    }
+    let left = HashMap::from_iter(ledgers.into_iter().map(|(client, it)| (client, it.leftovers())));
+    for (last, run) in runs {
+        let client = ClientKey::of(index, &last);
+        let Some(left) = left.get(&client) else { continue };
+        let ends = run.failures.iter().map(|failure| {
+            let place = (failure.n, run.target.clone());
+            let around =
+                Period::new(failure.sent, failure.answered.saturating_add(REQUEST_TIMEOUT));
+            let may_have_moved = history.reach().served.lacks_brokers()
+                && history.brokers().has_change(history.topology.cluster_of(&last), around);
+            match left.is_refused.get(&place) {
+                Some(true) if !may_have_moved => RunEnd::Abandoned,
+                None if !left.incomparable.contains(&failure.n) => RunEnd::Succeeded,
+                _ => RunEnd::Undecided,
+            }
+        });
+        run.end = ends.max().unwrap_or(run.end);
+        if run.end == RunEnd::Abandoned
+            && (partly_captured.contains(&client) || may_hide_retry(history, run, &last))
+        {
+            run.end = RunEnd::Undecided;
+        }
+    }
+}
+
+/// Most transactions begin with a brief run. Their sequence numbers let no other batch overtake it.
+fn needs_proof(run: &Run) -> bool {
+    let is_step = run.failures.first().is_some_and(|first| first.class == ErrorClass::Step);
+    run.end == RunEnd::Succeeded
+        && !run.is_copy
+        && run.failures.iter().all(|failure| failure.api == ApiKey::PRODUCE)
+        && !(is_step && span(&run.failures) < MAX_BACKOFF)
+}
+
+fn may_hide_retry(history: &History<'_>, run: &Run, last: &Exchange) -> bool {
+    let start = run.failures.first().map_or(0, |first| first.sent);
+    let period = Period::new(start, last.time().saturating_add(MAX_BACKOFF));
+    let client = history.index.connection(last.connection).map(|it| it.client.addr);
+    history.index.times().is_none_or(|(_, end)| end.saturating_sub(start) < MAX_BACKOFF)
+        || history.capture_gaps().hides(&Absence { period, client, server: None })
+}
