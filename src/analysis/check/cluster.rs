@@ -39,6 +39,9 @@ impl<'a> ClusterSummary<'a> {
         for run in history.error_fates().runs().iter().filter(|run| run.end >= RunEnd::Abandoned) {
             let Some(last) = run.failures.last() else { continue };
             let Some(exchange) = history.index.exchange(last.n as usize) else { continue };
+            if run.end == RunEnd::Fatal && !has_lost_transaction(last, &exchange) {
+                continue;
+            }
             let cluster = history.topology.cluster_of(&exchange);
             let is_during = |event: &BrokerEvent| {
                 may_be_same_cluster(event.cluster, cluster)
@@ -50,7 +53,7 @@ impl<'a> ClusterSummary<'a> {
             let client = ClientKey::of(history.index, &exchange);
             if run.end == RunEnd::Abandoned {
                 summary.dropped.insert(client);
-            } else if has_lost_transaction(last, &exchange) {
+            } else {
                 summary.failed.insert(client);
                 summary.fatal_codes.insert(last.code);
             }

@@ -61,7 +61,7 @@ pub(in crate::cli) struct StatsArgs {
     #[arg(long, visible_alias = "limit", value_name = "N", value_parser = RangedU64ValueParser::<usize>::new().range(1..))]
     pub top: Option<usize>,
 
-    /// Print all rows, and do not fold rebalance loops
+    /// Print all rows, and do not fold rebalance loops or restarts
     #[arg(long, conflicts_with = "top")]
     pub all: bool,
 

@@ -409,6 +409,43 @@ fn a_retry_is_a_duplicate_if_the_first_attempt_took_offsets() {
 }
 
 #[test]
+fn a_hole_that_holds_another_record_is_no_duplicate() {
+    let mut traffic = Traffic::new();
+    produce(&mut traffic, &batch(7..10), stored_at(7));
+    produce(&mut traffic, &stamped(1_000, -1), None);
+    produce(&mut traffic, &stamped(1_200, -1), stored_at(15));
+    only(&traffic, "duplicate-writes", "offsets 10 and 15");
+    let mut other = batch(10..15);
+    other["base_timestamp"] = json!(1_100);
+    fetch_with(&mut traffic, 1, 10, json!({"HighWatermark": 20, "Records": [other]}));
+    assert_quiet(&traffic);
+}
+
+#[test]
+fn a_commit_to_a_former_coordinator_gives_no_lag() {
+    for (error, lag) in [(0, json!(20)), (16, Json::Null)] {
+        let mut traffic = Traffic::new();
+        read(&mut traffic, 1, 0, 1);
+        commit(&mut traffic, 1, 1, 10);
+        heartbeat(&mut traffic, 1, error);
+        fetch(&mut traffic, 1, 10..20);
+        fetch(&mut traffic, 1, 20..30);
+        assert_eq!(account(&traffic)["lag"], lag);
+    }
+}
+
+#[test]
+fn a_produced_record_has_the_age_of_its_own_timestamp() {
+    let ages = [-1, 9_000].map(|append_time| {
+        let mut traffic = Traffic::new();
+        produce(&mut traffic, &stamped(1_000, -1), Some(json!({"LogAppendTimeMs": append_time})));
+        traffic.run(&["records", "--columns", "age_ms"]).stdout
+    });
+    assert!(ages[0].contains(char::is_numeric));
+    assert_eq!(ages[0], ages[1]);
+}
+
+#[test]
 fn equal_masks_do_not_make_a_duplicate() {
     let retrying = |timestamp, last_value| {
         let mut traffic = Traffic::new();

@@ -158,6 +158,13 @@ fn what_is_overdue_or_changes_something_is_neither_routine_nor_uneventful() {
         )
     };
     assert_eq!([1, 2, 3].map(acknowledges), [true, false, false]);
+    let offsets = with(member.clone(), "TaskOffsets", json!([{"SubtopologyId": "0"}]));
+    assert!(is_quiet(("StreamsGroupHeartbeat", 0), &offsets, &member, 0));
+    for commits in [true, false] {
+        let markers = json!({"Markers": [{"TransactionResult": commits}]});
+        assert_eq!(is_quiet(("WriteTxnMarkers", 1), &markers, &json!({}), 0), commits);
+    }
+    assert!(!is_quiet(("UpdateMetadata", 6), &json!({}), &json!({}), 0));
     assert!(!is_quiet(("AlterPartition", 2), &json!({}), &json!({}), 0));
 }
 
@@ -237,4 +244,11 @@ fn the_second_step_hides_handshakes_unless_they_fail() {
     assert_eq!(rows(&tui.press("H").text()), [('!', 4)]);
     tui.find("3 hidden");
     assert_eq!(rows(&tui.press("H").run("filter !uneventful").text()).len(), 4);
+}
+
+#[test]
+fn a_safe_restart_flags_no_error_and_heads_the_findings() {
+    let mut tui = Tui::on(source("tests/data/network/rolling-restart.pcap.zst"), 120, 40);
+    tui.press("3").find("broker 2 restarted: stopped at");
+    assert!(number_before("flagged", &tui) <= 3, "{}", tui.text());
 }

@@ -106,12 +106,14 @@ pub(super) fn join(mut signs: Vec<BrokerEvent>, topology: &Topology) -> Vec<Brok
     signs
 }
 
-/// Names an unknown server that shut down, if exactly one broker left Metadata as it did so.
+/// Names an unknown server, if exactly one broker left Metadata during its absence.
 fn identify(sign: &mut BrokerEvent, omissions: &[BrokerEvent]) {
-    let (Broker::At(_), Some(stopped)) = (sign.broker, sign.time_of(BrokerState::Stopped)) else {
+    if matches!(sign.broker, Broker::Node(_)) {
         return;
-    };
-    let period = Period::new(sign.absence().start, stopped.saturating_add(MAX_METADATA_LAG));
+    }
+    let start = sign.absence().start;
+    let period =
+        Period::new(start, sign.time_of(BrokerState::Back).unwrap_or(start + MAX_HANDOVER));
     let mut gone = omissions.iter().filter(|it| {
         it.has_left
             && may_be_same_cluster(it.cluster, sign.cluster)

@@ -262,7 +262,7 @@ impl<'c> Outage<'c> {
 
     /// Whether the capture shows it begin. Failed attempts alone may come long after that.
     pub(crate) fn shows_start(&self) -> bool {
-        !self.interrupted.is_empty() || self.silence.is_some()
+        self.silence.as_ref().map_or(!self.interrupted.is_empty(), |it| it.shows_start)
     }
 
     pub(crate) fn is_fenced(&self, topology: &Topology) -> bool {

@@ -21,6 +21,8 @@ pub(crate) struct Silence {
     pub(crate) server: Endpoint,
     /// From the first overdue request to the next response, or to the end of the capture.
     pub(crate) period: Period,
+    /// Whether a response preceded it.
+    pub(crate) shows_start: bool,
     /// Whether a response ended it.
     pub(crate) is_over: bool,
     /// Until when any client waited.
@@ -71,6 +73,7 @@ pub(super) fn find(history: &History<'_>, connections: &[&TcpConnection<'_>]) ->
         let silence = silences.entry(gap).or_insert_with(|| Silence {
             server: connection.server(),
             period: Period::new(overdue.start, gap.end),
+            shows_start: gap.start > i64::MIN,
             is_over: gap.end < i64::MAX,
             last_wait: overdue.end,
             is_acknowledged: false,

@@ -126,8 +126,12 @@ fn is_part_of_handover(history: &History<'_>, run: &Run) -> bool {
     let Some(first) = run.failures.iter().find(|it| follows_move(it)) else {
         return false;
     };
+    let capture_end = history.index.times().map_or(0, |(_, end)| end);
+    let has_ended = run.end < RunEnd::WithCapture
+        || run.silence_after_redirect(capture_end).is_some_and(|(_, it)| it >= runs::MAX_BACKOFF);
+    let allowance = if has_ended { Resolution::Resolved } else { Resolution::AwaitingFailover };
     if run.end >= RunEnd::Abandoned
-        || outlast(&run.failures, Resolution::Resolved)
+        || outlast(&run.failures, allowance)
         || !run.failures.iter().all(|it| follows_move(it) || is_side_effect(it))
     {
         return false;

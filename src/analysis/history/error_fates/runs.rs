@@ -123,6 +123,7 @@ pub(crate) fn follow(history: &History<'_>, exchanges: impl Iterator<Item = Exch
                 Failure { n: exchange.n, api, code, class, sent, answered: response.time };
             let new = || Run::new(target.clone(), Arc::clone(&owner), is_copy);
             let runs = open.entry(key(operation_of(api, code))).or_default();
+            runs.may_have_redirects |= api != ApiKey::PRODUCE && failure.sends_elsewhere();
             let runs = runs.by_topic.entry(target.topic.clone()).or_default();
             let run = runs
                 .entry(target.partition)
@@ -183,6 +184,7 @@ struct OpenRuns {
     by_topic: HashMap<Option<Arc<str>>, ByPartition>,
     /// When to look again for the runs of a client that has gone elsewhere.
     next_sweep: i64,
+    may_have_redirects: bool,
 }
 
 type ByPartition = HashMap<Option<i32>, HashMap<Arc<Owner>, Run>>;
@@ -215,14 +217,15 @@ impl OpenRuns {
 
     /// Ends the runs whose client has stayed away, so that its other fetches are not decoded for ever.
     fn end_redirected(&mut self, now: i64, ended: &mut Vec<Run>) {
-        if now < self.next_sweep {
+        if now < self.next_sweep || !self.may_have_redirects {
             return;
         }
         self.next_sweep = now.saturating_add(MAX_SILENCE);
-        let has_left = |run: &Run| {
-            run.silence_after_redirect(now).is_some_and(|(api, silence)| {
-                api != ApiKey::PRODUCE && silence >= Resolution::Resolved.min_duration()
-            })
+        self.may_have_redirects = false;
+        let mut has_left = |run: &Run| {
+            let silence = run.silence_after_redirect(now).map(|(_, silence)| silence);
+            self.may_have_redirects |= silence.is_some();
+            silence >= Some(Resolution::Resolved.min_duration())
         };
         self.by_topic.retain(|_, partitions| {
             partitions.retain(|_, runs| {
@@ -232,6 +235,12 @@ impl OpenRuns {
             });
             !partitions.is_empty()
         });
+    }
+}
+
+impl Failure {
+    fn sends_elsewhere(&self) -> bool {
+        self.class == ErrorClass::Redirect || self.code == NOT_CONTROLLER
     }
 }
 
@@ -255,10 +264,9 @@ impl Run {
     }
 
     /// If the last error sent the client to another node, its API and the time since.
-    fn silence_after_redirect(&self, now: i64) -> Option<(ApiKey, i64)> {
+    pub(super) fn silence_after_redirect(&self, now: i64) -> Option<(ApiKey, i64)> {
         let last = self.failures.last()?;
-        let is_redirect = last.class == ErrorClass::Redirect || last.code == NOT_CONTROLLER;
-        is_redirect.then(|| (last.api, now.saturating_sub(last.answered)))
+        last.sends_elsewhere().then(|| (last.api, now.saturating_sub(last.answered)))
     }
 
     /// Whether the client may have succeeded at another broker before it failed again `now`. A broker

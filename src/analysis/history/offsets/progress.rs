@@ -19,7 +19,7 @@ pub(crate) struct Progress {
     pub(crate) log_end: Option<i64>,
     /// Whether a consumer without a group read to the end of the log and then stopped.
     is_finished: bool,
-    /// Whether it read on after it lost the coordinator of its last commit, and may commit unseen.
+    /// Whether it lost the coordinator of its last commit, and may have read on and committed unseen.
     has_new_coordinator: bool,
 }
 
@@ -45,9 +45,11 @@ impl Progress {
         let fetched = accepted().next().zip(accepted().next_back());
         let lost = commits.last().and_then(|last| offsets.lost_coordinators.get(&last.n));
         Progress {
-            has_new_coordinator: lost
-                .zip(fetched)
-                .is_some_and(|(&lost, (_, last))| last.position.time > lost),
+            has_new_coordinator: lost.zip(commits.last()).is_some_and(|(&lost, commit)| {
+                fetched.is_none_or(|(_, last)| {
+                    last.position.time > lost && last.position.offset > commit.offset
+                })
+            }),
             appended,
             fetched: fetched.map(|(first, last)| (first.start, after(&last.position, last.end))),
             committed: commits.first().copied().zip(commits.last().copied()),
@@ -108,7 +110,7 @@ pub(super) fn lost_coordinators(index: &Index, offsets: &Offsets<'_>) -> HashMap
         offsets.committed.values().flat_map(HashMap::values).filter_map(|all| all.last());
     let lost = last_commits.filter_map(|commit| {
         let time = *losses.get(&index.exchange(commit.n as usize)?.connection)?;
-        (time > commit.time).then_some((commit.n, time))
+        (commit.time < time && time < index.times()?.1).then_some((commit.n, time))
     });
     lost.collect()
 }

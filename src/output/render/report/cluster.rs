@@ -36,12 +36,15 @@ pub(crate) fn cluster_lines(summary: &ClusterSummary<'_>, extent: Extent) -> Vec
         lines.push(format!("fatal errors meanwhile: {} ({codes})", listed(&summary.failed)));
     }
     if !summary.dropped.is_empty() {
-        lines.push(format!("refused records were not sent again: {}", listed(&summary.dropped)));
+        lines.push(format!(
+            "unacknowledged records were not sent again: {}",
+            listed(&summary.dropped)
+        ));
     }
     lines
 }
 
-/// E.g. `broker 1 restarted: handed over at 01:17:36, back by 01:18:21, leading by 01:18:28`. A state
+/// E.g. `broker 1 restarted: stopped at 01:17:44, back by 01:18:21, leading by 01:18:28`. A state
 /// that shows only when somebody asks may have begun earlier, and so has `by`.
 pub(super) fn event_text(event: &BrokerEvent) -> String {
     let broker = match event.broker {
@@ -56,14 +59,16 @@ pub(super) fn event_text(event: &BrokerEvent) -> String {
     } else if event.has_left {
         "left"
     } else {
-        "joined"
+        "was absent"
     };
     let mut states = Vec::from_iter(&event.states);
-    states.sort_by_key(|&(_, time)| time);
+    // A narrow line should keep both ends of an outage.
+    let is_detail = |state| state == BrokerState::Unlisted && has(BrokerState::Silent);
+    states.sort_by_key(|&(&state, time)| (is_detail(state), time));
     let states = states.into_iter().filter_map(|(state, &time)| {
         let words = match state {
-            BrokerState::HandingOver => "handed over at",
-            BrokerState::Stopped => return None,
+            BrokerState::HandingOver => return None,
+            BrokerState::Stopped => "stopped at",
             BrokerState::Silent => "silent by",
             BrokerState::Unlisted if event.is_controlled() => return None,
             BrokerState::Unlisted => "not in Metadata at",

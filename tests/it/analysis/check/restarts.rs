@@ -11,9 +11,9 @@ fn a_rolling_restart_is_a_line_for_each_broker() {
     assert_eq!(run.status, 0, "{}", run.stdout);
     assert!(!run.stdout.contains("who:"), "{}", run.stdout);
     let starts = [
-        "broker 1 restarted: handed over at 01:17:3",
-        "broker 2 restarted: handed over at 01:18:3",
-        "broker 3 restarted: handed over at 01:19:4",
+        "broker 1 restarted: stopped at 01:17:",
+        "broker 2 restarted: stopped at 01:18:4",
+        "broker 3 restarted: stopped at 01:19:4",
     ];
     let timeline = kafscope(&["stats", "--timeline", ROLLING], "").stdout;
     for (line, start) in run.stdout.lines().zip(starts) {

@@ -1,9 +1,12 @@
 //! A retry succeeds only if the same operation does.
 
 use super::*;
+use crate::support::network_scene::{METADATA, metadata};
 
 const SECOND: u64 = 1_000_000;
 const NONE: i16 = 0;
+const LEADER_NOT_AVAILABLE: i16 = 5;
+const COORDINATOR_NOT_AVAILABLE: i16 = 15;
 const NOT_ENOUGH_REPLICAS: i16 = 19;
 const UNKNOWN_MEMBER_ID: i16 = 25;
 const INVALID_TXN_STATE: i16 = 48;
@@ -101,4 +104,33 @@ fn a_member_that_rejoined_may_commit_other_partitions() {
         !text.contains("warning [persistent-error]") && text.contains("UNKNOWN_MEMBER_ID"),
         "{text}"
     );
+}
+
+#[test]
+fn a_handover_excuses_only_failures_that_end() {
+    for recovers in [true, false] {
+        let mut traffic = Traffic::new();
+        for leader in [2, 1] {
+            traffic.exchange(1, "app", METADATA, &json!({}), &metadata(&[1, 2], leader));
+        }
+        (0..20).for_each(|_| write(&mut traffic, 1, LEADER_NOT_AVAILABLE));
+        if recovers {
+            write(&mut traffic, 1, NONE);
+        }
+        let text = report(traffic);
+        assert_eq!(text.contains("[produce-failures]"), !recovers, "{text}");
+    }
+}
+
+#[test]
+fn a_new_transactional_id_for_each_attempt_hides_nothing() {
+    let mut traffic = Traffic::new();
+    for idx in 0..20 {
+        let request = json!({"TransactionalId": format!("job-{idx}")});
+        let response = json!({"ErrorCode": COORDINATOR_NOT_AVAILABLE});
+        traffic.exchange(1, "app", ("InitProducerId", 4), &request, &response);
+        traffic.wait(SECOND);
+    }
+    let text = report(traffic);
+    assert!(text.starts_with("warning [persistent-error]"), "{text}");
 }

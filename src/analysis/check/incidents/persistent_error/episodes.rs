@@ -8,6 +8,8 @@ use crate::analysis::history::{
     ErrorClass,
     defaults::RETRY_BACKOFF_MAX,
     error_fates::{Failure, MAX_SILENCE, Owner, Run, RunEnd},
+    offsets::ClientKey,
+    periods::Period,
     retries::{Resolution, is_transient, outlasts_retries},
 };
 use crate::protocol::explain::ErrorCode;
@@ -62,7 +64,11 @@ pub(super) fn lasting(traffic: &Traffic<'_>) -> BTreeMap<ApiKey, Vec<Episode>> {
         let sender = (traffic.cluster(&first), traffic.client(&first));
         for failure in run.failures.iter().filter(|failure| counts(traffic, failure)) {
             // An administrative request is not sent on behalf of the group that it names.
-            let owner = if is_essential(failure.api) { &*run.owner } else { &nobody };
+            let owner = if is_essential(failure.api) && !is_start_under_new_id(run) {
+                &*run.owner
+            } else {
+                &nobody
+            };
             let attempts = by_error.entry((failure.api, sender, owner, failure.code)).or_default();
             let (_, worst) = attempts.entry((failure.sent, failure.n)).or_insert((failure, run));
             if run.end > worst.end {
@@ -70,10 +76,17 @@ pub(super) fn lasting(traffic: &Traffic<'_>) -> BTreeMap<ApiKey, Vec<Episode>> {
             }
         }
     }
+    let mut accepted = BTreeMap::new();
     let mut by_api: BTreeMap<ApiKey, Vec<Episode>> = BTreeMap::new();
-    for ((api, (cluster, _), owner, code), attempts) in by_error {
+    for ((api, (cluster, client), owner, code), attempts) in by_error {
         let attempts = Vec::from_iter(attempts.into_values());
-        for attempts in attempts.chunk_by(|&earlier, &later| continues(traffic, earlier, later)) {
+        let mut has_success = |period: Period| {
+            let times = accepted.entry(api).or_insert_with(|| accepted_times(traffic, api));
+            times.range((client, period.start)..=(client, period.end)).next().is_some()
+        };
+        for attempts in attempts
+            .chunk_by(|&earlier, &later| continues(traffic, earlier, later, &mut has_success))
+        {
             if let Some((verdict, (_, run))) = judge(traffic, attempts).zip(attempts.last()) {
                 by_api.entry(api).or_default().push(Episode {
                     cluster,
@@ -93,10 +106,28 @@ pub(super) fn lasting(traffic: &Traffic<'_>) -> BTreeMap<ApiKey, Vec<Episode>> {
     by_api
 }
 
+/// A producer that the cluster does not let start may pick another transactional id each time.
+fn is_start_under_new_id(run: &Run) -> bool {
+    run.next_success.is_none()
+        && run.owner.group.is_none()
+        && run.failures.iter().all(|it| {
+            matches!(it.api, ApiKey::INIT_PRODUCER_ID | ApiKey::FIND_COORDINATOR)
+                && it.class.is_about_cluster()
+        })
+}
+
+fn accepted_times<'a>(traffic: &Traffic<'a>, api: ApiKey) -> BTreeSet<(ClientKey<'a>, i64)> {
+    let accepted = traffic.of_api(api).filter(Exchange::is_accepted);
+    accepted.map(|exchange| (traffic.client(&exchange), exchange.time())).collect()
+}
+
+/// Whether two consecutive failures are one episode. `has_success` says whether the client had a
+/// request of their API accepted in a period.
 fn continues(
     traffic: &Traffic<'_>,
     (earlier, run): Attempt<'_>,
     (later, later_run): Attempt<'_>,
+    has_success: impl FnOnce(Period) -> bool,
 ) -> bool {
     let gap = later.sent.saturating_sub(earlier.sent);
     let exchange = |n: u32| traffic.index.exchange(n as usize);
@@ -106,8 +137,11 @@ fn continues(
             gap <= MAX_GAP && exchange(earlier.n).is_some_and(|it| it.api == success.api)
         }
         None => {
-            let max_gap = if earlier.class == ErrorClass::Redirect { MAX_GAP } else { MAX_SILENCE };
-            std::ptr::eq(run, later_run) || gap <= max_gap
+            std::ptr::eq(run, later_run)
+                || gap <= MAX_GAP
+                || gap <= MAX_SILENCE
+                    && earlier.class != ErrorClass::Redirect
+                    && !has_success(Period::new(earlier.sent, later.sent))
         }
     }
 }

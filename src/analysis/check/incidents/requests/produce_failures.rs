@@ -267,7 +267,7 @@ fn report(
         }
         Verdict::Final => "those records were not written".to_owned(),
         Verdict::Dropped => format!(
-            "writes failed for {}, and refused records were not sent again",
+            "writes failed for {}, and unacknowledged records were not sent again",
             duration(lasted)
         ),
         Verdict::Recurring => {

@@ -34,14 +34,15 @@ pub(crate) fn changes_table(
     let mut by_event: BTreeMap<Option<usize>, Vec<&Change>> = BTreeMap::new();
     for change in changes {
         let n_begun = events.partition_point(|event| event.absence().start <= change.time);
-        let event_idx = events.iter().take(n_begun).rposition(|event| is_part_of(change, event));
+        let event_idx =
+            events.iter().take(n_begun).rposition(|event| is_part_of(history, change, event));
         by_event.entry(event_idx).or_default().push(change);
     }
     let mut rows = Vec::new();
     for (event_idx, changes) in by_event {
         match event_idx.and_then(|idx| events.get(idx)) {
             Some(event) if changes.len() > MAX_LISTED_CHANGES => {
-                rows.push((event.absence().start, event_row(event, &changes)));
+                rows.push((time_of(event), event_row(event, &changes)));
             }
             _ => rows.extend(changes.into_iter().map(|change| (change.time, row(change)))),
         }
@@ -61,33 +62,37 @@ pub(crate) fn changes_table(
 
 /// Whether a change follows from an `event` that has begun. Metadata may show it much later. A partition
 /// that is left without a leader keeps its own row.
-fn is_part_of(change: &Change, event: &BrokerEvent) -> bool {
+fn is_part_of(history: &History<'_>, change: &Change, event: &BrokerEvent) -> bool {
     let Broker::Node(node) = event.broker else { return false };
-    let is_recent = event.aftermath().contains(change.time)
-        || event
-            .time_of(BrokerState::LeadingAgain)
-            .is_some_and(|time| change.time <= time + MAX_HANDOVER);
-    let is_in_cluster = match &change.subject {
-        Subject::Broker(other) => *other == node,
-        Subject::Partition(partition) => partition.topic.instance.cluster == node.cluster,
-        Subject::Topic(_) | Subject::Group(_) => false,
+    let Subject::Partition(partition) = &change.subject else {
+        return change.subject == Subject::Broker(node)
+            && matches!(change.kind, ChangeKind::BrokerLeft | ChangeKind::BrokerJoined);
     };
-    is_in_cluster
-        && match change.kind {
-            ChangeKind::BrokerLeft | ChangeKind::BrokerJoined => true,
-            ChangeKind::LeaderMoved { from, to } => {
-                to >= 0 && is_recent && [from, to].contains(&node.id)
-            }
-            ChangeKind::IsrChanged(_) => is_recent,
-            _ => false,
+    let Some(before) = history.topology.state_at(partition, change.time - 1) else { return false };
+    let end = event.time_of(BrokerState::LeadingAgain).unwrap_or(event.absence().end);
+    if partition.topic.instance.cluster != node.cluster
+        || before.last_time > end.saturating_add(MAX_HANDOVER)
+    {
+        return false;
+    }
+    match &change.kind {
+        &ChangeKind::LeaderMoved { from, to } => to >= 0 && [from, to].contains(&node.id),
+        ChangeKind::IsrChanged(isr) => {
+            before.row.isr.iter().all(|id| isr.contains(id) || *id == node.id)
         }
+        _ => false,
+    }
+}
+
+fn time_of(event: &BrokerEvent) -> i64 {
+    event.time_of(BrokerState::Stopped).unwrap_or(event.absence().start)
 }
 
 fn event_row(event: &BrokerEvent, changes: &[&Change]) -> AccountRow {
     let description =
         format!("{} ({}, listed by --all)", event_text(event), counted(changes.len(), "change"));
     AccountRow {
-        cells: vec![text(time_of_day(event.absence().start)), text(""), text(description)],
+        cells: vec![text(time_of_day(time_of(event))), text(""), text(description)],
         ..AccountRow::default()
     }
 }

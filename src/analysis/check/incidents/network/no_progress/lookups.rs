@@ -56,12 +56,14 @@ pub(super) fn detect<'a>(traffic: &Traffic<'a>, progress: &Progress<'a>) -> Vec<
     incidents.collect()
 }
 
-/// The addresses of the brokers at which clients may work unseen. If others work at a captured broker
-/// and nobody at these, the capture was taken on that broker.
+/// The addresses of the brokers at which clients may work unseen. If several hosts work at a captured
+/// broker and nobody at these, the capture was taken on that broker.
 fn uncaptured(traffic: &Traffic<'_>) -> BTreeSet<String> {
     let (history, served) = (&traffic.history, &traffic.history.reach().served);
-    let mut work = traffic.of_api(ApiKey::PRODUCE).chain(traffic.of_api(ApiKey::FETCH));
-    if !served.lacks_brokers() || work.next().is_none() {
+    let work = traffic.of_api(ApiKey::PRODUCE).chain(traffic.of_api(ApiKey::FETCH));
+    let mut hosts = work.map(|exchange| traffic.client(&exchange).address);
+    let first = hosts.next();
+    if !served.lacks_brokers() || hosts.all(|host| Some(host) == first) {
         return BTreeSet::new();
     }
     let nodes = history.topology.brokers.addresses.keys().copied();
