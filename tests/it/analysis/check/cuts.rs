@@ -115,6 +115,8 @@ fn no_cut_of_a_rolling_restart_claims_a_crash_or_blames_a_client() {
     let pcap = Pcap::read(&format!("{NETWORK}/rolling-restart.pcap.zst"));
     let mut random = Random(7);
     let mut cuts = Vec::from(RESTARTS);
+    // These start in the last moments of a shutdown.
+    cuts.extend((145_000..148_000).step_by(500).map(|start| start..start + 60_000));
     for _ in 0..sweep::size(30, 400) {
         let start = random.below(pcap.length() - 10_000);
         cuts.push(start..start + 10_000 + random.below(120_000));

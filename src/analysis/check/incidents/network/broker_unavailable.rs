@@ -21,7 +21,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     ErrorClass,
-    brokers::{Failover, Outage, unanswered},
+    brokers::{Broker, Failover, Outage, unanswered},
     defaults::{RECONNECT_BACKOFF_MAX, REQUEST_TIMEOUT},
     periods::{Period, during},
     topology::Topology,
@@ -61,6 +61,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
         });
         let explained = Vec::from_iter(failed.chain(outgoing_requests(&closed, outage)));
         incident.explained_exchanges.extend(explained);
+        incident.explained_exchanges.extend(lost_earlier(traffic, connections, outage));
         incidents.push(incident);
     }
     incidents
@@ -238,6 +239,28 @@ fn incident(
         explained_connections: outage.attempts.iter().map(|connection| connection.n).collect(),
         ..Incident::new(IncidentKind::BrokerUnavailable, subject, evidence)
     }
+}
+
+/// The requests on which the broker hung up before the first failed attempt, when it had already left
+/// Metadata.
+fn lost_earlier(
+    traffic: &Traffic<'_>,
+    connections: &Connections<'_>,
+    outage: &Outage<'_>,
+) -> Vec<u32> {
+    if outage.shows_start() {
+        return Vec::new();
+    }
+    let broker = outage.node.map(Broker::Node);
+    let events = traffic.history.brokers().events.iter().filter(|it| Some(it.broker) == broker);
+    let Some(absence) = events.map(|it| it.absence()).find(|it| it.contains(outage.start)) else {
+        return Vec::new();
+    };
+    let period = Period::new(absence.start - RECONNECT_BACKOFF_MAX, outage.start);
+    let all =
+        outage.servers.iter().filter_map(|server| connections.by_server.get(server)).flatten();
+    let closed = all.filter(|it| it.info.is_closed_by_server() && period.contains(it.tcp.end));
+    closed.flat_map(unanswered).map(|exchange| exchange.n).collect()
 }
 
 /// A host that refuses connections is running, but the broker's process is not.
