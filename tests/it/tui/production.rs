@@ -214,3 +214,23 @@ fn a_pasted_error_opens_on_its_code_and_the_help_has_a_legend() {
     tui.paste("0000001600000005000000000000000100066f72646572730049").assert_selected("ErrorCode");
     tui.resize(120, 80).press("?").find("partition 0 at offset 541");
 }
+
+#[test]
+fn the_bytes_of_a_connection_displace_only_a_long_client_id() {
+    for client_id in ["app", "consumer-prod.payments.ledger-writer.authorizations-2"] {
+        let mut traffic = Traffic::new();
+        for _ in 0..30 {
+            traffic.exchange(1, client_id, ("ApiVersions", 0), &json!({}), &json!({}));
+        }
+        traffic.ask(1, client_id, ("ApiVersions", 0), &json!({}));
+        let mut tui = Tui::open(&traffic, 80, 24);
+        tui.press("7");
+        for width in (70..=130).step_by(2) {
+            let heading = tui.resize(width, 24).line("conn ");
+            let has_bytes = heading.contains("sent B");
+            assert!(!has_bytes || heading.contains("unans"), "{heading}");
+            assert!(!has_bytes || client_id != "app" || heading.contains("duration"), "{heading}");
+            assert!(has_bytes || width < 120, "{heading}");
+        }
+    }
+}

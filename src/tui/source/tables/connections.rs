@@ -21,6 +21,9 @@ use crate::source::session::{Connection, NameId, StallCause};
 /// Enough to tell clients apart, as in `consumer-1@…176.238`. The id grows only into spare width.
 const LABEL_WIDTH: usize = 19;
 
+/// The label of a longer client id leaves room for a column of bytes.
+const LONG_ID: usize = LABEL_WIDTH + " sent B".len();
+
 /// What the selected exchanges of a connection add up to.
 #[derive(Clone, Default)]
 struct Traffic {
@@ -60,8 +63,9 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
     if let n @ 1.. = connections.iter().filter(|connection| connection.never_connected()).count() {
         title.push_str(&format!(", {n} failed to connect"));
     }
-    let sum = |count: fn(&Traffic) -> u64| traffic.iter().map(count).sum::<u64>();
-    let has_many_unanswered = 20 * sum(|it| it.n_unanswered) > sum(|it| it.n_exchanges);
+    // The bytes get the width that long client ids give up, and otherwise come last.
+    let mut client_ids = traffic.iter().flat_map(|it| &it.client_ids);
+    let bytes_rank = if client_ids.any(|&id| index.name(id).len() > LONG_ID) { 9 } else { 12 };
     let has_main_server = has_main_server(&connections);
     TableData {
         title: title.into(),
@@ -69,17 +73,17 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
             number_column("conn", "conn", 0),
             text_column("client id", LABEL_WIDTH, 1),
             address_column("client", if has_main_server { 5 } else { 6 }),
-            address_column("server", if has_main_server { 8 } else { 5 }),
+            address_column("server", if has_main_server { 10 } else { 5 }),
             number_column("exchanges", "exch.", 2),
             number_column("errors", "errors", 3),
-            number_column("unanswered", "unans.", if has_many_unanswered { 6 } else { 9 }),
+            number_column("unanswered", "unans.", 7),
             text_column("ended", 13, 4),
             text_column("reason", 54, 1),
             number_column("retransmits", "retx", 3),
-            number_column("lost B", "lost B", 10),
+            number_column("lost B", "lost B", 8),
             number_column("duration", "duration", 11),
-            number_column("sent B", "sent B", 7),
-            number_column("received B", "recv B", 7),
+            number_column("sent B", "sent B", bytes_rank),
+            number_column("received B", "recv B", bytes_rank),
         ],
         initial_row: rows.iter().position(is_lossy),
         rows,
