@@ -347,7 +347,8 @@ impl App {
         let field = if self.pastes.has_messages() || self.stack.has_conversation {
             format!("> paste hex here, {open}; {key} returns to the last paste")
         } else {
-            format!("> paste hex, a dump or log lines here, type a name, {open}")
+            let search = self.keymap.name_of(Action::Search);
+            format!("> paste hex or log lines here, type {search} and a name, {open}")
         };
         let x = text_at(buffer, area, 0, 0, " no capture  ", self.theme.dim());
         let width = usize::from(area.width.saturating_sub(x));

@@ -157,13 +157,13 @@ fn the_start_prompt_takes_letters_wherever_it_shows() {
     for letter in ('a'..='z').chain('A'..='Z').filter(|&letter| letter != 'q') {
         session.press(&format!("{letter} q"));
         assert_shows(&session, &format!("> {letter}q"));
-        assert!(!session.screen(120, 40).contains("type a name"));
+        assert!(!session.screen(120, 40).contains("type / and a name"));
         session.press("<esc>");
     }
-    assert_shows(&session, "type a name");
+    assert_shows(&session, "type / and a name");
     assert!(!session.screen(120, 40).contains("f filter"));
     session.press("<enter>");
-    assert!(!session.screen(120, 40).contains("type a name"));
+    assert!(!session.screen(120, 40).contains("type / and a name"));
 }
 
 #[test]
@@ -239,7 +239,7 @@ fn removing_a_paste_keeps_the_edits_of_the_others() {
     session.press("n");
     assert_shows(&session, "= 77");
     session.press("<delete> y");
-    assert_shows(&session, "type a name");
+    assert_shows(&session, "type / and a name");
 }
 
 #[test]

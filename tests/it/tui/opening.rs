@@ -11,7 +11,7 @@ const CLUSTER: &str = "samples/cluster.pcap.zst";
 
 fn start() -> Terminal {
     let terminal = Terminal::start(&[], 80, 24);
-    terminal.wait_for("paste hex, a dump or log lines here, type a name, or :open a file");
+    terminal.wait_for("paste hex or log lines here, type / and a name, or :open a file");
     terminal
 }
 

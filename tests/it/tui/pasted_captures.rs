@@ -23,7 +23,7 @@ fn sample(name: &str) -> String {
 
 fn start() -> Terminal {
     let terminal = Terminal::start(&[], 160, 40);
-    terminal.wait_for("paste hex, a dump or log lines here");
+    terminal.wait_for("paste hex or log lines here");
     terminal
 }
 
