@@ -53,7 +53,7 @@ impl QueryError {
         let hint = did_you_mean(&Vec::from_iter(names.iter().map(String::as_str)));
         let message = match names {
             [] => format!(
-                "no topic, group, transactional id or client matches {}",
+                "no topic, group, transactional id or client id matches {}",
                 escape_user_input(word)
             ),
             _ => format!("the capture has no name {}{hint}", escape_user_input(word)),

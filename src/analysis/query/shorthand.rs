@@ -119,9 +119,7 @@ impl Shorthand {
     /// Why the word is no filter, if it starts with a variable and so may have been meant as one.
     pub(crate) fn filter_error(&self) -> Option<QueryError> {
         let root = self.word.split('.').next().unwrap_or_default();
-        let is_variable =
-            ["body", "request", "response"].contains(&root) || Column::named(root).is_ok();
-        Filter::parse(&self.word).err().filter(|_| is_variable)
+        if is_variable(root) { Filter::parse(&self.word).err() } else { None }
     }
 
     /// The word in place of an expansion with a pattern or several conditions; otherwise `filter` itself.
@@ -189,11 +187,25 @@ fn is_pattern(word: &str) -> bool {
     word.contains(WILDCARDS) || word.contains(['@', '?'])
 }
 
-/// As in `latency_ms*2` or `body.?GroupId`, which are faulty expressions.
-fn starts_with_variable(word: &str) -> bool {
-    let (start, rest) = word.split_once(['*', '.', '?']).unwrap_or_default();
-    !rest.is_empty()
-        && (["body", "request", "response"].contains(&start) || Column::named(start).is_ok())
+/// Whether `word` is more likely a faulty expression than a pattern, as `body.?GroupId` or `latncy*2` is.
+fn resembles_expression(word: &str) -> bool {
+    let start = word.split(['*', '.', '?']).next().unwrap_or_default();
+    is_variable(start) || word.split('*').any(|factor| factor.parse::<i64>().is_ok())
+}
+
+fn is_variable(name: &str) -> bool {
+    ["body", "request", "response"].contains(&name) || Column::named(name).is_ok()
+}
+
+/// The API that a pattern such as `Produc*` was probably meant for. Patterns apply only to names.
+fn intended_api(pattern: &str) -> Option<&'static str> {
+    let stem = pattern.trim_matches(WILDCARDS).to_lowercase();
+    let names = ApiKey::all().filter_map(ApiKey::name);
+    let names = Vec::from_iter(names.filter(|name| name.to_lowercase().starts_with(&stem)));
+    match names[..] {
+        [only] => Some(only),
+        _ => names.into_iter().find(|name| name.len() == stem.len()),
+    }
 }
 
 fn has_syntax(text: &str) -> bool {
@@ -219,8 +231,8 @@ pub(crate) fn similar_names(word: &str, observed: &ObservedValues) -> Option<Que
     }
     let names = Vec::from_iter(names);
     let correction = match &names[..] {
-        [] if !is_pattern(word) || starts_with_variable(word) => return None,
-        [] => None,
+        [] if !is_pattern(word) || resembles_expression(word) => return None,
+        [] => intended_api(word).map(str::to_owned),
         [only] => Some(only.clone()),
         _ => [word, &wanted]
             .map(|part| format!("*{}*", part.trim_matches(WILDCARDS)))

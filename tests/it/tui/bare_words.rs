@@ -196,9 +196,17 @@ fn a_pattern_selects_the_names_that_it_matches() {
         assert_eq!(listed(&traffic, "1", word), expected, "{word}");
     }
     assert!(run(&traffic, "list", &["--filter", "audit"]).stderr.contains("try: *audit*"));
-    assert!(
-        run(&traffic, "list", &["--filter", "Offset*"]).stderr.contains("client matches Offset*")
-    );
+    for (word, expected) in [
+        ("Offset*", "client id matches Offset*"),
+        ("Produc*", "try: Produce"),
+        ("Fetch*", "try: Fetch"),
+        ("2*latency_ms", "cannot mix integers and doubles"),
+        ("latncy*2", "unknown variable latncy"),
+        ("latency_ms*", "expected a value"),
+    ] {
+        let error = run(&traffic, "list", &["--filter", word]).stderr;
+        assert!(error.contains(expected), "{error}");
+    }
     assert!(!run(&shop(), "records", &["--filter", "ord*"]).stdout.contains("widget"));
 }
 
