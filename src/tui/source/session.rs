@@ -366,9 +366,11 @@ impl Exchanges for SessionSource<'_> {
         loop {
             // Release the index lock between batches so that indexing and drawing can proceed.
             let index = self.session.index();
-            let len = index.len();
             examined = examined.max(index.n_discarded());
-            let end = len.min(examined + batch);
+            let end = index.len().min(examined + batch);
+            // An exchange lacks its topics and errors until it is summarised, so a later run takes it.
+            let len = (examined..end).find(|&idx| index.awaits_summary(idx)).unwrap_or(index.len());
+            let end = end.min(len);
             let mut numbers = selection.numbers_among(self.session, &index, &[examined + 1..=end]);
             examined = end;
             let done = examined >= len;

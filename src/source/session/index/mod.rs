@@ -116,6 +116,11 @@ impl Index {
         Some(self.row(n.checked_sub(1)?)?.connection + 1)
     }
 
+    /// Whether a message of the exchange with the zero-based index `idx` has yet to be summarised.
+    pub(crate) fn awaits_summary(&self, idx: usize) -> bool {
+        self.row(idx).is_some_and(|row| row.flags.has_pending_summary())
+    }
+
     /// Like [`Index::exchange`], but always inlined, for loops that read a few fields of millions
     /// of exchanges.
     #[inline(always)]
