@@ -273,7 +273,9 @@ impl Table {
                 yields_to: Growth::Min,
             })
         };
-        let [tight, loose] = [1, 2].map(|gap| self.columns.slots(gap, available, wanted));
+        let key_rank = self.columns.key_rank(1, available, &wanted);
+        let [tight, loose] =
+            [1, 2].map(|gap| self.columns.slots(key_rank, gap, available, &wanted));
         let (slots, gap) = if available >= WIDE_GAP_FROM && loose.len() == tight.len() {
             (loose, 2)
         } else {

@@ -8,6 +8,7 @@ use serde_json::json;
 
 use crate::support::{
     capture_builder::Traffic,
+    program::kafscope,
     pty::Terminal,
     timed_capture,
     tui_tree::{Tui, tree_rows},
@@ -232,5 +233,29 @@ fn the_bytes_of_a_connection_displace_only_a_long_client_id() {
             assert!(!has_bytes || client_id != "app" || heading.contains("duration"), "{heading}");
             assert!(has_bytes || width < 120, "{heading}");
         }
+    }
+}
+
+#[test]
+fn spare_width_goes_to_a_client_id_before_gaps_and_headings() {
+    let client_id = "orders-enricher-StreamThread-2";
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, client_id, ("ApiVersions", 0), &json!({}), &json!({}));
+    let mut tui = Tui::open(&traffic, 122, 24);
+    tui.press("7");
+    for width in 122..150 {
+        assert!(tui.resize(width, 24).line("open").contains(client_id), "{}", tui.text());
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_filter_at_the_start_finds_what_is_summarised_late() {
+    let filter = "errors.size() > 0";
+    let n_matches =
+        kafscope(&["list", SAMPLE, "--filter", filter, "--json"], "").stdout.lines().count();
+    for _ in 0..5 {
+        Terminal::start(&[SAMPLE, "--filter", filter], 120, 30)
+            .wait_for(&format!(" of {n_matches} (863 total)"));
     }
 }

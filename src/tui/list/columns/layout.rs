@@ -149,7 +149,8 @@ fn fitted(
         }
         if column.is(ExchangeField::ClientId) && column.width.is_none() {
             width.min = width.min.max(widest_shared_id.min(CLIENT_ID_WITH_HOST));
-            width.preferred = width.preferred.max(width.min);
+            let with_host = widest_shared_id.min(available / 6).min(SHORT_CELL_WIDTH);
+            width.preferred = width.preferred.max(width.min).max(with_host);
             width.full = width.full.max(widest_shared_id);
         }
     }

@@ -83,8 +83,11 @@ pub(super) fn write_table(
 #[derive(Clone, Debug)]
 pub(crate) struct TextTable(Vec<(TableColumn, ColumnContent)>);
 
-/// From this width, the names of the first rank get the room of a key, unless a key has long names.
+/// From this width, the names of the first rank get the room of a key even if that hides a column.
 const MIN_WIDE_TABLE: usize = 150;
+
+/// Takes the index of a column, the column and its widest cell. Returns `None` to leave it out.
+type Wanted<'a> = &'a dyn Fn(usize, TableColumn, usize) -> Option<ColumnWidth>;
 
 /// A column that is shown.
 #[derive(Clone, Copy, Debug)]
@@ -131,17 +134,24 @@ impl TextTable {
         columns.map(|(idx, (column, content))| (idx, *column, content))
     }
 
-    /// Fits columns into `available` cells, `gap` cells apart. `wanted` gets the index of a column,
-    /// the column and its widest cell, and returns `None` to leave it out.
+    /// The hide rank of the columns whose long names identify a row. If rank 0 has none, those of rank
+    /// 1 stand in. The arguments are those of [`Self::slots`].
+    pub(crate) fn key_rank(&self, gap: usize, available: usize, wanted: Wanted<'_>) -> u8 {
+        if self.filled().any(|(_, it, content)| it.hide_rank == 0 && content.has_long_names()) {
+            return 0;
+        }
+        let n_shown = |key_rank| self.slots(key_rank, gap, available, wanted).len();
+        u8::from(available >= MIN_WIDE_TABLE || n_shown(1) == n_shown(0))
+    }
+
+    /// Fits columns into `available` cells, `gap` cells apart.
     pub(crate) fn slots(
         &self,
+        key_rank: u8,
         gap: usize,
         available: usize,
-        wanted: impl Fn(usize, TableColumn, usize) -> Option<ColumnWidth>,
+        wanted: Wanted<'_>,
     ) -> Vec<Slot> {
-        let has_key =
-            self.filled().any(|(_, it, content)| it.hide_rank == 0 && content.has_long_names());
-        let key_rank = u8::from(!has_key && available >= MIN_WIDE_TABLE);
         let is_key = |column: TableColumn, content: &ColumnContent| {
             column.hide_rank == key_rank && content.has_long_names()
         };
@@ -165,7 +175,7 @@ impl TextTable {
     /// text is shortened, and the others only if the line would overflow.
     pub(crate) fn layout(&self, available: Option<usize>) -> TextLayout {
         let max_width = available.map_or(MAX_ALIGNED_WIDTH, |_| usize::MAX);
-        let shown = self.slots(GAP.len(), available.unwrap_or(usize::MAX), |_, column, widest| {
+        let wanted = |_, column, widest: usize| {
             let TableColumn { title, sizing, hide_rank, .. } = column;
             let full = widest.min(max_width).max(title.len());
             let min = match sizing {
@@ -175,7 +185,9 @@ impl TextTable {
             let yields_to =
                 if hide_rank >= FIRST_OPTIONAL_RANK { Growth::Preferred } else { Growth::Min };
             Some(ColumnWidth { min, preferred: full, ample: full, full, hide_rank, yields_to })
-        });
+        };
+        let width = available.unwrap_or(usize::MAX);
+        let shown = self.slots(self.key_rank(GAP.len(), width, &wanted), GAP.len(), width, &wanted);
         let hidden = self.filled().filter(|&(idx, column, _)| {
             column.hide_rank < FIRST_OPTIONAL_RANK && shown.iter().all(|slot| slot.idx != idx)
         });
