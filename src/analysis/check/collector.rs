@@ -156,7 +156,7 @@ impl Findings {
         cited: impl Into<CitedOccurrence>,
         detail: impl FnOnce() -> String,
     ) {
-        self.add_attributed(FindingKey::new(severity, kind, subject), cited.into(), detail);
+        self.add_counted(FindingKey::new(severity, kind, subject), cited.into(), 1, detail);
     }
 
     /// Adds an occurrence, and keeps a separate finding for each distinct description in `cause`.
@@ -169,9 +169,10 @@ impl Findings {
         cause: &'static str,
     ) {
         let detail = || cause.to_owned();
-        self.add_attributed(
+        self.add_counted(
             FindingKey { severity, kind, subject, detail: cause },
             evidence.into(),
+            1,
             detail,
         );
     }
@@ -201,10 +202,12 @@ impl Findings {
         }
     }
 
-    fn add_attributed(
+    /// Adds an occurrence that stands for `count` of them.
+    pub(super) fn add_counted(
         &mut self,
         key: FindingKey,
         cited: CitedOccurrence,
+        count: u64,
         detail: impl FnOnce() -> String,
     ) {
         let FindingKey { severity, kind, .. } = key;
@@ -216,6 +219,9 @@ impl Findings {
         }
         let routine = n.and_then(|n| self.routine.get(&n)).copied();
         let idx = self.insert(key, cause, cited, detail);
+        if let Some((cited, _)) = self.findings.get_mut(idx) {
+            cited.finding.count += count - 1;
+        }
         let can_be_routine = match kind {
             Kind::Unanswered | Kind::UnexpectedResponse | Kind::ErrorResponse => true,
             Kind::Incomplete => routine == Some(Routine::CaptureLoss),

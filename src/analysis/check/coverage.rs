@@ -6,7 +6,7 @@ use super::{
     findings::Kind,
 };
 use crate::analysis::history::{History, periods::Period};
-use crate::analysis::stats::encrypted;
+use crate::analysis::stats::{encrypted, undecoded_connections};
 use crate::protocol::event::counted;
 use crate::source::session::{Connection, Index, Session};
 
@@ -25,6 +25,8 @@ pub(crate) struct Coverage {
     pub(crate) n_bytes: u64,
     pub(crate) n_encrypted_bytes: u64,
     pub(crate) n_missing_bytes: u64,
+    /// Captured bytes that are in no message, such as the rest of one whose start is missing.
+    pub(crate) n_skipped_bytes: u64,
     pub(crate) n_encrypted_connections: usize,
     /// Connections with exchanges of which only one direction was captured.
     pub(crate) n_one_sided_connections: usize,
@@ -88,9 +90,15 @@ impl Coverage {
         let index = history.index;
         let encrypted = encrypted(index);
         let decoded = index.connections().iter().filter(|connection| connection.n_exchanges > 0);
-        let counts =
-            || decoded.clone().flat_map(|connection| [connection.counts.a, connection.counts.b]);
+        let undecoded = undecoded_connections(index).map(|(connection, _)| connection);
+        let connections = Vec::from_iter(decoded.clone().chain(undecoded));
+        let counts = || connections.iter().flat_map(|it| [it.counts.a, it.counts.b]);
         let n_missing_bytes = counts().map(|sent| sent.lost).sum();
+        // Of a connection that was captured whole, only malformed data is skipped, which has its finding.
+        let partial = connections
+            .iter()
+            .filter(|it| !it.from_start || it.counts.a.lost + it.counts.b.lost > 0);
+        let n_skipped_bytes = partial.map(|it| it.unframed.a.skipped + it.unframed.b.skipped).sum();
         let n_encrypted_bytes =
             encrypted.iter().map(|tls| tls.client_bytes + tls.server_bytes).sum();
 
@@ -105,6 +113,7 @@ impl Coverage {
                 + n_encrypted_bytes,
             n_encrypted_bytes,
             n_missing_bytes,
+            n_skipped_bytes,
             n_encrypted_connections: encrypted.len(),
             n_one_sided_connections: decoded
                 .filter(|connection| {

@@ -102,7 +102,8 @@ pub(super) fn check(
         if let (Some(slow), Some(latency)) = (slow, exchange.latency_to_last())
             && latency >= slow
         {
-            let detail = format!("{} ms", latency / 1_000_000);
+            let mark = exchange.latency_to_last_precision().mark();
+            let detail = format!("{mark}{} ms", latency / 1_000_000);
             let evidence = Evidence::wait(&exchange, detail);
             findings.add(Severity::Warning, Kind::Slow, api(&exchange), evidence, || {
                 format!("responses took {} ms or more", slow / 1_000_000)
@@ -149,6 +150,7 @@ struct Activity {
 #[derive(Clone, Copy, Default)]
 struct ConnectionActivity {
     first_request: Option<i64>,
+    last_response: Option<i64>,
     /// Number of the last exchange that has both a request and a response.
     last_answered: Option<u32>,
     /// Number of the last response whose correlation id no request has.
@@ -176,7 +178,8 @@ impl Activity {
                 let earlier = first.map_or(request.time, |first| first.min(request.time));
                 on_connection.first_request = Some(earlier);
             }
-            if exchange.response.is_some() {
+            if let Some(response) = exchange.response {
+                on_connection.last_response = on_connection.last_response.max(Some(response.time));
                 activity.has_responses = true;
                 activity.has_modern_broker |= needs_modern_broker(&exchange);
                 if exchange.request.is_some() {
@@ -226,6 +229,7 @@ fn report_unanswered(
     let on_connection =
         activity.by_connection.get(&exchange.connection).copied().unwrap_or_default();
     let is_waiting = activity.end - sent < GRACE_NANOS;
+    let is_queue_moving = on_connection.last_response > Some(sent.max(activity.end - GRACE_NANOS));
     let (severity, detail) = if !activity.has_responses {
         (Severity::Note, "no response; the capture contains no responses at all")
     } else if may_have_acks_zero(index, exchange) {
@@ -234,6 +238,8 @@ fn report_unanswered(
     } else if has_gaps {
         let detail = "no response in the capture, which is missing bytes from this broker";
         (Severity::Note, detail)
+    } else if connection.is_receiving {
+        (Severity::Note, "no response yet: data of the connection is still arriving")
     } else if on_connection.last_misnumbered.is_some_and(|last| last > exchange.n) {
         let detail = "no response with its correlation id, but a later one with an unknown id";
         (Severity::Warning, detail)
@@ -279,6 +285,8 @@ fn report_unanswered(
         let detail =
             "no response yet: the request was sent less than a second before the capture ends";
         (Severity::Note, detail)
+    } else if is_queue_moving && activity.end.saturating_sub(due) < MIN_OVERDUE {
+        (Severity::Note, "no response yet: the broker was still answering earlier requests")
     } else if activity.end.saturating_sub(due) < GRACE_NANOS {
         let detail =
             "no response yet: the capture ends while the broker may still be holding the request";

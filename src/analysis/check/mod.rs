@@ -36,6 +36,10 @@ mod tolerated;
 mod verdicts;
 mod who;
 
+#[cfg(test)]
+#[cfg(unix)]
+mod tests;
+
 pub use client::{Client, ClientUsage, RemovedVersions};
 pub(crate) use cluster::ClusterSummary;
 pub use compat::*;

@@ -5,7 +5,7 @@ use std::{borrow::Cow, collections::HashSet};
 
 use super::{
     Severity,
-    collector::{CitedOccurrence, Findings},
+    collector::{CitedOccurrence, FindingKey, Findings},
     evidence::{Evidence, SegmentRef, Sign},
     findings::Kind,
 };
@@ -15,8 +15,10 @@ use crate::source::session::{CaptureWarning, GapCause, Index, Note, Session, Sub
 
 pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Findings) {
     let filtered_out = filtered_out(index, keep);
-    let is_wanted = |note: &&Note| note.connection.is_none_or(|n| !filtered_out.contains(&n));
-    for note in index.notes().iter().filter(is_wanted) {
+    for (note, count) in counted_notes(index) {
+        if note.connection.is_some_and(|n| filtered_out.contains(&n)) {
+            continue;
+        }
         let text = note_text(note);
         let Classification { severity, kind, subject, detail } = classify(index, note);
         let occurrence = match segment(index, note) {
@@ -24,7 +26,7 @@ pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Find
             None => CitedOccurrence::of_file(text.clone()),
         };
         let detail = || detail.map_or(text, Cow::into_owned);
-        findings.add(severity, kind, subject, occurrence, detail);
+        findings.add_counted(FindingKey::new(severity, kind, subject), occurrence, count, detail);
     }
     if index.n_more_notes() > 0 {
         let detail = || format!("{} more capture notes are not listed", index.n_more_notes());
@@ -51,9 +53,15 @@ pub(super) fn check_relays(
     }
 }
 
+/// Each note with the number of notes that it stands for.
+fn counted_notes(index: &Index) -> impl Iterator<Item = (&Note, u64)> {
+    let unlisted = index.unlisted_notes().iter().map(|(note, count)| (note, *count));
+    index.notes().iter().map(|note| (note, 1)).chain(unlisted)
+}
+
 /// Connections that have notes and exchanges, but no exchange that `keep` selects.
 fn filtered_out(index: &Index, keep: ExchangeFilter<'_>) -> HashSet<u32> {
-    let noted = index.notes().iter().filter_map(|note| note.connection);
+    let noted = counted_notes(index).filter_map(|(note, _)| note.connection);
     let has_exchanges =
         |&n: &u32| index.connection(n).is_some_and(|connection| connection.n_exchanges > 0);
     let mut filtered_out: HashSet<u32> = noted.filter(has_exchanges).collect();

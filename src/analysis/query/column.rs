@@ -8,6 +8,7 @@ use super::{
     path::BodyPath,
 };
 use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeField as F, FieldType};
+use crate::source::session::{Exchange, Precision};
 
 /// A column of a list.
 #[derive(Clone, Debug)]
@@ -128,6 +129,22 @@ pub(crate) fn columns_from<C: ListColumn>(
         return Err(QueryError::new(list, 0..list.chars().count(), "no columns remain"));
     }
     Ok(columns)
+}
+
+impl ColumnSource {
+    /// The precision of the value for `exchange`, if it has one.
+    #[inline]
+    pub(crate) fn precision(&self, exchange: &Exchange) -> Precision {
+        match self {
+            ColumnSource::Field(F::LatencyMs | F::LatencyNetMs) => exchange.latency_precision(),
+            ColumnSource::Field(F::LatencyLastMs) => exchange.latency_to_last_precision(),
+            ColumnSource::Field(F::Records) => exchange.records_precision(),
+            ColumnSource::Computed(field) if field.ty == FieldType::Span => {
+                exchange.latency_to_last_precision().derived()
+            }
+            _ => Precision::Exact,
+        }
+    }
 }
 
 impl Column {

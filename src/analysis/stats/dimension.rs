@@ -47,6 +47,12 @@ impl By {
         matches!(self, By::Topic | By::Partition)
     }
 
+    /// The order of the rows in text, if it is not that of JSON. A hot partition has the most bytes, but
+    /// seldom the most exchanges.
+    pub(crate) fn default_text_sort(self) -> Option<Sort> {
+        (self == By::Partition).then_some(Sort::Bytes)
+    }
+
     /// The latency that a row shows. Rows that mix APIs leave out intended waits, such as the long
     /// poll of a Fetch.
     pub(crate) fn latency(self, tally: &Tally) -> Option<Quantiles> {

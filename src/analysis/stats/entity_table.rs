@@ -3,7 +3,7 @@
 use std::{cmp::Reverse, collections::HashMap};
 
 use super::{
-    Sort, Tally,
+    Losses, Precisions, Sort, Tally,
     tally::{Records, has_error},
 };
 use crate::analysis::history::{ExchangeFilter, waits::is_intended_wait};
@@ -21,6 +21,7 @@ pub(crate) struct EntityTable {
 pub(crate) struct EntityRow {
     pub(crate) id: String,
     pub(crate) tally: Tally,
+    pub(crate) precisions: Precisions,
     /// Exchanges that also name other groups or transactional ids than this row's.
     pub(crate) shared_exchanges: u64,
 }
@@ -35,6 +36,8 @@ pub(crate) fn entity_table(
     sort: Sort,
 ) -> EntityTable {
     let mut by_id: HashMap<String, EntityRow> = HashMap::new();
+    let losses = Losses::of(index);
+    let unplaced = losses.unplaced(keep).fields;
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
         let ids = session.entity_ids(&exchange, entity);
         let is_shared = ids.len() > 1;
@@ -46,6 +49,8 @@ pub(crate) fn entity_table(
                 has_error(index, &exchange),
                 is_intended_wait(session, &exchange),
             );
+            row.precisions.add(unplaced);
+            row.precisions.add(losses.of_exchange(&exchange));
             row.shared_exchanges += u64::from(is_shared);
         }
     }

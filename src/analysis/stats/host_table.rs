@@ -7,7 +7,7 @@ use std::{
 };
 
 use super::{
-    Sort, Tally,
+    Losses, Precisions, Sort, Tally,
     tally::{Records, has_error},
 };
 use crate::analysis::history::{ExchangeFilter, offsets::ClientKey, waits::is_intended_wait};
@@ -20,6 +20,7 @@ pub(crate) struct HostRow<'a> {
     pub(crate) client_ids: BTreeSet<&'a str>,
     pub(crate) is_proxied: bool,
     pub(crate) tally: Tally,
+    pub(crate) precisions: Precisions,
 }
 
 /// The sorted rows for the exchanges that `keep` selects.
@@ -30,6 +31,7 @@ pub(crate) fn host_rows<'a>(
     sort: Sort,
 ) -> Vec<HostRow<'a>> {
     let mut by_host: HashMap<IpAddr, HostRow<'_>> = HashMap::new();
+    let losses = Losses::of(index);
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
         let ClientKey { id, address: Some(host) } = ClientKey::of(index, &exchange) else {
             continue;
@@ -39,7 +41,9 @@ pub(crate) fn host_rows<'a>(
             client_ids: BTreeSet::new(),
             is_proxied: false,
             tally: Tally::default(),
+            precisions: losses.of_host(host),
         });
+        row.precisions.add(losses.of_exchange(&exchange));
         row.client_ids.extend(exchange.client_id.map(|_| id));
         row.is_proxied |= index.proxied_client(exchange.connection).is_some();
         let (has_error, is_wait) =

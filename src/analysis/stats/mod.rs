@@ -9,6 +9,7 @@
 
 mod activity;
 mod attribution;
+mod batching;
 pub(crate) mod clients;
 mod compat;
 mod dimension;
@@ -17,6 +18,7 @@ mod entity_table;
 mod group_offsets;
 mod host_table;
 mod latency;
+mod losses;
 mod partitions;
 mod segment;
 mod software;
@@ -29,6 +31,7 @@ mod topic_clients;
 
 pub(crate) use activity::{Count, Interval, activity};
 pub(crate) use attribution::Attribution;
+pub(crate) use batching::{BatchTotals, Decompress};
 pub use compat::*;
 pub use dimension::{By, Sort};
 pub use encrypted::{Encrypted, encrypted};
@@ -36,13 +39,14 @@ pub(crate) use entity_table::{EntityTable, entity_table};
 pub(crate) use group_offsets::{GroupOffsets, Owner, PartitionOffsets, group_offsets};
 pub(crate) use host_table::{HostRow, host_rows};
 pub use latency::{Latencies, MAX_EXACT_LATENCIES, Quantiles};
+pub(crate) use losses::{Losses, Precisions, undecoded_connections};
 pub(crate) use partitions::{InferredTopics, partition_exchanges, partitions_of};
 pub(crate) use segment::partition_stats;
 pub use segment::{CodecShare, SegmentStats};
 pub use software::{Software, software};
 pub(crate) use stalls::Stalls;
-pub(crate) use table::{Attributions, report};
 pub use table::{Key, Row, Stats, Table, stats};
+pub(crate) use table::{Report, Supplement, report};
 pub use tally::{Tally, is_unanswered};
 pub(crate) use topic_clients::{ClientRole, topic_clients};
 

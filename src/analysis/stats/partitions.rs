@@ -128,10 +128,8 @@ impl<'s> PartitionCounter<'s> {
 
     /// Passes the topic and the size of the batches of each partition that has any to `add`.
     pub(super) fn record_bytes(&mut self, exchange: &Exchange, mut add: impl FnMut(&str, u64)) {
-        let direction = match exchange.api_key() {
-            ApiKey::PRODUCE => Direction::Request,
-            ApiKey::FETCH | ApiKey::SHARE_FETCH | ApiKey::FETCH_SNAPSHOT => Direction::Response,
-            _ => return,
+        let Some(direction) = exchange.api_key().records_direction() else {
+            return;
         };
         self.reader.read(exchange, direction);
         for row in self.reader.body.rows.iter().filter(|row| row.record_bytes > 0) {

@@ -8,6 +8,7 @@ use std::{
 use super::{
     By, Software, Sort, Tally,
     attribution::{Attribution, Part},
+    losses::{Losses, Precisions, Unplaced},
     partitions::{InferredTopics, Partition, PartitionCounter, names_partitions},
     software,
     tally::{Records, has_error},
@@ -92,15 +93,32 @@ pub struct Stats {
     pub tables: Vec<Table>,
 }
 
-/// The statistics of a capture, plus the shared traffic and the accepted and failed records of each
-/// topic and partition.
 #[derive(Clone, Debug)]
 pub(crate) struct Report {
     pub(crate) stats: Stats,
-    pub(crate) attributions: Attributions,
+    pub(crate) supplement: Supplement,
 }
 
-pub(crate) type Attributions = HashMap<Key, Attribution>;
+/// What the released [`Stats`] has no fields for.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Supplement {
+    /// The shared traffic and the accepted and failed records of each topic and partition.
+    attributions: HashMap<Key, Attribution>,
+    /// Only for the rows that have a figure from partial data.
+    precisions: HashMap<Key, Precisions>,
+    /// The precisions of [`Stats::total`].
+    pub(crate) total: Precisions,
+}
+
+impl Supplement {
+    pub(crate) fn attribution(&self, row: &Row) -> Option<&Attribution> {
+        self.attributions.get(&row.key)
+    }
+
+    pub(crate) fn precisions(&self, row: &Row) -> Precisions {
+        self.precisions.get(&row.key).copied().unwrap_or_default()
+    }
+}
 
 /// Aggregates the exchanges that `keep` selects into one table for each dimension in `by`. The time
 /// table has at most `max_buckets` rows.
@@ -115,8 +133,7 @@ pub fn stats(
     report(session, index, keep, by, sort, max_buckets, InferredTopics::ById).stats
 }
 
-/// Builds the tables of [`stats`], and counts the shared traffic and the accepted and failed
-/// records of each topic and partition.
+/// Builds the tables of [`stats`], and their [`Supplement`].
 pub(crate) fn report(
     session: &Session,
     index: &Index,
@@ -127,8 +144,10 @@ pub(crate) fn report(
     inferred: InferredTopics,
 ) -> Report {
     let waits = vec![false; index.len() + 1];
-    let mut builder = TableBuilder { session, index, keep, inferred, waits };
-    let mut total = Tally::default();
+    let losses = Losses::of(index);
+    let unplaced = losses.unplaced(keep);
+    let mut builder = TableBuilder { session, index, keep, inferred, waits, losses, unplaced };
+    let mut total = Counts { precisions: unplaced.messages, ..Counts::default() };
     let mut span: Option<(i64, i64)> = None;
     let mut connections = vec![false; index.connections().len()];
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
@@ -143,33 +162,37 @@ pub(crate) fn report(
             *is_used = true;
         }
     }
-    let mut attributions = Attributions::new();
+    let mut supplement = Supplement { total: total.precisions, ..Supplement::default() };
     let tables = by.iter().map(|&by| {
         let buckets = span.map(|(first, last)| Buckets::covering(first, last, max_buckets));
-        let mut table = builder.table(by, buckets, &mut attributions);
+        let mut table = builder.table(by, buckets, &mut supplement);
         if by != By::Time {
-            sort_rows(&mut table.rows, by, sort);
+            table.sort(sort);
         }
         table
     });
     let stats = Stats {
         tables: tables.collect(),
-        total,
+        total: total.tally,
         span,
         n_connections: connections.into_iter().filter(|is_used| *is_used).count(),
     };
-    Report { stats, attributions }
+    Report { stats, supplement }
 }
 
-/// Sorts rows in descending order, breaking ties by key so that the output is deterministic.
-fn sort_rows(rows: &mut [Row], by: By, sort: Sort) {
-    rows.sort_by_cached_key(|row| {
-        let rank = match sort {
-            Sort::Bytes if by.has_own_bytes() => (row.record_bytes, row.tally.exchanges),
-            _ => sort.rank(&row.tally, by.latency(&row.tally)),
-        };
-        (std::cmp::Reverse(rank), row.key.clone())
-    });
+impl Table {
+    /// Sorts the rows in descending order, breaking ties by key so that the output is deterministic.
+    pub(crate) fn sort(&mut self, sort: Sort) {
+        let by = self.by;
+        self.rows.sort_by_cached_key(|row| {
+            let rank = if sort == Sort::Bytes && by.has_own_bytes() {
+                (row.record_bytes, row.tally.exchanges)
+            } else {
+                sort.rank(&row.tally, by.latency(&row.tally))
+            };
+            (std::cmp::Reverse(rank), row.key.clone())
+        });
+    }
 }
 
 /// Builds tables from the selected exchanges.
@@ -180,27 +203,62 @@ struct TableBuilder<'s> {
     inferred: InferredTopics,
     /// By exchange number, whether the latency is an intended wait, such as a long poll.
     waits: Vec<bool>,
+    losses: Losses<'s>,
+    unplaced: Unplaced,
 }
 
 impl TableBuilder<'_> {
-    fn table(&self, by: By, buckets: Option<Buckets>, attributions: &mut Attributions) -> Table {
-        let rows = match by {
+    fn table(&self, by: By, buckets: Option<Buckets>, supplement: &mut Supplement) -> Table {
+        let drafts = match by {
             By::Api => self.api(),
             By::Client => self.client(),
-            By::Topic => self.topic(attributions),
-            By::Partition => self.partition(attributions),
+            By::Topic => self.topic(),
+            By::Partition => self.partition(),
             By::Connection => self.connection(),
             By::Server => self.server(),
             By::Error => self.error(),
             By::Time => self.time(buckets),
         };
+        let rows = drafts.into_iter().map(|Draft { row, attribution, precisions }| {
+            supplement.attributions.extend(attribution.map(|it| (row.key.clone(), it)));
+            let precisions = self.row_precisions(&row, precisions);
+            if precisions.is_partial() {
+                supplement.precisions.insert(row.key.clone(), precisions);
+            }
+            row
+        });
         Table {
             by,
-            rows,
+            rows: rows.collect(),
             width: match (by, buckets) {
                 (By::Time, Some(buckets)) => buckets.width,
                 _ => 0,
             },
+        }
+    }
+
+    /// Adds to the precisions of a row's exchanges those of the missing traffic that may belong to it.
+    fn row_precisions(&self, row: &Row, mut precisions: Precisions) -> Precisions {
+        match row.key {
+            Key::Api { .. } | Key::SaslToken | Key::Time(_) => {
+                precisions.add(self.unplaced.messages)
+            }
+            Key::Topic(_) | Key::Partition(..) | Key::Error { .. } => {
+                precisions.add(self.unplaced.fields);
+            }
+            Key::Client { .. } => {
+                row.hosts.iter().for_each(|&host| precisions.add(self.losses.of_host(host)));
+            }
+            Key::Server(server) => precisions.add(self.losses.of_server(server)),
+            Key::Connection(_) | Key::Orphan => {}
+        }
+        match row.key {
+            Key::Api { key, .. } | Key::Error { api: Some(key), .. } => {
+                precisions.for_api(ApiKey(key))
+            }
+            // The complete capture would count these responses under their API.
+            Key::Orphan | Key::Error { api: None, .. } => precisions.approximate(),
+            _ => precisions,
         }
     }
 
@@ -209,17 +267,18 @@ impl TableBuilder<'_> {
     }
 
     /// Adds an exchange with all of its records.
-    fn count(&self, tally: &mut Tally, exchange: &Exchange) {
+    fn count(&self, counts: &mut Counts, exchange: &Exchange) {
         let has_error = has_error(self.index, exchange);
-        tally.add_part(exchange, Records::of(exchange), has_error, self.is_wait(exchange));
+        counts.tally.add_part(exchange, Records::of(exchange), has_error, self.is_wait(exchange));
+        counts.precisions.add(self.losses.of_exchange(exchange));
     }
 
     fn is_wait(&self, exchange: &Exchange) -> bool {
         self.waits.get(exchange.n as usize) == Some(&true)
     }
 
-    fn api(&self) -> Vec<Row> {
-        let mut by_key: HashMap<Key, Tally> = HashMap::new();
+    fn api(&self) -> Vec<Draft> {
+        let mut by_key: HashMap<Key, Counts> = HashMap::new();
         for exchange in self.exchanges() {
             let key = match (exchange.kind, exchange.api) {
                 (Kind::SaslToken, _) => Key::SaslToken,
@@ -228,42 +287,39 @@ impl TableBuilder<'_> {
             };
             self.count(by_key.entry(key).or_default(), &exchange);
         }
-        rows(by_key)
+        drafts(by_key)
     }
 
-    fn client(&self) -> Vec<Row> {
+    fn client(&self) -> Vec<Draft> {
         // The software applies to the connection even if the filter drops its ApiVersions exchange.
         let software = software(self.session, self.index, &|_| true);
         type Client<'s> = (Option<NameId>, Option<&'s Software>);
-        let mut by_key: HashMap<Client<'_>, (Tally, BTreeSet<IpAddr>)> = HashMap::new();
+        let mut by_key: HashMap<Client<'_>, (Counts, BTreeSet<IpAddr>)> = HashMap::new();
         for exchange in self.exchanges() {
             // Only requests carry a client id.
             if exchange.request.is_none() {
                 continue;
             }
             let key = (exchange.client_id, software.get(&exchange.connection));
-            let (tally, hosts) = by_key.entry(key).or_default();
-            self.count(tally, &exchange);
+            let (counts, hosts) = by_key.entry(key).or_default();
+            self.count(counts, &exchange);
             hosts.extend(self.index.client_address(exchange.connection));
         }
         by_key
             .into_iter()
-            .map(|((id, software), (tally, hosts))| Row {
-                hosts,
-                ..row(
-                    Key::Client {
-                        client_id: id.map(|id| self.index.name(id).into()),
-                        software: software.cloned(),
-                    },
-                    tally,
-                )
+            .map(|((id, software), (counts, hosts))| {
+                let client_id = id.map(|id| self.index.name(id).into());
+                let mut draft =
+                    counts.draft(Key::Client { client_id, software: software.cloned() });
+                draft.row.hosts = hosts;
+                draft
             })
             .collect()
     }
 
     /// An exchange counts towards each of its topics. Both of its messages are decoded only if the
     /// index cannot determine which topic has the records and errors, or which records failed.
-    fn topic(&self, attributions: &mut Attributions) -> Vec<Row> {
+    fn topic(&self) -> Vec<Draft> {
         let mut counter = PartitionCounter::new(self.session, self.index, self.inferred);
         let mut by_key: HashMap<&str, AttributedRow> = HashMap::new();
         for exchange in self.exchanges() {
@@ -294,24 +350,16 @@ impl TableBuilder<'_> {
                     Part { n_failed: decoded.n_failed, ..whole }
                 };
                 let row = by_key.entry(topic).or_default();
-                row.add(
-                    &exchange,
-                    Part { is_inferred, ..part },
-                    topics.len(),
-                    self.is_wait(&exchange),
-                );
+                self.count_part(row, &exchange, Part { is_inferred, ..part }, topics.len());
             }
             counter.record_bytes(&exchange, |topic, n| {
                 by_key.get_mut(topic).into_iter().for_each(|row| row.record_bytes += n);
             });
         }
-        by_key
-            .into_iter()
-            .map(|(topic, row)| row.finish(Key::Topic(topic.into()), attributions))
-            .collect()
+        by_key.into_iter().map(|(topic, row)| row.draft(Key::Topic(topic.into()))).collect()
     }
 
-    fn partition(&self, attributions: &mut Attributions) -> Vec<Row> {
+    fn partition(&self) -> Vec<Draft> {
         let mut counter = PartitionCounter::new(self.session, self.index, self.inferred);
         let mut by_key: HashMap<Partition, AttributedRow> = HashMap::new();
         for exchange in self.exchanges() {
@@ -327,107 +375,125 @@ impl TableBuilder<'_> {
                 let mut part = Part::default();
                 counts.add_to(&mut part);
                 let row = by_key.entry(partition).or_default();
-                row.add(&exchange, part, n_rows, self.is_wait(&exchange));
+                self.count_part(row, &exchange, part, n_rows);
                 row.record_bytes += counts.record_bytes;
             }
         }
         by_key
             .into_iter()
-            .map(|((topic, idx), row)| row.finish(Key::Partition(topic, idx), attributions))
+            .map(|((topic, idx), row)| row.draft(Key::Partition(topic, idx)))
             .collect()
     }
 
-    fn connection(&self) -> Vec<Row> {
-        let mut by_key: HashMap<u32, Tally> = HashMap::new();
+    /// Adds one topic's or partition's share of an exchange that names `n_rows` of them.
+    fn count_part(&self, row: &mut AttributedRow, exchange: &Exchange, part: Part, n_rows: usize) {
+        let records = Records::counted(exchange, part.n_records);
+        row.counts.tally.add_part(exchange, records, part.has_error, self.is_wait(exchange));
+        row.counts.precisions.add(self.losses.of_exchange(exchange));
+        row.attribution.add(exchange, part, n_rows);
+    }
+
+    fn connection(&self) -> Vec<Draft> {
+        let mut by_key: HashMap<u32, Counts> = HashMap::new();
         for exchange in self.exchanges() {
-            let tally = by_key.entry(exchange.connection).or_default();
-            self.count(tally, &exchange);
+            self.count(by_key.entry(exchange.connection).or_default(), &exchange);
         }
         by_key
             .into_iter()
-            .map(|(n, tally)| Row {
-                ends: self
-                    .index
-                    .connection(n)
-                    .map(|connection| (connection.client, connection.server)),
-                ..row(Key::Connection(n), tally)
+            .map(|(n, counts)| {
+                let mut draft = counts.draft(Key::Connection(n));
+                draft.row.ends = self.index.connection(n).map(|it| (it.client, it.server));
+                draft
             })
             .collect()
     }
 
-    fn server(&self) -> Vec<Row> {
-        let mut by_key: HashMap<Endpoint, Tally> = HashMap::new();
+    fn server(&self) -> Vec<Draft> {
+        let mut by_key: HashMap<Endpoint, Counts> = HashMap::new();
         for exchange in self.exchanges() {
             if let Some(connection) = self.index.connection(exchange.connection) {
-                let tally = by_key.entry(connection.server).or_default();
-                self.count(tally, &exchange);
+                self.count(by_key.entry(connection.server).or_default(), &exchange);
             }
         }
         by_key
             .into_iter()
-            .map(|(server, tally)| Row {
-                node: self
-                    .session
-                    .broker_at(self.index, server, None)
-                    .or_else(|| infer_broker(self.session, self.index, server)),
-                ..row(Key::Server(server), tally)
+            .map(|(server, counts)| {
+                let mut draft = counts.draft(Key::Server(server));
+                let node = self.session.broker_at(self.index, server, None);
+                draft.row.node = node.or_else(|| infer_broker(self.session, self.index, server));
+                draft
             })
             .collect()
     }
 
-    fn error(&self) -> Vec<Row> {
-        let mut by_key: HashMap<Key, Tally> = HashMap::new();
+    fn error(&self) -> Vec<Draft> {
+        let mut by_key: HashMap<Key, Counts> = HashMap::new();
         for exchange in self.exchanges() {
             for &code in self.index.errors(&exchange) {
                 let api = exchange.api.map(|(key, _)| key);
-                let tally = by_key.entry(Key::Error { code, api }).or_default();
-                self.count(tally, &exchange);
+                self.count(by_key.entry(Key::Error { code, api }).or_default(), &exchange);
             }
         }
-        rows(by_key)
+        drafts(by_key)
     }
 
-    fn time(&self, buckets: Option<Buckets>) -> Vec<Row> {
+    fn time(&self, buckets: Option<Buckets>) -> Vec<Draft> {
         let Some(buckets) = buckets else {
             return Vec::new();
         };
-        let mut tallies = vec![Tally::default(); buckets.count];
+        let mut all = vec![Counts::default(); buckets.count];
         for exchange in self.exchanges() {
-            if let Some(tally) = tallies.get_mut(buckets.of(exchange.time())) {
-                self.count(tally, &exchange);
+            let Some(counts) = all.get_mut(buckets.of(exchange.time())) else { continue };
+            self.count(counts, &exchange);
+            // Its lost request may belong to an earlier bucket.
+            if exchange.request.is_none() && counts.precisions.exchanges.is_partial() {
+                counts.precisions = counts.precisions.approximate();
             }
         }
         let starts = (0..).map(|n| buckets.start.saturating_add(buckets.width.saturating_mul(n)));
-        starts.zip(tallies).map(|(start, tally)| row(Key::Time(start), tally)).collect()
+        starts.zip(all).map(|(start, counts)| counts.draft(Key::Time(start))).collect()
+    }
+}
+
+/// A row, with what the [`Supplement`] holds for it.
+struct Draft {
+    row: Row,
+    attribution: Option<Attribution>,
+    precisions: Precisions,
+}
+
+/// A row under construction.
+#[derive(Clone, Default)]
+struct Counts {
+    tally: Tally,
+    precisions: Precisions,
+}
+
+impl Counts {
+    fn draft(self, key: Key) -> Draft {
+        let Counts { tally, precisions } = self;
+        let row =
+            Row { key, tally, record_bytes: 0, hosts: BTreeSet::new(), ends: None, node: None };
+        Draft { row, attribution: None, precisions }
     }
 }
 
 /// A topic or partition row under construction.
 #[derive(Default)]
 struct AttributedRow {
-    tally: Tally,
+    counts: Counts,
     attribution: Attribution,
     record_bytes: u64,
 }
 
 impl AttributedRow {
-    /// Adds one topic's or partition's share of an exchange that names `n_rows` of them.
-    fn add(&mut self, exchange: &Exchange, part: Part, n_rows: usize, is_wait: bool) {
-        let records = Records::counted(exchange, part.n_records);
-        self.tally.add_part(exchange, records, part.has_error, is_wait);
-        self.attribution.add(exchange, part, n_rows);
-    }
-
-    fn finish(self, key: Key, attributions: &mut Attributions) -> Row {
-        attributions.insert(key.clone(), self.attribution);
-        Row { record_bytes: self.record_bytes, ..row(key, self.tally) }
+    fn draft(self, key: Key) -> Draft {
+        let mut draft = self.counts.draft(key);
+        draft.row.record_bytes = self.record_bytes;
+        Draft { attribution: Some(self.attribution), ..draft }
     }
 }
 
-fn rows(by_key: HashMap<Key, Tally>) -> Vec<Row> {
-    by_key.into_iter().map(|(key, tally)| row(key, tally)).collect()
-}
-
-fn row(key: Key, tally: Tally) -> Row {
-    Row { key, tally, record_bytes: 0, hosts: BTreeSet::new(), ends: None, node: None }
+fn drafts(by_key: HashMap<Key, Counts>) -> Vec<Draft> {
+    by_key.into_iter().map(|(key, counts)| counts.draft(key)).collect()
 }

@@ -2,14 +2,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::software::{Software, software};
+use foldhash::HashMap;
+
+use super::{
+    BatchTotals, Decompress, Losses, Precisions,
+    software::{Software, software},
+};
 use crate::analysis::history::{
     ExchangeFilter, FetchAttribution,
-    offsets::{ClientKey, Detail, Offsets, batches, count_records},
+    offsets::{ClientKey, Detail, Offsets, batches_of},
     topology::Topology,
 };
+use crate::protocol::records::BatchMeter;
 use crate::protocol::schema::{ApiKey, Direction};
-use crate::source::session::{Index, Session};
+use crate::source::session::{Index, Precision, Session};
 
 /// What a client does with a topic.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -17,6 +23,16 @@ pub(crate) enum ClientRole {
     Producer,
     Consumer,
     Follower,
+}
+
+impl ClientRole {
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            ClientRole::Producer => "producer",
+            ClientRole::Consumer => "consumer",
+            ClientRole::Follower => "follower",
+        }
+    }
 }
 
 /// A topic name, a role, a client and its group.
@@ -27,13 +43,21 @@ pub(crate) type TopicClient<'a> = (String, ClientRole, ClientKey<'a>, Option<Str
 pub(crate) struct Usage {
     pub(crate) software: BTreeSet<Software>,
     pub(crate) acks: BTreeSet<i64>,
-    pub(crate) codecs: BTreeSet<&'static str>,
-    pub(crate) records: i64,
-    /// The size of the batches on the wire.
+    /// The batches of each codec, by its name.
+    pub(crate) codecs: BTreeMap<&'static str, BatchTotals>,
+    /// The size on the wire of all batches, also of markers and of one that ends a fetch early.
     pub(crate) bytes: u64,
+    /// That of the counts and sizes.
+    pub(crate) precision: Precision,
     pub(crate) exchanges: Vec<u32>,
     /// Whether the topic's name was inferred for its id.
     pub(crate) is_inferred: bool,
+}
+
+impl Usage {
+    pub(crate) fn records(&self) -> i64 {
+        self.codecs.values().map(|totals| totals.n_records).sum()
+    }
 }
 
 /// The clients of all topics in the selected exchanges.
@@ -41,6 +65,7 @@ pub(crate) fn topic_clients<'a>(
     session: &'a Session,
     index: &'a Index,
     keep: ExchangeFilter<'_>,
+    decompress: Decompress,
 ) -> BTreeMap<TopicClient<'a>, Usage> {
     // The filter may hide the requests that name a client's group and software.
     let topology = Topology::of(session, index);
@@ -70,6 +95,8 @@ pub(crate) fn topic_clients<'a>(
         let reader = &mut offsets.reader;
         let mut share_group = None;
         for direction in [Direction::Request, Direction::Response] {
+            let size = exchange.message(direction).map_or(0, |message| message.size as usize);
+            let mut meter = (decompress == Decompress::Yes).then(|| BatchMeter::for_message(size));
             let body = reader.read(&exchange, direction);
             share_group = share_group.or(Some(body.group.clone()).filter(|id| !id.is_empty()));
             for row in &reader.body.rows {
@@ -81,13 +108,16 @@ pub(crate) fn topic_clients<'a>(
                 let group = share_group.clone().or(group.map(str::to_owned));
                 let topic = reader.topic(row.partition).to_owned();
                 let usage = clients.entry((topic, role, client, group)).or_default();
-                let records = reader.records(row);
-                let data = batches(records).filter(|(batch, _)| !batch.attributes.is_control());
-                let codecs = data.map(|(batch, _)| batch.attributes.codec());
-                usage.codecs.extend(codecs.map(|codec| codec.map_or("none", |codec| codec.name())));
+                for batch in batches_of(reader, row).filter(|it| !it.header.attributes.is_control())
+                {
+                    let codec = batch.header.attributes.codec().map_or("none", |it| it.name());
+                    usage.codecs.entry(codec).or_default().add_batch(&batch, meter.as_mut());
+                    if batch.header.count().is_none() && batch.bytes.is_none() {
+                        usage.precision = Precision::AtLeast;
+                    }
+                }
                 usage.is_inferred |= inferred.contains(&row.partition.topic);
                 usage.acks.extend(reader.body.acks);
-                usage.records += count_records(records);
                 usage.bytes += row.record_bytes;
                 if usage.exchanges.last() != Some(&exchange.n) {
                     usage.exchanges.push(exchange.n);
@@ -96,5 +126,24 @@ pub(crate) fn topic_clients<'a>(
             }
         }
     }
+    add_losses(index, &mut clients);
     clients
+}
+
+/// Marks all topics of a client that lacks batch headers, since the names may be missing with them.
+fn add_losses<'a>(index: &'a Index, clients: &mut BTreeMap<TopicClient<'a>, Usage>) {
+    let losses = Losses::of(index);
+    let mut by_client: HashMap<ClientKey<'a>, Precisions> = HashMap::default();
+    for exchange in losses.affected_exchanges() {
+        let client = ClientKey::of(index, &exchange);
+        by_client.entry(client).or_default().add(losses.of_exchange(&exchange));
+    }
+    for ((_, role, client, _), usage) in clients {
+        let mut precisions = by_client.get(client).copied().unwrap_or_default();
+        precisions.add(client.address.map(|host| losses.of_host(host)).unwrap_or_default());
+        usage.precision = usage.precision.and(match role {
+            ClientRole::Producer => precisions.produced,
+            ClientRole::Consumer | ClientRole::Follower => precisions.fetched,
+        });
+    }
 }

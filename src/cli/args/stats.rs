@@ -53,7 +53,8 @@ pub(in crate::cli) struct StatsArgs {
     #[arg(long, group = "account", conflicts_with_all = ["groups", "transactions", "by", "sort"])]
     pub timeline: bool,
 
-    /// Sort the rows, largest first; -WHAT and WHAT:desc mean the same [default: exchanges]
+    /// Sort the rows, largest first; -WHAT and WHAT:desc mean the same [default: exchanges;
+    /// bytes for partitions in text]
     #[arg(long, value_name = "WHAT", allow_hyphen_values = true)]
     pub sort: Option<StatsSort>,
 
@@ -133,7 +134,7 @@ pub(in crate::cli) enum StatsBy {
     TopicClients,
     /// Why each connection ended
     Endings,
-    /// Compression codec of batches; the only table for a log segment
+    /// Batch sizes and compression ratio of each client and topic; the only table for a log segment
     Codec,
 }
 

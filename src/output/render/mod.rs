@@ -39,7 +39,8 @@ pub use reference::{
     smallest_frame, smallest_tree, value_notation, version_fact, wire,
 };
 pub(crate) use report::stats::{
-    AccountTable, Fit, clients, host_json, host_table_text, named_transactions_text, timeline,
+    AccountTable, Fit, clients, codecs_table, host_json, host_table_text, marked_totals,
+    marked_transactions_json, named_transactions_text, timeline,
 };
 pub(crate) use report::{
     AccountBuilder, account_text, changes_table, cluster_lines, cluster_text, ending_cells,

@@ -26,8 +26,8 @@ pub(crate) use sinks::{DynSink, FieldSink, OnField, ProblemSink, Scope};
 pub(crate) use text::{Form, Naming, Piece, Text};
 pub use units::n_bytes;
 pub(crate) use units::{
-    DAY, HOUR, MICROSECOND, MILLISECOND, MINUTE, SECOND, counted, duration, listed,
-    n_trailing_bytes, only_n_remain, times,
+    DAY, HOUR, MICROSECOND, MILLISECOND, MIN_ROUNDED_SIZE, MINUTE, SECOND, counted, duration,
+    listed, n_trailing_bytes, only_n_remain, rounded_size, times,
 };
 pub use value::{Prefix, Value};
 pub(crate) use walker::record_set::{self, RecordSet};

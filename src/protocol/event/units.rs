@@ -63,6 +63,31 @@ pub fn n_bytes(n: u64) -> String {
     counted(n, "byte")
 }
 
+/// Smaller byte counts are shown exactly.
+pub(crate) const MIN_ROUNDED_SIZE: u64 = 100_000;
+
+/// Formats a byte count with its unit: exact up to five digits, then with an SI prefix.
+pub(crate) fn rounded_size(n: u64) -> String {
+    const UNITS: [&str; 5] = ["kB", "MB", "GB", "TB", "PB"];
+    if n < MIN_ROUNDED_SIZE {
+        return format!("{n} B");
+    }
+    let mut value = n as f64;
+    let mut unit = "";
+    for next in UNITS {
+        if value < 1000.0 {
+            break;
+        }
+        value /= 1000.0;
+        unit = next;
+    }
+    match value {
+        value if value < 10.0 => format!("{value:.2} {unit}"),
+        value if value < 100.0 => format!("{value:.1} {unit}"),
+        _ => format!("{value:.0} {unit}"),
+    }
+}
+
 /// Formats a count of trailing bytes with its unit.
 pub(crate) fn n_trailing_bytes(n: usize) -> String {
     counted(n, "trailing byte")

@@ -5,6 +5,7 @@
 //! spans tile every buffer. Higher layers decode keys and values through an [`Interpreter`].
 
 mod attributes;
+mod captured;
 mod checksum;
 mod compat;
 mod compress;
@@ -19,6 +20,7 @@ mod reader;
 mod wrong_checksum;
 
 pub use attributes::{Attributes, TimestampType};
+pub(crate) use captured::{BatchMeter, CapturedBatch, captured_batches};
 pub use checksum::Polynomial;
 pub use compat::*;
 pub use compress::compress;

@@ -10,7 +10,7 @@ use super::index::{Index, Subject};
 use super::pipeline::{MorePackets, SegmentBatch, SummaryQueue};
 use super::tls::{DecryptedRecords, TlsStage};
 use crate::traffic::capture::Capture;
-use crate::traffic::flow::{NextBatch, Reassembler};
+use crate::traffic::flow::{NextBatch, Reassembler, Sender};
 use crate::traffic::kafka::Rules;
 
 /// The accumulated time without packets after which a live capture counts as paused.
@@ -95,6 +95,7 @@ impl<'s, 'a> Indexer<'s, 'a> {
         if self.idle >= IDLE_TIMEOUT {
             self.idle = Duration::ZERO;
             self.flows.pause(&mut receiver);
+            self.published.0 = 0;
         }
         let timelines = self.flows.take_timelines();
         if let Some(finished) = &mut self.finished {
@@ -114,17 +115,23 @@ impl<'s, 'a> Indexer<'s, 'a> {
             MorePackets::Later | MorePackets::No => self.summaries.flush(index),
         }
         self.packets_read = batch.packets_read;
-        self.publish_open_timelines(index);
+        if self.capture.is_live() {
+            self.publish_open_connections(&batch.senders, index);
+        }
         index.record_progress(self.packets_read);
     }
 
-    /// Live input is examined while its connections are open, and without their TCP events a
-    /// finding would blame the wrong party.
-    fn publish_open_timelines(&mut self, index: &mut Index) {
+    /// Live input is examined while its connections are open, and without their counts and TCP events
+    /// a finding would blame the wrong party. The counts of the latest `senders` are always current.
+    fn publish_open_connections(&mut self, senders: &[Sender], index: &mut Index) {
         /// Copying takes at most one part in this many of the indexer's time.
         const PAUSE_FACTOR: u32 = 50;
         let ((n_packets, due), start) = (self.published, Instant::now());
-        if self.capture.is_live() && n_packets != self.packets_read && start >= due {
+        if n_packets == self.packets_read || start < due {
+            let flows = self.flows.open_flows_of(senders);
+            flows.for_each(|flow| self.connections.publish(flow, index));
+        } else {
+            self.flows.open_flows().for_each(|flow| self.connections.publish(flow, index));
             index.add_timelines(self.flows.open_timelines());
             self.published = (self.packets_read, start + start.elapsed() * PAUSE_FACTOR);
         }

@@ -40,12 +40,11 @@ mod tests;
 pub(crate) use brokers::{canonical, canonical_server, host_address};
 pub use compat::*;
 pub use excerpt::{CarriedSecrets, Excerpt};
-pub(crate) use index::InferredNames;
-pub(crate) use index::TcpTrouble;
 pub use index::{
     Connection, Disorder, Exchange, FirstBytes, Index, Kind, ListId, Message, NameId, Note,
     ProxyHeader, Status, Subject, Termination, TlsFacts,
 };
+pub(crate) use index::{InferredNames, Precision, TcpTrouble};
 pub(crate) use packet_scan::{WriteOptions, write_all_packets};
 pub(crate) use position::Position;
 #[cfg(feature = "fuzzing")]

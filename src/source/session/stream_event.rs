@@ -1,6 +1,6 @@
 //! The events of a reassembled TCP connection, as values that can be buffered and replayed.
 
-use crate::traffic::flow::{End, Run};
+use crate::traffic::flow::{End, GapCause, Run};
 use crate::traffic::kafka::Side;
 
 /// One call from the flow layer.
@@ -11,7 +11,7 @@ pub(super) enum StreamEvent {
     /// The next bytes of the stream.
     Data { from: End, run: Run },
     /// The next `len` bytes were not captured.
-    Gap { from: End, len: u64 },
+    Gap { from: End, len: u64, cause: GapCause },
     /// The sender closed its direction with a FIN.
     Closed { from: End },
 }
@@ -23,7 +23,7 @@ impl StreamEvent {
             && run.piece.packet < packet
         {
             let len = run.piece.len.into();
-            *self = StreamEvent::Gap { from, len };
+            *self = StreamEvent::Gap { from, len, cause: GapCause::Segment };
         }
     }
 }

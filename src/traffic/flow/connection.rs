@@ -45,6 +45,19 @@ impl Connection {
         Both { a: self.halves.a.counts, b: self.halves.b.counts }
     }
 
+    /// The counts if the next hole of each direction were never filled.
+    pub(super) fn counts_with_holes(&self) -> Both<StreamStats> {
+        let counts = |half: &HalfStream| match half.hole_end() {
+            Some(end) => StreamStats {
+                lost: half.counts.lost + (end - half.next),
+                gaps: half.counts.gaps + 1,
+                ..half.counts
+            },
+            None => half.counts,
+        };
+        Both { a: counts(&self.halves.a), b: counts(&self.halves.b) }
+    }
+
     /// Whether both directions have been delivered up to their FIN.
     pub(super) fn is_closed(&self) -> bool {
         let over = |half: &HalfStream| half.close == Some(Close::Fin);
@@ -325,7 +338,7 @@ impl Connection {
         self.n_pending() as isize - before as isize
     }
 
-    fn is_stalled(&self) -> bool {
+    pub(super) fn is_stalled(&self) -> bool {
         self.n_pending() > 0 || self.halves.a.has_acked_hole() || self.halves.b.has_acked_hole()
     }
 

@@ -41,6 +41,7 @@ pub use half_stream::StreamStats;
 pub(crate) use joiner::{Joiner, Redirect};
 pub use nat::{Nat, Translation};
 pub use pairs::{EndpointPairs, Sender};
+pub(crate) use reassembler::OpenFlow;
 pub use reassembler::Reassembler;
 pub(crate) use sparse_vec::SparseVec;
 pub(crate) use timeline::{Handshake, MAX_STALLS, Stall, StallCause, Timeline};

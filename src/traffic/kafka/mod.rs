@@ -151,6 +151,19 @@ pub enum StreamEvent {
     LostFraming { side: Side, at: u64 },
 }
 
+impl StreamEvent {
+    /// The frame of the message, if the event is one.
+    pub(crate) fn frame(&self) -> Option<&Frame> {
+        match self {
+            StreamEvent::Request { frame, .. }
+            | StreamEvent::Response { frame, .. }
+            | StreamEvent::TokenFromClient { frame, .. }
+            | StreamEvent::TokenFromServer { frame, .. } => Some(frame),
+            _ => None,
+        }
+    }
+}
+
 /// The request that a response was matched to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MatchedRequest {

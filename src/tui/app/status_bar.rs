@@ -9,7 +9,6 @@ use super::{
     hints,
 };
 use crate::analysis::model::escape_user_input;
-use crate::output::render::latency_text;
 use crate::protocol::event::{Severity, Text, counted};
 use crate::tui::{
     Pane,
@@ -152,8 +151,8 @@ fn messages(app: &App) -> Vec<Part> {
     }
     let is_in_list = app.layout.enlarged() == Pane::Exchanges && app.screen() == Screen::Exchanges;
     let stalled = app.list.selected_row().filter(|row| is_in_list && row.is_stalled);
-    if let Some(nanos) = stalled.and_then(|row| row.latency_to_last) {
-        let text = format!("+ response stalled: last byte after {}", latency_text(nanos));
+    if let Some(latency) = stalled.and_then(|row| row.latency_to_last()) {
+        let text = format!("+ response stalled: last byte after {latency}");
         parts.push((text, app.theme.warning()));
     }
     if let Some(link) = app.origin() {

@@ -13,7 +13,7 @@ use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
 use crate::analysis::model::{ExchangeField, escape_unquoted};
 use crate::analysis::query::INFO;
 use crate::analysis::trouble::Standing;
-use crate::output::render::{CellRoom, cut_to_width, latency_text, time_of_day};
+use crate::output::render::{CellRoom, cut_to_width, time_of_day};
 use crate::protocol::event::{Form, Naming, Text};
 use crate::tui::{
     Pane, Row,
@@ -101,10 +101,8 @@ impl ListWidget<'_> {
             let Some(column) = self.list.columns.all().get(visible.idx) else {
                 continue;
             };
-            let to_last = row
-                .latency_to_last
-                .filter(|_| shows_last_byte(self.list, &column.name))
-                .map(latency_text);
+            let to_last =
+                if shows_last_byte(self.list, &column.name) { row.latency_to_last() } else { None };
             let text = to_last.as_deref().or_else(|| {
                 let exchange = exchange.unwrap_or(usize::MAX);
                 self.list.columns.text(visible.idx, exchange, row)

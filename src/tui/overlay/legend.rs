@@ -26,7 +26,7 @@ const TABLES: Legend = (
         ("…orders…v2", "a shortened name; a filter accepts it, also with * for …"),
         ("orders?", "the name is inferred: the message has only the topic's id"),
         ("app@…7.25", "a client id that hosts share, with the end of the address"),
-        ("≥40", "at least 40: a part of the figure is unknown"),
+        ("≥40, ≤40, ~40", "at least, at most or about 40: a part of the data is unknown"),
         ("50486*", "a TCP window whose scale factor was not captured"),
     ],
 );

@@ -21,6 +21,7 @@ mod info;
 mod info_outcomes;
 mod narrowing;
 mod offset_flow;
+mod partial_figures;
 mod refusals;
 mod stats;
 mod stats_latency;

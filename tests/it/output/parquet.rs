@@ -56,6 +56,8 @@ fn assert_matches_json(path: &str) -> usize {
     for problem in lines.iter_mut().flat_map(|line| line["problems"].as_array_mut().unwrap()) {
         problem.as_object_mut().unwrap().retain(|name, _| name != "confidence" && name != "faults");
     }
+    // Only JSON marks partial figures.
+    lines.iter_mut().for_each(|line| line.retain(|name, _| !name.ends_with("_partial")));
     let (_, table) = table(&[path], "");
     assert_eq!(lines.len(), table.rows.len(), "{path}");
     for (line, row) in lines.iter().zip(&table.rows) {

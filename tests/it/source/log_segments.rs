@@ -487,17 +487,13 @@ fn rejects_options_that_apply_only_to_captures() {
 }
 
 #[test]
-fn captures_and_segments_have_different_stats_tables() {
+fn a_segment_has_only_the_table_of_codecs() {
     let (_dir, path) = file("0.log", &segment());
     let plain = kafscope(&["stats", &path], "").stdout;
     let codec = kafscope(&["stats", "--by", "codec", &path], "");
     assert_eq!((codec.status, codec.stdout), (0, plain));
     let both = kafscope(&["stats", "--by", "codec,api", &path], "");
     assert!(both.stderr.contains("only supports --by codec"), "{}", both.stderr);
-    let run = kafscope(&["stats", "--by", "api,codec", "samples/topics.pcap"], "");
-    assert_eq!((run.status, &*run.stdout), (2, ""));
-    let expected = "--by codec requires a log segment; captures support api, client, topic";
-    assert!(run.stderr.contains(expected), "{}", run.stderr);
 }
 
 #[test]

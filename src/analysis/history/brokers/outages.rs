@@ -116,9 +116,7 @@ fn is_unserved(connection: &TcpConnection<'_>) -> bool {
 
 /// The requests at the end of a connection that have no response.
 pub(crate) fn unanswered(connection: &TcpConnection<'_>) -> impl Iterator<Item = Exchange> {
-    let latest = connection.exchanges().rev();
-    let open = latest.take_while(|exchange| exchange.response.is_none());
-    open.filter(|exchange| exchange.status == Status::Unanswered)
+    connection.open_exchanges().filter(|exchange| exchange.status == Status::Unanswered)
 }
 
 /// When a server that has sent nothing since `silent_since` closed a connection or left it waiting.

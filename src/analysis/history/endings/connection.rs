@@ -4,7 +4,7 @@ use std::{net::IpAddr, sync::LazyLock};
 
 use super::{ConnectionFailure, Ending, MAX_REACTION, Outcome, Reason};
 use crate::analysis::history::periods::{Period, is_reaction};
-use crate::protocol::event::MILLISECOND;
+use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{
     Close, Connection, Endpoint, Exchange, Handshake, Index, Outline, Peer, Protocol, Session,
@@ -17,6 +17,9 @@ const MIN_ABANDONED: i64 = 600 * MILLISECOND;
 
 /// The content type of a TLS handshake record, which precedes the major version 3 (RFC 8446 section 5.1).
 const TLS_HANDSHAKE: u8 = 22;
+
+/// A response that has paused for this long is no longer taken to be arriving.
+const MAX_RESPONSE_PAUSE: i64 = 5 * SECOND;
 
 /// The timeline of a connection that is still being indexed.
 static UNFINISHED: LazyLock<Timeline> = LazyLock::new(Timeline::default);
@@ -34,6 +37,8 @@ pub(crate) struct TcpConnection<'a> {
     pub(crate) is_kafka: bool,
     /// Whether the connection ends at a sidecar on the client's host, and not at `info.server`.
     pub(crate) is_redirected: bool,
+    /// Whether live input has recent data that may hold responses, but that has yet to be framed.
+    pub(crate) is_receiving: bool,
     pub(crate) ending: Ending,
 }
 
@@ -52,6 +57,7 @@ impl<'a> TcpConnection<'a> {
                     && (session.ports().contains(&info.server.port)
                         || is_kafka_address(index.server_name(n), info.server.port)),
             is_redirected: redirected.contains(&(info.client, info.server)),
+            is_receiving: false,
             ending: Ending::default(),
         };
         let mut connections: Vec<_> = index.numbered_connections().map(connection).collect();
@@ -67,6 +73,9 @@ impl<'a> TcpConnection<'a> {
             .reduce(Period::union)
             .unwrap_or(Period::at(0));
         for connection in &mut connections {
+            let is_recent = |heard: i64| capture.end.saturating_sub(heard) < MAX_RESPONSE_PAUSE;
+            connection.is_receiving = connection.info.is_stalled
+                || connection.info.is_in_response && connection.last_heard().is_none_or(is_recent);
             connection.ending = connection.find_ending(capture.start);
             connection.ending.failure = ConnectionFailure::of(connection, capture.end);
         }
@@ -74,7 +83,7 @@ impl<'a> TcpConnection<'a> {
     }
 
     fn find_ending(&self, capture_start: i64) -> Ending {
-        let open = || self.exchanges().rev().take_while(|exchange| exchange.response.is_none());
+        let open = || self.open_exchanges();
         let pending = open().filter(|exchange| exchange.answered).last();
         let last_sent = self.last_sent();
         let heard = self.last_heard();
@@ -147,8 +156,7 @@ impl<'a> TcpConnection<'a> {
         })
     }
 
-    /// Whether indexing has finished with the connection, so that its TCP events and counts are
-    /// final.
+    /// Whether the connection has its TCP events and counts. In a file, it gets them only at its end.
     pub(crate) fn is_finished(&self) -> bool {
         *self.tcp != *UNFINISHED
     }
@@ -164,8 +172,7 @@ impl<'a> TcpConnection<'a> {
     /// answered no later request.
     pub(crate) fn last_unacknowledged(&self) -> Option<Exchange> {
         let (closed, _) = self.server_close()?;
-        let mut open = self.exchanges().rev().take_while(|exchange| exchange.response.is_none());
-        open.find(|exchange| {
+        self.open_exchanges().find(|exchange| {
             let is_complete = exchange.request.is_some_and(|sent| sent.last_time <= closed);
             exchange.api_key() == ApiKey::PRODUCE && !exchange.answered && is_complete
         })
@@ -184,6 +191,7 @@ impl<'a> TcpConnection<'a> {
             .last()?;
         let is_certain = matches!(oldest.status, Status::Answered | Status::Unanswered)
             && !self.tcp.is_one_sided
+            && (oldest.response.is_some() || !self.is_receiving)
             && !self.has_dropped(Period::new(oldest.time(), time));
         is_certain.then_some(oldest)
     }
@@ -195,6 +203,13 @@ impl<'a> TcpConnection<'a> {
 
     pub(crate) fn exchanges(&self) -> impl DoubleEndedIterator<Item = Exchange> {
         self.exchange_numbers.iter().filter_map(|&n| self.index.exchange(n as usize))
+    }
+
+    /// The exchanges after the last one with a response, latest first. There are none while live input
+    /// has data that may answer them.
+    pub(crate) fn open_exchanges(&self) -> impl Iterator<Item = Exchange> {
+        let latest = self.exchanges().rev();
+        latest.take_while(|exchange| exchange.response.is_none() && !self.is_receiving)
     }
 
     /// The client's [`canonical`] address.

@@ -5,10 +5,12 @@ use std::ops::ControlFlow;
 use crate::message::tree::Secrecy;
 use crate::protocol::decode::log;
 use crate::protocol::event::{DynSink, FieldSink, Node, Scope, Value};
-use crate::protocol::records::{BATCH_HEADER_LEN, ControlType, Extent, Overview};
+use crate::protocol::records::{
+    BATCH_HEADER_LEN, CapturedBatch, ControlType, Extent, Overview, captured_batches,
+};
 use crate::protocol::wire::{BufferId, Cursor};
 use crate::source::record_scan::{History, Mark, Record, Scanner};
-use crate::source::session::{Index, Partition, PartitionReader, Session};
+use crate::source::session::{Index, Partition, PartitionReader, PartitionRow, Session};
 
 /// The complete batches and message set entries at the start of `bytes`, each with its bytes.
 pub(crate) fn batches(mut bytes: &[u8]) -> impl Iterator<Item = (Overview, &[u8])> {
@@ -19,6 +21,15 @@ pub(crate) fn batches(mut bytes: &[u8]) -> impl Iterator<Item = (Overview, &[u8]
         let batch = bytes.split_off(..len)?;
         Some((Overview::of(batch)?, batch))
     })
+}
+
+/// All batches in a `row` of the reader's last message whose header was captured.
+pub(crate) fn batches_of<'r>(
+    reader: &'r PartitionReader<'_>,
+    row: &PartitionRow,
+) -> impl Iterator<Item = CapturedBatch<'r>> {
+    let (frame, gaps) = reader.frame();
+    captured_batches(frame, row.records.start..row.records.end.min(frame.len()), gaps)
 }
 
 /// The type of the record in a control batch, which is never compressed.
@@ -34,12 +45,18 @@ pub(super) fn marker_type(batch: &[u8]) -> Option<ControlType> {
 
 /// The number of records, without transaction markers.
 pub(crate) fn count_records(bytes: &[u8]) -> i64 {
-    let data = batches(bytes).filter(|(batch, _)| !batch.attributes.is_control());
-    data.map(|(batch, bytes)| match batch.count() {
+    captured_batches(bytes, 0..bytes.len(), &[]).map(|batch| records_in(&batch)).sum()
+}
+
+/// The records of a batch; 0 for a transaction marker. An incomplete compressed message set has at least one.
+pub(crate) fn records_in(batch: &CapturedBatch<'_>) -> i64 {
+    if batch.header.attributes.is_control() {
+        return 0;
+    }
+    match batch.header.count() {
         Some(count) => count.max(0).into(),
-        None => count_wrapped(bytes),
-    })
-    .sum()
+        None => batch.bytes.map_or(1, count_wrapped),
+    }
 }
 
 /// The number of messages in a compressed message set, which no header states.

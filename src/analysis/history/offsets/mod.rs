@@ -22,7 +22,7 @@ mod repeated_acks;
 mod truncations;
 mod writes;
 
-pub(crate) use batches::{batches, count_records, partition_of, visit_records};
+pub(crate) use batches::{batches, batches_of, partition_of, records_in, visit_records};
 pub(crate) use client::{ClientKey, Consumer};
 pub(crate) use collect::{Detail, Offsets};
 pub(crate) use consumer_progress::{ConsumerProgress, Jump, JumpCause, Stored};

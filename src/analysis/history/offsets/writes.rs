@@ -2,7 +2,11 @@
 
 use foldhash::HashMap;
 
-use super::{batches::count_records, collect::Offsets, log::Position};
+use super::{
+    batches::{batches_of, records_in},
+    collect::Offsets,
+    log::Position,
+};
 use crate::protocol::schema::Direction;
 use crate::source::session::{Exchange, Partition};
 
@@ -12,7 +16,7 @@ impl Offsets<'_> {
         if has_counts {
             self.reader.read(exchange, Direction::Request);
             for row in &self.reader.body.rows {
-                let count = count_records(self.reader.records(row));
+                let count = batches_of(&self.reader, row).map(|batch| records_in(&batch)).sum();
                 self.writes.entry(row.partition).or_default().produced += count;
                 counts.insert(row.partition, count);
             }

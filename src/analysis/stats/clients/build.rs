@@ -17,6 +17,7 @@ use crate::analysis::history::{
     offsets::{ClientKey, JumpCause, Position},
     periods::{Period, Periods},
 };
+use crate::analysis::stats::Losses;
 use crate::protocol::event::SECOND;
 use crate::protocol::event::{Scope, Value};
 use crate::protocol::schema::{ApiKey, Direction};
@@ -260,10 +261,13 @@ impl<'a> Builder<'_, 'a> {
     fn finish(mut self) -> Clients<'a> {
         let mut reader = TransferReader::new(self.history);
         let lacks_brokers = lacks_brokers(self.history);
+        let losses = Losses::of(self.history.index);
         let mut accounts = Vec::new();
         for (client, idx) in self.by_client {
             let draft = self.drafts.get_mut(idx).filter(|draft| draft.is_selected);
-            if let Some(draft) = draft.map(std::mem::take) {
+            if let Some(mut draft) = draft.map(std::mem::take) {
+                draft.activity.is_incomplete |=
+                    client.address.is_some_and(|host| losses.of_host(host).is_partial());
                 let activity = draft.finish(&mut reader, client, lacks_brokers);
                 accounts.push(ClientAccount { client, activity, finding: None });
             }
@@ -330,7 +334,7 @@ impl Draft {
     fn add_produce(&mut self, history: &History<'_>, exchange: &Exchange) {
         let activity = &mut self.activity;
         let produced = self.produced.get_or_insert_default();
-        produced.add(exchange, Direction::Request);
+        produced.add(history.index, exchange, Direction::Request);
         self.ledger.add(history, exchange);
         activity.expects_acks |= exchange.answered;
         if !exchange.is_accepted() {
@@ -344,7 +348,7 @@ impl Draft {
 
     fn add_fetch(&mut self, index: &Index, reader: &mut PartitionReader<'_>, exchange: &Exchange) {
         let fetched = self.fetched.get_or_insert_default();
-        fetched.add(exchange, Direction::Response);
+        fetched.add(index, exchange, Direction::Response);
         if exchange.api_key() == ApiKey::SHARE_FETCH {
             fetched.add_topics(index, exchange);
             if exchange.records > 0 {

@@ -9,8 +9,9 @@ use crate::analysis::history::{
     periods::Period,
     waits::{MIN_OVERDUE, allowed_wait, is_wait_unknown},
 };
+use crate::analysis::stats::losses::is_mostly_skipped;
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Endpoint, Exchange, Protocol};
+use crate::source::session::{End, Endpoint, Exchange, Protocol};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum ConnectionEnd {
@@ -124,5 +125,8 @@ pub(super) fn lifetime(connection: &TcpConnection<'_>) -> Period {
 
 pub(super) fn lacks_bytes(connection: &TcpConnection<'_>) -> bool {
     let counts = connection.info.counts;
-    connection.tcp.is_one_sided || counts.a.lost > 0 || counts.b.lost > 0
+    connection.tcp.is_one_sided
+        || counts.a.lost > 0
+        || counts.b.lost > 0
+        || [End::A, End::B].into_iter().any(|end| is_mostly_skipped(connection.info, end))
 }

@@ -18,7 +18,8 @@ use crate::source::session::{Exchange, Index, Partition, PartitionReader, Partit
 
 /// The records that went one way between a client and the brokers.
 pub(crate) struct Transfer {
-    /// The records of all whole batches, with repeats and those that a consumer discards.
+    /// The records of all batches whose header was captured, with repeats and those that a
+    /// consumer discards.
     pub(crate) n_sent: u64,
     /// The distinct records. For a follower, and a consumer that no response reached, `n_sent`.
     pub(crate) n_records: u64,
@@ -55,6 +56,8 @@ pub(crate) struct Pause {
 #[derive(Default)]
 pub(super) struct TransferDraft {
     n_sent: u64,
+    /// Those of the whole messages. Only they can be compared to find repeats.
+    n_whole: u64,
     pub(super) has_markers: bool,
     /// The distinct records of a producer.
     pub(super) n_distinct: Option<u64>,
@@ -75,7 +78,7 @@ pub(super) struct TransferDraft {
 }
 
 impl TransferDraft {
-    pub(super) fn add(&mut self, exchange: &Exchange, direction: Direction) {
+    pub(super) fn add(&mut self, index: &Index, exchange: &Exchange, direction: Direction) {
         let Some(message) = exchange.message(direction) else {
             return;
         };
@@ -84,8 +87,14 @@ impl TransferDraft {
         if exchange.records > 0 || is_partial {
             self.messages.push(Period::new(message.time, message.last_time.max(message.time)));
         }
-        if exchange.records > 0 && !is_partial {
+        let is_cut_off = || {
+            index.connection(exchange.connection).is_none_or(|it| it.cuts_off(message, direction))
+        };
+        if !is_partial || exchange.problems == 0 && !is_cut_off() {
             self.n_sent += u64::from(exchange.records);
+        }
+        if exchange.records > 0 && !is_partial {
+            self.n_whole += u64::from(exchange.records);
             self.last = self.last.max(Some((message.time, exchange.n)));
         }
     }
@@ -112,7 +121,7 @@ impl TransferDraft {
     fn count(&mut self) -> (u64, u64) {
         if !self.is_traced {
             let n_distinct = self.n_distinct.unwrap_or(self.n_sent);
-            return (n_distinct, self.n_sent.saturating_sub(n_distinct));
+            return (n_distinct, self.n_whole.saturating_sub(n_distinct));
         }
         let mut n_distinct = 0;
         let mut n_received = 0;

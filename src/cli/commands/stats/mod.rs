@@ -33,9 +33,9 @@ use crate::cli::{
 };
 use crate::output::render::{
     AccountTable, Fit, LineWidth, Names, RowLimit, TimelineStyle, account_text, changes_table,
-    group_json, groups_text, named_transactions_text,
+    group_json, groups_text, marked_transactions_json, named_transactions_text,
     timeline::{timeline_json, timeline_text},
-    transactions_json,
+    wording::Known,
 };
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Entity, Exchange, Index, Session};
@@ -94,10 +94,10 @@ fn run_on_capture(
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     let tables = args.tables().unwrap_or(DEFAULT_TABLES.into());
-    let (by, accounts) = sections(&tables)?;
+    let (by, accounts) = sections(&tables);
     if by.is_empty() && (args.sort.is_some() || args.buckets.is_some()) {
         return Err(anyhow!(
-            "--sort and --buckets do not apply to waits, offsets, topic-clients or endings"
+            "--sort and --buckets do not apply to waits, offsets, topic-clients, endings or codec"
         ));
     }
     let mut filter = parse_filter(&args.filter, output)?;
@@ -276,17 +276,16 @@ fn print_transactions(
         output.note("the capture contains no transactions or idempotent producers");
         return Ok(Outcome::Failure);
     }
+    let known = Known::of(scope.index, scope.keep);
     if args.json {
-        for line in transactions_json(timelines) {
+        for line in marked_transactions_json(timelines, known.written) {
             output.json(&line)?;
         }
         return Ok(Outcome::Success);
     }
     let (palette, marks) = (output.palette(), screen::marks());
     let extent = args.top.map_or(RowLimit::All, RowLimit::Top);
-    output.stream(|out| {
-        named_transactions_text(out, timelines, Some(scope.index), palette, marks, extent)
-    })?;
+    output.stream(|out| named_transactions_text(out, timelines, known, palette, marks, extent))?;
     Ok(Outcome::Success)
 }
 

@@ -1,24 +1,21 @@
 //! The tables that `stats --by` selects.
 
-use anyhow::anyhow;
-use clap::ValueEnum;
-
 use super::{Scope, extent};
 use crate::analysis::history::{History, endings::Endings};
 use crate::analysis::stats::{
-    By, Encrypted, InferredTopics, Sort, Table, clients::Clients, encrypted, entity_table,
-    host_rows, report,
+    By, Encrypted, InferredTopics, Sort, Supplement, Table, clients::Clients, encrypted,
+    entity_table, host_rows, report,
 };
 use crate::cli::{
     args::{StatsArgs, StatsBy, StatsSort},
     support::{output::Output, screen},
 };
 use crate::output::render::{
-    AccountBuilder,
+    AccountBuilder, Fit,
     clients::{Length, RowAccounts, clients_text},
-    encrypted_json, encrypted_text, endings_table, entity_table_json, entity_table_text, host_json,
-    host_table_text, offsets_table, table_json, table_text, topic_clients_table, total_json,
-    total_text, waits_table,
+    codecs_table, encrypted_json, encrypted_text, endings_table, entity_table_json,
+    entity_table_text, host_json, host_table_text, marked_totals, offsets_table, table_json,
+    table_text, topic_clients_table, total_json, total_text, waits_table,
 };
 use crate::source::session::Entity;
 
@@ -33,10 +30,7 @@ pub(super) enum Section {
 }
 
 /// The requested tables and accounts in order, without duplicates.
-///
-/// # Errors
-/// Fails on `codec`, which only log segments have.
-pub(super) fn sections(tables: &[StatsBy]) -> anyhow::Result<(Vec<Section>, Vec<AccountBuilder>)> {
+pub(super) fn sections(tables: &[StatsBy]) -> (Vec<Section>, Vec<AccountBuilder>) {
     let (mut sections, mut accounts) = (Vec::new(), Vec::<AccountBuilder>::new());
     for (nth, by) in tables.iter().enumerate() {
         if tables.iter().take(nth).any(|earlier| earlier == by) {
@@ -58,19 +52,10 @@ pub(super) fn sections(tables: &[StatsBy]) -> anyhow::Result<(Vec<Section>, Vec<
             StatsBy::Offsets => accounts.push(offsets_table),
             StatsBy::TopicClients => accounts.push(topic_clients_table),
             StatsBy::Endings => accounts.push(endings_table),
-            StatsBy::Codec => {
-                let names = StatsBy::value_variants().iter();
-                let names = names.filter(|by| **by != StatsBy::Codec);
-                let names = names.filter_map(StatsBy::to_possible_value);
-                let names: Vec<String> = names.map(|name| name.get_name().to_owned()).collect();
-                return Err(anyhow!(
-                    "--by codec requires a log segment; captures support {}",
-                    names.join(", ")
-                ));
-            }
+            StatsBy::Codec => accounts.push(codecs_table),
         }
     }
-    Ok((sections, accounts))
+    (sections, accounts)
 }
 
 pub(super) fn print_tables(
@@ -91,13 +76,16 @@ pub(super) fn print_tables(
         report(session, index, keep, &by.collect::<Vec<By>>(), sort, buckets, inferred);
     for table in report.stats.tables.iter_mut().filter(|_| !args.json) {
         table.rows.retain(|row| row.key.topic().is_none_or(|topic| scope.shows(topic)));
+        if let (None, Some(sort)) = (args.sort, table.by.default_text_sort()) {
+            table.sort(sort);
+        }
     }
-    let (stats, attributions) = (&report.stats, &report.attributions);
+    let (stats, supplement) = (&report.stats, &report.supplement);
     let (palette, marks, rows) = (output.palette(), screen::marks(), extent(args));
     if args.json {
-        output.json(&total_json(stats))?;
+        output.json(&marked_totals(total_json(stats), supplement.total))?;
     } else {
-        output.stream(|out| total_text(out, stats, fit.width))?;
+        output.stream(|out| total_text(out, stats, supplement.total, fit.width))?;
     }
     for &section in sections {
         match section {
@@ -109,15 +97,16 @@ pub(super) fn print_tables(
                 };
                 if !args.json {
                     output.line("")?;
+                    let fit = Fit { sort: fit.sort.or(by.default_text_sort()), ..fit };
                     output.stream(|out| {
-                        table_text(out, table, attributions, palette, marks, rows, fit)
+                        table_text(out, table, supplement, palette, marks, rows, fit)
                     })?;
                 }
                 // The default tables need only the index, and stay fast without the history.
                 if by == By::Client && args.by.is_some() {
-                    print_clients(args, table, scope, output)?;
+                    print_clients(args, table, supplement, scope, output)?;
                 } else if args.json {
-                    table_json(table, attributions).try_for_each(|line| output.json(&line))?;
+                    table_json(table, supplement).try_for_each(|line| output.json(&line))?;
                 }
             }
             Section::Hosts => {
@@ -156,6 +145,7 @@ pub(super) fn print_tables(
 fn print_clients(
     args: &StatsArgs,
     table: &Table,
+    supplement: &Supplement,
     scope: Scope<'_>,
     output: &mut Output,
 ) -> anyhow::Result<()> {
@@ -163,7 +153,10 @@ fn print_clients(
     let clients = Clients::of(&History::new(scope.session, scope.index, &endings), scope.keep);
     if args.json {
         let mut accounts = RowAccounts::new(&clients);
-        table.rows.iter().try_for_each(|row| output.json(&accounts.row_json(table, row)))?;
+        for row in &table.rows {
+            output
+                .json(&marked_totals(accounts.row_json(table, row), supplement.precisions(row)))?;
+        }
         return Ok(());
     }
     let palette = output.palette();

@@ -149,7 +149,8 @@ pub fn exchange_facts(index: &Index, exchange: &Exchange) -> Vec<Fact> {
     if let Some(ms) = index.throttle_ms(exchange).filter(|&ms| ms > 0) {
         facts.push(Fact::new("Throttle", format!("{ms} ms")));
         let net = index.latency_net(exchange);
-        facts.extend(net.map(|nanos| Fact::new("Net latency", latency_text(nanos))));
+        let mark = exchange.latency_precision().mark();
+        facts.extend(net.map(|it| Fact::new("Net latency", format!("{mark}{}", latency_text(it)))));
     }
     facts.push(escaped("Status", exchange.status.name()));
     facts.push(escaped("Error", row.text(F::Errors)));

@@ -9,7 +9,9 @@ use crate::analysis::model::{
     is_plain, push_error,
 };
 use crate::analysis::query::{Bodies, Column, ColumnSource, Info, default_columns};
-use crate::output::render::text::{push_integer, push_latency, push_spaces, push_time_of_day};
+use crate::output::render::text::{
+    latency_text, push_integer, push_latency, push_spaces, push_time_of_day,
+};
 use crate::protocol::event::{Form, Text};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange, Index, Kind, Message, Session};
@@ -84,9 +86,16 @@ impl<'a> RowCells<'a> {
             (ColumnSource::Field(field), _) if DEFAULT_COLUMNS.contains(field) => {
                 push_cell(out, *field, self.index, self.exchange);
             }
-            (ColumnSource::Field(field), Some(bodies)) => push_field(out, bodies.fields, *field),
+            (ColumnSource::Field(field), Some(bodies)) => {
+                out.extend_from_slice(column.source.precision(self.exchange).mark().as_bytes());
+                push_field(out, bodies.fields, *field);
+            }
             (ColumnSource::Computed(field), Some(bodies)) => {
-                push_value(out, bodies.fields, field.value(bodies.fields));
+                let value = field.value(bodies.fields);
+                if !matches!(value, FieldValue::Null) {
+                    out.extend_from_slice(column.source.precision(self.exchange).mark().as_bytes());
+                }
+                push_value(out, bodies.fields, value);
             }
             (ColumnSource::BodyPath(path), Some(bodies)) => {
                 push_joined(out, path.values(bodies), b',', |out, json| match json {
@@ -173,9 +182,18 @@ pub(super) fn push_sizes(out: &mut Vec<u8>, exchange: &Exchange, width: usize) {
 #[inline(always)]
 pub(super) fn push_exchange_latency(out: &mut Vec<u8>, exchange: &Exchange, width: usize) {
     match exchange.latency() {
+        Some(nanos) if exchange.latency_precision().is_partial() => {
+            push_bounded_latency(out, exchange, nanos, width);
+        }
         Some(nanos) => push_latency(out, nanos, width),
         None => push_spaces(out, width),
     }
+}
+
+#[cold]
+fn push_bounded_latency(out: &mut Vec<u8>, exchange: &Exchange, nanos: i64, width: usize) {
+    let text = format!("{}{}", exchange.latency_precision().mark(), latency_text(nanos));
+    out.extend_from_slice(format!("{text:>width$}").as_bytes());
 }
 
 /// Same output as `Endpoint`'s `Display`, but faster for IPv4: with very many connections, this is

@@ -12,7 +12,8 @@ use crate::analysis::model::{
 };
 use crate::analysis::query::{Bodies, Column, ColumnSource};
 use crate::output::render::text::{
-    push_integer, push_json, push_json_millis, push_name, push_string, push_time_of_day,
+    partial_member, push_integer, push_json, push_json_millis, push_name, push_string,
+    push_time_of_day,
 };
 use crate::protocol::event::DAY;
 use crate::source::session::{Exchange, Index, Session};
@@ -56,6 +57,8 @@ struct Member {
     /// Everything before the value: `{` or `,`, the quoted name and a colon.
     prefix: Vec<u8>,
     source: ColumnSource,
+    /// The name of the boolean that follows a value from partial data.
+    partial_name: String,
     /// Whether the member is omitted when it is null or false.
     is_optional: bool,
 }
@@ -67,7 +70,8 @@ impl ColumnLine {
         let members = columns.into_iter().enumerate().map(|(idx, column)| {
             let mut prefix = vec![if idx == 0 { b'{' } else { b',' }];
             push_name(&mut prefix, &column.member);
-            Member { prefix, source: column.source, is_optional: false }
+            let partial_name = partial_member(&column.member);
+            Member { prefix, source: column.source, partial_name, is_optional: false }
         });
         ColumnLine { members: members.collect(), groups, values: ValueWriter::new() }
     }
@@ -82,6 +86,7 @@ impl ColumnLine {
     ) {
         let fields = ExchangeFields { session, index, exchange };
         let mut bodies = Bodies::new(fields);
+        let is_partial = !exchange.is_fully_captured();
         for group in &mut self.groups {
             let key = value_key(group.decided_by, index, exchange);
             group.cache.push(out, key, |out| {
@@ -102,6 +107,11 @@ impl ColumnLine {
                             out.extend_from_slice(&member.prefix);
                             push_json(out, &path.value(&mut bodies));
                         }
+                    }
+                    if is_partial && member.source.precision(exchange).is_partial() {
+                        out.push(b',');
+                        push_name(out, &member.partial_name);
+                        out.extend_from_slice(b"true");
                     }
                 }
             });

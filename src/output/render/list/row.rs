@@ -6,8 +6,9 @@ use super::cells::{push_cell, topics_text};
 use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeField};
 use crate::analysis::stats::Stalls;
 use crate::analysis::trouble::Standing;
+use crate::output::render::text::latency_text;
 use crate::protocol::event::Text;
-use crate::source::session::{Exchange, Index, Status};
+use crate::source::session::{Exchange, Index, Precision, Status};
 
 use ExchangeField as F;
 
@@ -33,7 +34,7 @@ pub struct ExchangeRow {
     /// The time of the first byte; `None` for a batch.
     pub(crate) time: Option<i64>,
     /// Nanoseconds to the last byte of the response.
-    pub(crate) latency_to_last: Option<i64>,
+    latency_to_last: Option<(i64, Precision)>,
     /// Whether the response stalled after its first byte.
     pub(crate) is_stalled: bool,
     /// Whether its only fault is that one of its messages is missing.
@@ -68,6 +69,12 @@ impl ExchangeRow {
         self.has_error_code
     }
 
+    /// The time to the last byte of the response.
+    pub(crate) fn latency_to_last(&self) -> Option<String> {
+        let (nanos, precision) = self.latency_to_last?;
+        Some(format!("{}{}", precision.mark(), latency_text(nanos)))
+    }
+
     /// A cell passed to [`Self::of_batch`].
     pub(crate) fn batch_cell(&self, idx: usize) -> &str {
         self.batch_cells.get(idx).map_or("", String::as_str)
@@ -89,7 +96,8 @@ impl ExchangeRow {
         let mut stalls = Stalls::default();
         stalls.add(exchange);
         self.is_stalled = stalls.longest.is_some();
-        self.latency_to_last = exchange.latency_to_last();
+        self.latency_to_last =
+            exchange.latency_to_last().map(|nanos| (nanos, exchange.latency_to_last_precision()));
         self.has_error_code = !index.errors(exchange).is_empty();
         self.has_problems = exchange.problems > 0;
         self.lacks_message = !self.has_problems

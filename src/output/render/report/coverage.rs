@@ -6,7 +6,7 @@ use crate::analysis::check::Coverage;
 use crate::analysis::history::periods::Period;
 use crate::analysis::model::timestamp;
 use crate::output::render::text::time_of_day;
-use crate::protocol::event::{MINUTE, counted, duration};
+use crate::protocol::event::{MINUTE, counted, duration, rounded_size};
 
 /// The longest time that a detector needs: the default `transaction.timeout.ms`.
 const LONGEST_RULE: i64 = MINUTE;
@@ -24,18 +24,27 @@ pub(crate) fn coverage_lines(coverage: &Coverage) -> Vec<String> {
     let share = |n: u64| match 100.0 * n as f64 / coverage.n_bytes.max(1) as f64 {
         _ if n == 0 => "none".to_owned(),
         ..1.0 => "under 1%".to_owned(),
+        99.0..100.0 => "over 99%".to_owned(),
         share => format!("{share:.0}%"),
     };
-    let bytes = format!(
+    let mut bytes = format!(
         "{} of the bytes encrypted, {} missing",
         share(coverage.n_encrypted_bytes),
         share(coverage.n_missing_bytes)
     );
+    if has_skipped_much(coverage) {
+        bytes += &format!(", {} skipped", share(coverage.n_skipped_bytes));
+    }
     let examined = Vec::from_iter(period.into_iter().chain([brokers, bytes])).join("; ");
     let mut lines = vec![format!("examined: {examined}")];
     let limits = limits(coverage);
     lines.extend((!limits.is_empty()).then(|| format!("not judged: {}", limits.join("; "))));
     lines
+}
+
+/// Nearly every capture that starts in mid-stream skips a few bytes.
+fn has_skipped_much(coverage: &Coverage) -> bool {
+    100 * coverage.n_skipped_bytes > coverage.n_bytes
 }
 
 fn limits(coverage: &Coverage) -> Vec<String> {
@@ -60,6 +69,10 @@ fn limits(coverage: &Coverage) -> Vec<String> {
     if coverage.n_missing_bytes > 0 {
         limits.push("the messages in the missing bytes".to_owned());
     }
+    if has_skipped_much(coverage) {
+        let size = rounded_size(coverage.n_skipped_bytes);
+        limits.push(format!("{size} in which no start of a message was found"));
+    }
     if coverage.period.is_some_and(|period| period.length() < LONGEST_RULE) {
         limits.push("timeouts that are longer than the capture".to_owned());
     }
@@ -77,6 +90,7 @@ pub(crate) fn coverage_json(coverage: &Coverage) -> Json {
         "bytes": coverage.n_bytes,
         "encrypted_bytes": coverage.n_encrypted_bytes,
         "missing_bytes": coverage.n_missing_bytes,
+        "skipped_bytes": coverage.n_skipped_bytes,
         "not_judged": limits(coverage),
     })
 }

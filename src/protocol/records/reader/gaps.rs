@@ -68,7 +68,7 @@ pub(super) fn skip_incomplete_record<S: Sink>(
 /// Finds the first entry that has a valid checksum and an offset of at least `min_offset`, and from
 /// which entries chain to the end of `bytes`. The last condition rejects entries nested in a value
 /// or in a stored (uncompressed) block.
-fn first_entry(bytes: &[u8], min_offset: i64) -> Option<usize> {
+pub(in crate::protocol::records) fn first_entry(bytes: &[u8], min_offset: i64) -> Option<usize> {
     let mut budget = MAX_CHECKSUM_FACTOR * bytes.len();
     let mut rest = bytes;
     while let [_, later @ ..] = rest {

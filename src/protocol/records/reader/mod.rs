@@ -15,6 +15,7 @@ mod timestamp;
 pub use compressed::{compressed, decompressed};
 pub use control::ControlType;
 use field::{FieldSpec, compound};
+pub(super) use gaps::first_entry;
 use gaps::skip_to_entry;
 use message::Wrapper;
 pub(crate) use record::unbatched_records;

@@ -39,6 +39,19 @@ impl Direction {
     }
 }
 
+impl ApiKey {
+    /// The message that carries records, if either does.
+    pub(crate) fn records_direction(self) -> Option<Direction> {
+        match self {
+            ApiKey::PRODUCE => Some(Direction::Request),
+            ApiKey::FETCH | ApiKey::SHARE_FETCH | ApiKey::FETCH_SNAPSHOT => {
+                Some(Direction::Response)
+            }
+            _ => None,
+        }
+    }
+}
+
 /// A set of definitions. Plans borrow from it for the lifetime of the process.
 #[derive(Debug)]
 pub struct Catalogue {

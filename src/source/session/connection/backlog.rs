@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::ops::Range;
 
 use crate::traffic::capture::{Capture, FileOffset, Piece};
-use crate::traffic::flow::Run;
+use crate::traffic::flow::{GapCause, Run};
 use crate::traffic::kafka::Window;
 
 /// A contiguous range of a stream that is either captured or lost.
@@ -16,6 +16,8 @@ pub(super) struct StreamPart {
     pub(super) seq: u32,
     /// The location of the bytes; `None` if they were not captured.
     pub(super) piece: Option<Piece>,
+    /// Whether the packet is missing, and not just truncated.
+    is_dropped: bool,
     /// The length of the opposite stream when this part arrived.
     other_end: u64,
 }
@@ -87,20 +89,22 @@ impl Scratch {
 impl Backlog {
     /// Appends captured bytes; `other_end` is the current length of the opposite stream.
     pub(super) fn push(&mut self, run: Run, other_end: u64) {
-        self.add(run.piece.len.into(), run.seq, Some(run.piece), other_end);
+        let (len, seq, piece) = (run.piece.len.into(), run.seq, Some(run.piece));
+        self.add(StreamPart { at: self.end, len, seq, piece, is_dropped: false, other_end });
     }
 
-    pub(super) fn push_lost(&mut self, len: u64, other_end: u64) {
-        self.add(len, 0, None, other_end);
+    pub(super) fn push_lost(&mut self, len: u64, cause: GapCause, other_end: u64) {
+        let is_dropped = cause == GapCause::Segment;
+        self.add(StreamPart { at: self.end, len, seq: 0, piece: None, is_dropped, other_end });
     }
 
-    fn add(&mut self, len: u64, seq: u32, piece: Option<Piece>, other_end: u64) {
+    fn add(&mut self, part: StreamPart) {
         let queued = self.queued.get_or_insert_default();
-        if piece.is_none() {
-            queued.lost.push_back(self.end..self.end + len);
+        if part.piece.is_none() {
+            queued.lost.push_back(part.at..part.end());
         }
-        queued.parts.push_back(StreamPart { at: self.end, len, seq, piece, other_end });
-        self.end += len;
+        queued.parts.push_back(part);
+        self.end = part.end();
     }
 
     fn queued(&self) -> &PartList {
@@ -124,6 +128,24 @@ impl Backlog {
     /// The part that holds byte `at`.
     fn part(&self, at: u64) -> Option<&StreamPart> {
         self.parts_from(at).next()
+    }
+
+    /// Whether the packet with byte `at` was dropped.
+    pub(super) fn is_dropped(&self, at: u64) -> bool {
+        !self.queued().lost.is_empty() && self.part(at).is_some_and(|part| part.is_dropped)
+    }
+
+    /// The number of bytes in `range` that were not captured.
+    pub(super) fn n_lost(&self, range: Range<u64>) -> u64 {
+        let lost = &self.queued().lost;
+        let later = lost.range(lost.partition_point(|gap| gap.end <= range.start)..);
+        let overlapping = later.take_while(|gap| gap.start < range.end);
+        overlapping.map(|gap| gap.end.min(range.end) - gap.start.max(range.start)).sum()
+    }
+
+    /// The stream offsets of the unconsumed bytes.
+    pub(super) fn range(&self) -> Range<u64> {
+        self.start..self.end
     }
 
     /// The parts that hold `range`.

@@ -15,10 +15,11 @@ pub(super) fn stream_range(frame: &Frame) -> Range<u64> {
 
 /// The extent of a frame in a backlog.
 pub(super) fn in_backlog(backlog: &Backlog, frame: &Frame) -> Extent {
-    match backlog.single_segment(&stream_range(frame)) {
+    let extent = match backlog.single_segment(&stream_range(frame)) {
         Some(segment) => in_segment(&segment, frame),
         None => across_parts(backlog, stream_range(frame), frame.len),
-    }
+    };
+    Extent { is_end_lost: backlog.is_dropped(frame.end().saturating_sub(1)), ..extent }
 }
 
 /// The extent of a frame that lies within one segment.
@@ -34,6 +35,7 @@ pub(super) fn in_segment(segment: &SegmentAt<'_>, frame: &Frame) -> Extent {
         captured: frame.had,
         packet: piece.packet,
         seq: segment.seq.wrapping_add((frame.at - segment.at) as u32),
+        is_end_lost: false,
     }
 }
 

@@ -66,6 +66,9 @@ impl Framer {
             {
                 self.add_broker(server, rows);
             }
+            if let Some(frame) = event.frame() {
+                streams.count(frame);
+            }
             rows.record(streams, &event);
         }
     }
@@ -167,6 +170,7 @@ pub(super) fn index_in_segment<'a>(
         #[inline(always)]
         |event| rows.record_in_segment(connection_idx, event, &segment, bytes),
     )?;
+    streams.framed.of_mut(from).len += u64::from(len);
     if streams.conversation.confidence() != confidence {
         rows.update_confidence(streams);
     }

@@ -13,7 +13,7 @@ use crate::source::session::{
 };
 use crate::traffic::capture::{Capture, FileOffset, Piece};
 use crate::traffic::flow::{
-    Both, Close, End, Endpoint, FlowId, GapCause, Receiver, Run, SparseVec, StreamStats,
+    Both, Close, End, Endpoint, FlowId, GapCause, OpenFlow, Receiver, Run, SparseVec, StreamStats,
 };
 use crate::traffic::kafka::{Conversation, Hints, Rules, Side};
 use crate::traffic::net::headers_ending_at;
@@ -79,6 +79,16 @@ impl<'a> ConnectionTable<'a> {
             n_bytes += connection.streams.discard_before(packet) * u64::from(is_kafka);
         }
         n_bytes
+    }
+
+    /// Brings the counts of an open connection in the index up to date.
+    pub(crate) fn publish(&self, flow: OpenFlow, index: &mut Index) {
+        if let Some(Some(open)) = self.slots.get(flow.id.idx())
+            && let Some(connection) = index.connection_mut(open.streams.connection_idx)
+        {
+            open.streams.publish(flow.counts, true, connection);
+            connection.is_stalled = flow.is_stalled;
+        }
     }
 
     /// The position of a flow's connection in the index.
@@ -195,6 +205,7 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
             ),
             backlogs: Both::default(),
             hints,
+            framed: Both::default(),
         };
         let slots = &mut self.connections.slots;
         while slots.next_idx() <= flow.idx() {
@@ -239,12 +250,12 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
         if let Some(idx) = self.connections.connection_idx(flow) {
             let subject = |from| Subject::Gap { from, len, lost };
             self.rows.index.add_sender_note(idx, side_of(from), subject);
-            self.dispatch(flow, StreamEvent::Gap { from, len });
+            self.dispatch(flow, StreamEvent::Gap { from, len, cause: lost });
         }
     }
 
     fn undelivered(&mut self, flow: FlowId, from: End, len: u64) {
-        self.dispatch(flow, StreamEvent::Gap { from, len });
+        self.dispatch(flow, StreamEvent::Gap { from, len, cause: GapCause::Segment });
     }
 
     fn conflict(&mut self, flow: FlowId, from: End, piece: Piece) {

@@ -151,7 +151,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
             self.record(streams, &event);
         }
         if let Some(connection) = self.index.connection_mut(streams.connection_idx) {
-            connection.set_counts(counts);
+            streams.publish(counts, false, connection);
         }
     }
 
@@ -260,12 +260,12 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
     ) {
         let (capture, batch) = (self.capture, self.summaries.batch());
         let (backlog, range) = (streams.backlog(frame.side), stream_range(frame));
-        let is_incomplete =
-            frame.had < frame.len || backlog.parts(range.clone()).any(|part| part.piece.is_none());
-        if is_incomplete {
+        let has_gap = backlog.n_lost(frame.at..frame.end()) > 0;
+        if has_gap || frame.had < frame.len {
             let message = SparseMessage {
                 runs: backlog.runs(capture, range).collect(),
                 len: frame.len as usize,
+                has_gap,
             };
             batch.push_sparse(row, kind, message);
         } else if let Some(segment) = backlog.single_segment(&range) {

@@ -48,10 +48,25 @@ pub struct Connection {
     pub n_exchanges: u32,
     /// Bytes, losses and retransmissions of the client (`a`) and the server (`b`).
     pub counts: Both<StreamStats>,
+    /// The bytes of the client (`a`) and the server (`b`) that are in no message.
+    pub(crate) unframed: Both<Unframed>,
+    /// Whether live input ends within a message of the server.
+    pub(crate) is_in_response: bool,
+    /// Whether live input has data that reassembly holds back until a hole is filled.
+    pub(crate) is_stalled: bool,
     pub(super) apis: ApiSet,
     client_side: Side,
     /// The side that closed first.
     closed_by: Option<Side>,
+}
+
+/// The bytes of one direction that belong to no message of the index.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Unframed {
+    /// Captured bytes, such as the rest of a message whose start was not captured.
+    pub(crate) skipped: u64,
+    /// Uncaptured bytes, which may have held whole messages.
+    pub(crate) lost: u64,
 }
 
 impl Connection {
@@ -67,6 +82,9 @@ impl Connection {
             from_start,
             n_exchanges: 0,
             counts: Both::default(),
+            unframed: Both::default(),
+            is_in_response: false,
+            is_stalled: false,
             apis: ApiSet::default(),
             client_side: Side::A,
             closed_by: None,
@@ -118,12 +136,11 @@ impl Connection {
         self.closed_by.get_or_insert(side);
     }
 
-    /// Stores the final counts, which the flow layer orders by address instead of by role.
-    pub(crate) fn set_counts(&mut self, counts: Both<StreamStats>) {
-        self.counts = match self.client_side {
-            Side::A => counts,
-            Side::B => Both { a: counts.b, b: counts.a },
-        };
+    /// Stores the counts, which the flow layer orders by address instead of by role.
+    pub(crate) fn set_counts(&mut self, counts: Both<StreamStats>, unframed: Both<Unframed>) {
+        let (client, server) = (self.client_end(), self.client_end().other());
+        self.counts = Both { a: *counts.of(client), b: *counts.of(server) };
+        self.unframed = Both { a: *unframed.of(client), b: *unframed.of(server) };
     }
 
     /// How a direction ended; `None` if it is still open, has uncaptured bytes or uses TLS.

@@ -120,12 +120,16 @@ impl Exchange {
     /// Whether nothing is wrong with the exchange, apart from any error codes.
     #[inline(always)]
     pub(crate) fn has_only_error_codes(&self) -> bool {
-        let is_complete =
-            |message: &Option<Message>| message.as_ref().is_none_or(Message::is_fully_captured);
         self.problems == 0
             && matches!(self.status, Status::Answered | Status::NoResponseExpected)
-            && is_complete(&self.request)
-            && is_complete(&self.response)
+            && self.is_fully_captured()
+    }
+
+    /// Whether the messages that it has lack no byte.
+    #[inline(always)]
+    pub(crate) fn is_fully_captured(&self) -> bool {
+        self.request.as_ref().is_none_or(Message::is_fully_captured)
+            && self.response.as_ref().is_none_or(Message::is_fully_captured)
     }
 
     /// Whether the whole response was captured, and neither message has a problem or an error code.
@@ -203,6 +207,9 @@ pub struct Message {
     pub(crate) place: FileOffset,
     pub(crate) last: FileOffset,
     pub(crate) seq: u32,
+    pub(crate) is_end_lost: bool,
+    /// Whether a gap hides fields or batch headers, and not just records whose number is known.
+    pub(crate) hides_fields: bool,
     /// Whether it is an unmatched response that arrived while a request for a secret was pending.
     pub(crate) may_be_secret: bool,
     /// For a response without its request, the APIs of the other requests on its connection.
@@ -216,6 +223,7 @@ impl Message {
         extent: Extent,
         connection: &Connection,
         direction: Direction,
+        hides_fields: bool,
     ) -> Option<Message> {
         let (source, destination) = match direction {
             Direction::Request => (connection.client, connection.server),
@@ -237,6 +245,8 @@ impl Message {
             place: extent.place,
             last: extent.last,
             seq: extent.seq,
+            is_end_lost: extent.is_end_lost,
+            hides_fields,
             may_be_secret: false,
             likely_apis: ApiSet::EMPTY,
         })

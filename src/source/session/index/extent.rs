@@ -25,6 +25,8 @@ pub(crate) struct Extent {
     pub(crate) packet: u64,
     /// TCP sequence number of the first byte.
     pub(crate) seq: u32,
+    /// Whether the packet with the last byte was dropped, so that `last_time` is too early.
+    pub(crate) is_end_lost: bool,
 }
 
 impl Extent {

@@ -9,8 +9,10 @@ mod extent;
 mod inferred_names;
 mod names;
 mod note;
+mod note_log;
 mod order;
 mod packed;
+mod precision;
 mod row;
 mod search_budget;
 mod summaries;
@@ -19,6 +21,7 @@ mod tcp_analysis;
 mod throttle;
 mod topic_sets;
 
+pub(crate) use connection::Unframed;
 pub use connection::{Connection, FirstBytes, ProxyHeader, Termination, TlsFacts};
 pub(super) use discard::IndexMark;
 pub use exchange::{Exchange, Kind, Message, Status};
@@ -27,6 +30,7 @@ pub(crate) use inferred_names::InferredNames;
 pub(super) use names::{Dictionary, Interner};
 pub use names::{ListId, NameId};
 pub use note::{Disorder, Note, Subject};
+pub(crate) use precision::Precision;
 pub(super) use row::{IndexRow, RowFlags};
 pub(super) use search_budget::{MAX_SEARCHED, SearchBudget};
 pub(super) use summaries::{MessageSummary, Summaries};
@@ -43,14 +47,12 @@ use crate::protocol::schema::{Direction, secrets::HIDDEN};
 use crate::traffic::flow::{Endpoint, FlowId, SparseVec, Timeline};
 use crate::traffic::kafka::Side;
 use crate::traffic::tls::Outline;
+use note_log::NoteLog;
 use order::ServiceOrder;
 use packed::{ExtentPacker, PackedExtent};
 use table::Table;
 use throttle::Throttles;
 use topic_sets::TopicSets;
-
-/// Notes beyond this number are counted but not stored.
-const MAX_NOTES: usize = 10_000;
 
 /// The exchanges, connections and notes of a capture.
 #[derive(Clone, Debug, Default)]
@@ -87,8 +89,7 @@ pub struct Index {
     throttles: Throttles,
     order: ServiceOrder,
     pub(super) search_budget: Arc<SearchBudget>,
-    notes: Vec<Note>,
-    n_notes: usize,
+    notes: NoteLog,
     n_packets: u64,
     /// Incremented on every change, so that readers know when to refresh.
     revision: u64,
@@ -140,11 +141,13 @@ impl Index {
                 self.extents.unpack(&row.request),
                 connection,
                 Direction::Request,
+                has(RowFlags::REQUEST_HIDES_FIELDS),
             ),
             response: Message::new(
                 self.extents.unpack(&row.response),
                 connection,
                 Direction::Response,
+                has(RowFlags::RESPONSE_HIDES_FIELDS),
             )
             .map(|response| Message {
                 may_be_secret: has(RowFlags::MAY_BE_SECRET),
@@ -317,12 +320,17 @@ impl Index {
 
     /// Notes about problems with the capture.
     pub fn notes(&self) -> &[Note] {
-        &self.notes
+        self.notes.listed()
     }
 
     /// The number of notes that exceeded the limit and were dropped.
     pub fn n_more_notes(&self) -> usize {
-        self.n_notes - self.notes.len()
+        self.notes.n_unlisted()
+    }
+
+    /// For each connection, sender and kind, the first note that exceeded the limit, and their number.
+    pub(crate) fn unlisted_notes(&self) -> &[(Note, u64)] {
+        self.notes.unlisted()
     }
 
     /// Number of packets that were read.
@@ -356,12 +364,12 @@ impl Index {
 
     /// Adds a note about the capture as a whole.
     pub(super) fn add_capture_note(&mut self, subject: Subject) {
-        self.add_note(None, || subject);
+        self.notes.add(Note { connection: None, subject });
     }
 
     /// Adds a note about the connection with the zero-based index `idx`.
     pub(super) fn add_connection_note(&mut self, idx: u32, subject: Subject) {
-        self.add_note(Some(idx + 1), || subject);
+        self.notes.add(Note { connection: Some(idx + 1), subject });
     }
 
     /// Adds a note about the data that `side` sent; `subject` receives the sender's address.
@@ -369,20 +377,9 @@ impl Index {
         &mut self,
         idx: u32,
         side: Side,
-        subject: impl FnOnce(String) -> Subject,
+        subject: impl Fn(String) -> Subject,
     ) {
-        let sender = self.endpoint(idx, side);
-        self.add_note(Some(idx + 1), || {
-            subject(sender.map(|sender| sender.to_string()).unwrap_or_default())
-        });
-    }
-
-    fn add_note(&mut self, connection: Option<u32>, subject: impl FnOnce() -> Subject) {
-        self.n_notes += 1;
-        if self.notes.len() < MAX_NOTES {
-            let subject = subject();
-            self.notes.push(Note { connection, subject });
-        }
+        self.notes.add_about(idx + 1, self.endpoint(idx, side), subject);
     }
 
     /// Packs an extent for storage in a row.

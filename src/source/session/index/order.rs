@@ -2,7 +2,7 @@
 //! built on first use and extended as the index grows, so indexing does not pay for them.
 
 use std::collections::HashMap;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 
 use super::{Exchange, Index, RowFlags};
 
@@ -23,11 +23,7 @@ pub(super) struct Links {
 impl Index {
     /// The exchange whose response precedes, or would have to precede, that of `exchange`.
     pub(crate) fn served_before(&self, exchange: &Exchange) -> Option<Exchange> {
-        let read = || self.order.read().unwrap_or_else(PoisonError::into_inner);
-        if self.n_discarded + read().previous.len() < self.len() {
-            self.link(&mut self.order.write().unwrap_or_else(PoisonError::into_inner));
-        }
-        let links = read();
+        let links = self.links();
         let previous =
             links.previous.get((exchange.n as usize).checked_sub(self.n_discarded + 1)?)?;
         let previous = self.exchange(*previous as usize);
@@ -38,6 +34,21 @@ impl Index {
             self.exchange(orphans.get(n_earlier.checked_sub(1)?)?.1 as usize)
         });
         orphan.into_iter().chain(previous).max_by_key(responded)
+    }
+
+    /// When connection `n` first had a response without a captured request, from `time` on.
+    pub(crate) fn next_orphan_time(&self, n: u32, time: i64) -> Option<i64> {
+        let links = self.links();
+        let orphans = links.orphans.get(&n)?;
+        orphans.get(orphans.partition_point(|&(then, _)| then < time)).map(|&(then, _)| then)
+    }
+
+    fn links(&self) -> RwLockReadGuard<'_, Links> {
+        let read = || self.order.read().unwrap_or_else(PoisonError::into_inner);
+        if self.n_discarded + read().previous.len() < self.len() {
+            self.link(&mut self.order.write().unwrap_or_else(PoisonError::into_inner));
+        }
+        read()
     }
 
     fn link(&self, links: &mut Links) {

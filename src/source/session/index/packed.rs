@@ -32,7 +32,7 @@ const _: () = assert!(size_of::<PackedExtent>() == 32);
 ///   distance from the packet record to its first byte.
 /// - [`EndCode::NUMBERED`]: the same, but the record is identified by packet number.
 /// - With [`EndCode::OVERFLOW`] set: the low bits index the overflow table. If [`EndCode::FAR`] is
-///   also set, the message has two entries there.
+///   also set, the message has two entries there. [`EndCode::LOST`] is [`Extent::is_end_lost`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Pod, Zeroable)]
 #[repr(transparent)]
 struct EndCode(u32);
@@ -40,6 +40,8 @@ struct EndCode(u32);
 impl EndCode {
     const OVERFLOW: u32 = 1 << 31;
     const FAR: u32 = 1 << 30;
+    const LOST: u32 = 1 << 29;
+    const INDEX: u32 = EndCode::LOST - 1;
     const NUMBERED: u32 = EndCode::OVERFLOW - 1;
 }
 
@@ -100,16 +102,17 @@ impl ExtentPacker {
 
     #[inline(always)]
     fn add_overflow(&mut self, extent: &Extent) -> EndCode {
-        let idx = self.overflows.len() as u32 & (EndCode::FAR - 1);
+        let lost = if extent.is_end_lost { EndCode::LOST } else { 0 };
+        let code = EndCode::OVERFLOW | lost | self.overflows.len() as u32 & EndCode::INDEX;
         let distance = distance(extent.place, extent.last);
         let [low, high] = split_halves(extent.last_time.wrapping_sub(extent.time) as u64);
         self.push([distance.unwrap_or_default(), low, high, extent.captured]);
         match distance {
-            Some(_) => EndCode(EndCode::OVERFLOW | idx),
+            Some(_) => EndCode(code),
             None => {
                 let [low, high] = split_halves(extent.last.to_bits());
                 self.push([low, high, 0, 0]);
-                EndCode(EndCode::OVERFLOW | EndCode::FAR | idx)
+                EndCode(code | EndCode::FAR)
             }
         }
     }
@@ -123,7 +126,7 @@ impl ExtentPacker {
     pub(super) fn unpack(&self, packed: &PackedExtent) -> Extent {
         let ahead = packed.packet.wrapping_sub(self.first_packet as u32);
         let packet = self.first_packet + u64::from(ahead);
-        let ExtentEnd { last, last_time, captured } = match packed.end.0 {
+        let ExtentEnd { last, last_time, captured, is_lost } = match packed.end.0 {
             EndCode::NUMBERED => ExtentEnd::in_one_packet(packed, FileOffset::numbered(packet)),
             back @ 0..EndCode::NUMBERED => {
                 ExtentEnd::in_one_packet(packed, packed.place.minus(back.into()))
@@ -139,16 +142,18 @@ impl ExtentPacker {
             captured,
             packet,
             seq: packed.seq,
+            is_end_lost: is_lost,
         }
     }
 
     fn overflow_end(&self, packed: &PackedExtent, end: u32) -> ExtentEnd {
-        let ahead = end.wrapping_sub(self.first_overflow as u32) & (EndCode::FAR - 1);
+        let ahead = end.wrapping_sub(self.first_overflow as u32) & EndCode::INDEX;
         let idx = self.first_overflow + ahead as usize;
         let entry = |idx: usize| self.overflows.get(idx).copied().unwrap_or_default();
         let [distance, low, high, captured] = entry(idx);
         ExtentEnd {
             captured,
+            is_lost: end & EndCode::LOST != 0,
             last_time: packed.time.wrapping_add(join_halves([low, high]) as i64),
             last: if end & EndCode::FAR == 0 {
                 packed.place.plus(distance.into())
@@ -165,17 +170,18 @@ struct ExtentEnd {
     last: FileOffset,
     last_time: i64,
     captured: u32,
+    is_lost: bool,
 }
 
 impl ExtentEnd {
     fn in_one_packet(packed: &PackedExtent, last: FileOffset) -> ExtentEnd {
-        ExtentEnd { last, last_time: packed.time, captured: packed.size }
+        ExtentEnd { last, last_time: packed.time, captured: packed.size, is_lost: false }
     }
 }
 
 /// The end code of a message that is fully captured in one packet; `None` for any other.
 fn in_one_packet(extent: &Extent) -> Option<EndCode> {
-    if extent.captured != extent.size || extent.last_time != extent.time {
+    if extent.captured != extent.size || extent.last_time != extent.time || extent.is_end_lost {
         return None;
     }
     if extent.last == FileOffset::numbered(extent.packet) {
@@ -226,6 +232,7 @@ mod tests {
                 captured: if n.3 < 4 { n.0 } else { n.1 },
                 packet: n.2.into(),
                 seq: n.3,
+                is_end_lost: n.3 > 6,
             }
         })
     }

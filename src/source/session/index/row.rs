@@ -59,6 +59,12 @@ impl IndexRow {
             Some(Direction::Response) => self.flags.set(RowFlags::MISREAD_ERRORS),
             None => {}
         }
+        if summary.hides_fields {
+            self.flags.set(match summary.direction {
+                Direction::Request => RowFlags::REQUEST_HIDES_FIELDS,
+                Direction::Response => RowFlags::RESPONSE_HIDES_FIELDS,
+            });
+        }
         if summary.topics_truncated {
             self.flags.set(RowFlags::TOPICS_TRUNCATED);
         }
@@ -78,7 +84,7 @@ impl IndexRow {
     #[inline(always)]
     pub(super) fn status(&self, connection: &Connection) -> Status {
         let has = |flag| self.flags.has(flag);
-        // The packet counts stay zero until the connection has finished.
+        // In a file, the packet counts stay zero until the connection has finished.
         let is_one_sided = connection.counts.a.packets > 0 && connection.counts.b.packets == 0;
         match (self.request.is_some(), self.response.is_some()) {
             (false, true) if has(RowFlags::UNEXPECTED) => Status::Unexpected,
@@ -127,6 +133,9 @@ impl RowFlags {
     pub(super) const MISREAD_ERRORS: RowFlags = RowFlags(1024);
     /// The response is unmatched, and arrived while a request for a secret was pending.
     pub(crate) const MAY_BE_SECRET: RowFlags = RowFlags(2048);
+    /// A gap in the message hides fields or batch headers.
+    pub(super) const REQUEST_HIDES_FIELDS: RowFlags = RowFlags(4096);
+    pub(super) const RESPONSE_HIDES_FIELDS: RowFlags = RowFlags(8192);
 
     /// The unit of the pending summary counter.
     const PENDING_SUMMARY: u16 = 1 << 14;

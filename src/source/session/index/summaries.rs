@@ -23,6 +23,8 @@ pub(crate) struct MessageSummary {
     /// The direction of the message, if its values may have been read from other fields.
     pub(crate) misread: Option<Direction>,
     pub(crate) topics_truncated: bool,
+    /// Whether a gap hides fields or batch headers.
+    pub(crate) hides_fields: bool,
 }
 
 /// The summaries of one batch of messages, with the values that the batch interned.

@@ -80,7 +80,7 @@ pub(crate) struct PartitionRow {
     /// The size of its batches on the wire.
     pub(crate) record_bytes: u64,
     /// Where they are in the message.
-    records: Range<usize>,
+    pub(crate) records: Range<usize>,
     /// The producer id and first offset of each aborted transaction.
     pub(crate) aborted: Vec<(i64, i64)>,
     /// The first offset, last offset and delivery count of each range that a share consumer acquired.
@@ -103,8 +103,9 @@ pub(crate) struct PartitionReader<'s> {
     /// The topics that are known only by their id.
     unnamed: HashSet<usize>,
     pub(crate) body: PartitionedBody,
-    /// The last message, up to its first gap.
+    /// The last message, and the ranges of it that were not captured.
     bytes: Cow<'s, [u8]>,
+    gaps: Vec<Range<usize>>,
     position: Position,
 }
 
@@ -142,6 +143,7 @@ impl<'s> PartitionReader<'s> {
             unnamed: HashSet::default(),
             body: PartitionedBody::default(),
             bytes: Cow::default(),
+            gaps: Vec::new(),
             position: Position::default(),
         }
     }
@@ -173,18 +175,20 @@ impl<'s> PartitionReader<'s> {
                     Some(response(catalogue, framing, bytes, api, version, self))
                 }
             };
-            self.bytes = frame.bytes;
-            if let Some(gap) = frame.missing.first() {
-                self.bytes.to_mut().truncate(gap.start);
-            }
+            (self.bytes, self.gaps) = (frame.bytes, frame.missing);
         }
         &self.body
     }
 
     /// The batches of a row of the last message, up to the first gap.
     pub(crate) fn records(&self, row: &PartitionRow) -> &[u8] {
-        let end = row.records.end.min(self.bytes.len());
+        let end = row.records.end.min(self.gaps.first().map_or(self.bytes.len(), |gap| gap.start));
         self.bytes.get(row.records.start..end).unwrap_or_default()
+    }
+
+    /// The last message, and the ranges of it that were not captured.
+    pub(crate) fn frame(&self) -> (&[u8], &[Range<usize>]) {
+        (&self.bytes, &self.gaps)
     }
 
     /// The name of a partition's topic, or else its id in base64; `None` if neither was captured.

@@ -78,6 +78,8 @@ pub struct Facts {
     pub(super) has_invalid_records: bool,
     /// The direction of the message, if its values may have been read from other fields.
     pub(super) misread: Option<Direction>,
+    /// Whether a partly captured message lacks only records of batches whose headers were captured.
+    pub(super) is_all_counted: bool,
     /// The index row of the message, which a response shares with its request. Set by the caller.
     pub(super) row: u32,
 }
@@ -226,6 +228,7 @@ impl Facts {
             }
         }
         self.topics_truncated = false;
+        self.is_all_counted = false;
         self.errors.clear();
         self.keep_topics_and_errors();
     }

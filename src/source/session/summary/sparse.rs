@@ -11,6 +11,8 @@ pub(crate) struct SparseMessage<'a> {
     pub(crate) runs: Vec<(usize, &'a [u8])>,
     /// Length of the message.
     pub(crate) len: usize,
+    /// Whether bytes were lost. Otherwise the connection or the capture ended in the message.
+    pub(crate) has_gap: bool,
 }
 
 impl SparseMessage<'_> {

@@ -105,6 +105,7 @@ impl<'a> SummaryWorker<'a> {
                 has_invalid_records: self.facts.has_invalid_records,
                 misread: self.facts.misread,
                 topics_truncated: self.facts.topics_truncated(),
+                hides_fields: sparse.is_some_and(|it| it.has_gap) && !self.facts.is_all_counted,
             });
         }
         batch.clear();

@@ -77,7 +77,7 @@ impl<'a> Decryptor<'a> {
                 }
             }
             StreamEvent::Closed { from } => self.plaintext.push(Plaintext::Closed { from }),
-            StreamEvent::Gap { from, len } => {
+            StreamEvent::Gap { from, len, .. } => {
                 let len = len - connection.skip_proxy_header(from, len);
                 connection.streams.of_mut(from).push_gap(len);
                 connection.outline.is_partial = true;

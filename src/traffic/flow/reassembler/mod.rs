@@ -1,5 +1,9 @@
 //! Assigns segments to connections, and detects the reuse of ports.
 
+mod open_flows;
+
+pub(crate) use open_flows::OpenFlow;
+
 use std::collections::VecDeque;
 use std::mem;
 
@@ -72,16 +76,6 @@ impl Reassembler {
     /// Takes the timelines of the connections that have finished since the last call.
     pub(crate) fn take_timelines(&mut self) -> Vec<(FlowId, Timeline)> {
         mem::take(&mut self.timelines)
-    }
-
-    /// The timelines of the open connections, as if the capture ended here.
-    pub(crate) fn open_timelines(&self) -> Vec<(FlowId, Timeline)> {
-        let slots = self.flows.indexes().zip(self.flows.as_slice());
-        let timelines = slots.filter_map(|(idx, slot)| match slot {
-            Slot::Live(flow) => Some((FlowId(idx), flow.recorder.clone().finish(&flow.counts()))),
-            _ => None,
-        });
-        timelines.collect()
     }
 
     /// The connections that were aborted less than a grace period ago.

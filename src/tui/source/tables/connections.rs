@@ -13,9 +13,9 @@ use crate::analysis::history::{
     offsets::ClientKey,
 };
 use crate::analysis::model::escape_str;
-use crate::analysis::stats::is_unanswered;
-use crate::output::render::{ending_cells, ending_text, wording};
-use crate::protocol::event::{Text, counted};
+use crate::analysis::stats::{Losses, Precisions, is_unanswered};
+use crate::output::render::{ending_cells, ending_text};
+use crate::protocol::event::{Text, counted, rounded_size};
 use crate::source::session::{Connection, NameId, StallCause};
 
 /// Enough to tell clients apart, as in `consumer-1@…176.238`. The id grows only into spare width.
@@ -31,11 +31,13 @@ struct Traffic {
     n_exchanges: u64,
     n_errors: u64,
     n_unanswered: u64,
+    precisions: Precisions,
 }
 
 pub(super) fn connections(input: TableInput<'_>) -> TableData {
     let index = input.index;
     let mut traffic = vec![Traffic::default(); index.connections().len()];
+    let losses = Losses::of(index);
     for exchange in index.exchanges().filter(|exchange| (input.keep)(exchange)) {
         let position = index.connection_position(exchange.connection);
         let Some(own) = position.and_then(|it| traffic.get_mut(it)) else {
@@ -44,6 +46,7 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
         own.n_exchanges += 1;
         own.n_errors += u64::from(!index.errors(&exchange).is_empty());
         own.n_unanswered += u64::from(is_unanswered(&exchange));
+        own.precisions.add(losses.of_exchange(&exchange));
         own.client_ids.extend(exchange.client_id);
     }
     let connections = Endings::of(input.session, index).connections;
@@ -136,8 +139,8 @@ fn row(connection: &TcpConnection<'_>, traffic: &Traffic, shared: &SharedIds) ->
         format!(
             "{start} to {last}, {}; {} sent, {} received",
             ending.text,
-            wording::with_unit(sent.bytes),
-            wording::with_unit(received.bytes)
+            rounded_size(sent.bytes),
+            rounded_size(received.bytes)
         )
     });
     TableRow {
@@ -147,9 +150,9 @@ fn row(connection: &TcpConnection<'_>, traffic: &Traffic, shared: &SharedIds) ->
             client,
             text(info.client.to_string()),
             text(info.server.to_string()),
-            number(traffic.n_exchanges),
-            cells::errors(traffic.n_errors),
-            count(traffic.n_unanswered),
+            number(traffic.n_exchanges).marked(traffic.precisions.exchanges),
+            cells::errors(traffic.n_errors).marked(traffic.precisions.errors),
+            count(traffic.n_unanswered).marked(traffic.precisions.unanswered),
             ending,
             reason,
             count(n_retransmits).toned(Tone::Warning),

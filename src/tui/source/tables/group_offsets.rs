@@ -11,6 +11,7 @@ use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::{GroupOffsets, Owner, PartitionOffsets};
 use crate::output::render::{Names, wording::TextTable};
 use crate::protocol::event::Text;
+use crate::source::session::Precision;
 
 const UNKNOWN: &str = "?";
 
@@ -26,8 +27,9 @@ const COLUMNS: [TableColumn; 6] = [
 /// A group's total lag, shown as a lower bound if the lag of any partition is unknown.
 pub(super) fn lag_cell(offsets: Option<&GroupOffsets>) -> TableCell {
     match offsets.and_then(GroupOffsets::lag) {
-        Some((lag, true)) => TableCell::number(lag.to_string(), lag),
-        Some((lag, false)) => TableCell::number(format!("≥{lag}"), lag),
+        Some((lag, is_whole)) => {
+            TableCell::number(format!("{}{lag}", Precision::AtLeast.when(!is_whole).mark()), lag)
+        }
         None => TableCell::placeholder(UNKNOWN),
     }
 }

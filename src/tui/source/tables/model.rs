@@ -58,6 +58,7 @@ pub(crate) enum TopicTable {
     Partitions,
     Offsets,
     Clients,
+    Codecs,
 }
 
 /// Which TCP segments a table lists. Exchange indexes are zero-based.
@@ -116,6 +117,7 @@ impl TableId {
                     ("partitions", table(TopicTable::Partitions)),
                     ("offsets", table(TopicTable::Offsets)),
                     ("clients", table(TopicTable::Clients)),
+                    ("codecs", table(TopicTable::Codecs)),
                 ]
             }
             TableId::Group(id) | TableId::GroupEvents(id) => vec![

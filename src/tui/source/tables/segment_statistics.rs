@@ -9,7 +9,7 @@ use super::{
 use crate::analysis::model::escape_str;
 use crate::analysis::stats::{SegmentStats, partition_stats};
 use crate::output::render::wording;
-use crate::protocol::event::counted;
+use crate::protocol::event::{counted, rounded_size};
 use crate::source::log_segment::{BatchIndex, Partition};
 
 pub(crate) fn segment_statistics(index: &BatchIndex<'_>, stop: &dyn Fn() -> bool) -> TableData {
@@ -34,7 +34,7 @@ pub(crate) fn segment_statistics(index: &BatchIndex<'_>, stop: &dyn Fn() -> bool
             "statistics of {}: {} in {}",
             counted(rows.len(), "partition"),
             counted(n_records, "record"),
-            wording::with_unit(n_bytes)
+            rounded_size(n_bytes)
         )
         .into(),
         columns: wording::PARTITION_COLUMNS.to_vec(),

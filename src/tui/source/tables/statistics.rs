@@ -10,15 +10,15 @@ use super::{
 };
 use crate::analysis::query::{shorthand::client_condition, text_literal};
 use crate::analysis::stats::{
-    Attribution, By, InferredTopics, Key, Row, Sort, Stats, encrypted, entity_table, host_rows,
-    report,
+    Attribution, By, InferredTopics, Key, Precisions, Report, Row, Sort, Stats, encrypted,
+    entity_table, host_rows, report,
 };
 use crate::output::render::{
     clients::client_id,
     wording::{self, Figures},
 };
-use crate::protocol::event::{Text, counted};
-use crate::source::session::Entity;
+use crate::protocol::event::{Text, counted, rounded_size};
+use crate::source::session::{Entity, Precision};
 use crate::tui::source::stats_filter::row_filter;
 
 /// Maximum number of rows by time.
@@ -65,12 +65,12 @@ pub(super) fn hosts(input: TableInput<'_>) -> TableData {
         cells: wording::host_cells(&row),
         details: cells::details([
             ("client ids", cells::list(row.client_ids.iter().map(|id| Text::name(id))).into()),
-            ("traffic", traffic(Figures::of_entity(&row.tally, 0))),
+            ("traffic", traffic(Figures::of_entity(&row.tally, row.precisions, 0))),
         ]),
         target: Some(RowTarget::Filter(client_condition(row.host, row.is_proxied))),
         ..TableRow::default()
     });
-    let totals = report(session, index, keep, &[], Sort::Exchanges, 0, InferredTopics::ById).stats;
+    let totals = report(session, index, keep, &[], Sort::Exchanges, 0, InferredTopics::ById);
     finish(input, &totals, "host", wording::HOST_COLUMNS.into(), rows.collect())
 }
 
@@ -89,7 +89,7 @@ pub(super) fn extended(
     for table in &report.stats.tables {
         let busiest = table.rows.iter().map(|row| row.tally.exchanges).max();
         for row in &table.rows {
-            let attribution = report.attributions.get(&row.key);
+            let attribution = report.supplement.attribution(row);
             let mut shown = TableRow {
                 id: format!("{:?}", row.key),
                 cells: subject_cells(row, attribution, busiest.unwrap_or(0)),
@@ -98,7 +98,7 @@ pub(super) fn extended(
                 ..TableRow::default()
             };
             if extend(row, &mut shown) {
-                let figures = Figures::of_row(table.by, row, attribution);
+                let figures = Figures::of_row(table.by, row, &report.supplement);
                 shown.cells = figures.cells_after(shown.cells);
                 shown.details.push(Detail::new("traffic", traffic(figures)));
                 rows.push(shown);
@@ -106,7 +106,12 @@ pub(super) fn extended(
         }
     }
     let noun = by.last().map_or("row", |by| by.name());
-    finish(input, &report.stats, noun, columns, rows)
+    let mut data = finish(input, &report, noun, columns, rows);
+    if by.contains(&By::Partition) {
+        let column = data.columns.iter().position(|it| it.title == wording::RECORD_BYTES);
+        data.sort = column.map(|column| SortOrder { column, is_descending: true });
+    }
+    data
 }
 
 /// For each group or transactional id, the figures of the exchanges that name it.
@@ -114,15 +119,15 @@ pub(super) fn by_entity(input: TableInput<'_>, entity: Entity) -> BTreeMap<Strin
     let (session, index, keep) = (input.session, input.index, input.keep);
     let table = entity_table(session, index, keep, entity, Sort::Exchanges);
     let rows = table.rows.into_iter().map(|row| {
-        let mut text = counted(row.tally.exchanges, "exchange");
+        let precisions = row.precisions;
+        let mut text = marked(precisions.exchanges, row.tally.exchanges, "exchange");
         if row.tally.errors > 0 {
-            text += &format!(", {} with errors", row.tally.errors);
+            text += &format!(", {}{} with errors", precisions.errors.mark(), row.tally.errors);
         }
         if let Some(of) = row.tally.latency.without_waits() {
-            let [p50, p90, p99, max] = [of.p50, of.p90, of.p99, of.max].map(wording::latency);
-            text += &format!("; p50 {p50}, p90 {p90}, p99 {p99}, max {max}");
+            text += &format!("; {}", wording::quantiles_text(of, precisions.latency));
         }
-        let traffic = traffic(Figures::of_entity(&row.tally, row.shared_exchanges));
+        let traffic = traffic(Figures::of_entity(&row.tally, precisions, row.shared_exchanges));
         (row.id, Detail::new("traffic", format!("{text}; {traffic}")))
     });
     rows.collect()
@@ -145,21 +150,26 @@ pub(super) fn mentioned_row(entity: Entity, id: String, traffic: Detail, len: us
 /// Adds the columns of figures and the totals of the capture.
 fn finish(
     input: TableInput<'_>,
-    stats: &Stats,
+    report: &Report,
     noun: &str,
     columns: Vec<TableColumn>,
     mut rows: Vec<TableRow>,
 ) -> TableData {
+    let (stats, precisions) = (&report.stats, report.supplement.total);
     let sort = SortOrder { column: columns.len(), is_descending: true };
-    let totals = Detail::new("total", totals(stats));
+    let totals = Detail::new("total", totals(stats, precisions));
     for row in &mut rows {
         row.details.push(totals.clone());
     }
-    let mut title = format!("statistics of {}", counted(stats.total.exchanges, "exchange"));
+    let mut title = format!(
+        "statistics of {}",
+        marked(precisions.exchanges, stats.total.exchanges, "exchange")
+    );
     if let Some(latency) = stats.total.latency.without_waits() {
         let has_waits = stats.total.latency.waits().next().is_some();
         let scope = if has_waits { " without waits" } else { "" };
-        title.push_str(&format!(", p99 {}{scope}", wording::latency(latency.p99)));
+        let mark = precisions.latency.mark();
+        title.push_str(&format!(", p99 {mark}{}{scope}", wording::latency(latency.p99)));
     }
     let notes = caveats(input, stats);
     TableData {
@@ -177,15 +187,16 @@ fn finish(
 }
 
 /// The totals that the title has no room for.
-fn totals(stats: &Stats) -> String {
+fn totals(stats: &Stats, precisions: Precisions) -> String {
     let mut text = counted(stats.n_connections, "connection");
     if let Some((first, last)) = stats.span {
         text.push_str(&format!(" in {}", wording::duration(last.saturating_sub(first))));
     }
     let latencies = &stats.total.latency;
     if let Some(quantiles) = latencies.without_waits() {
-        let p50 = wording::quantile(Some(quantiles), |of| (of.p50, of.exact)).text;
-        let max = wording::latency(quantiles.max);
+        let p50 =
+            wording::quantile(Some(quantiles), precisions.latency, |of| (of.p50, of.exact)).text;
+        let max = wording::quantile(Some(quantiles), precisions.latency, |of| (of.max, true)).text;
         text.push_str(&format!(", p50 {p50}, max {max}"));
     }
     text.extend(wording::excluded_waits(latencies).map(|waits| format!("; {waits}")));
@@ -237,24 +248,32 @@ fn subject_details(row: &Row) -> Vec<Detail> {
 /// The figures whose columns a narrow screen hides.
 fn traffic(figures: Figures<'_>) -> String {
     let (tally, n_rejected) = (figures.tally, figures.attribution.map_or(0, |of| of.failed));
+    let precisions = figures.precisions;
+    let size = |precision: Precision, n| format!("{}{}", precision.mark(), rounded_size(n));
     let mut parts = vec![match figures.record_bytes {
-        Some(n) => format!("{} of records", wording::with_unit(n)),
+        Some(n) => format!("{} of records", size(precisions.records(), n)),
         None => format!(
             "{} of requests, {} of responses",
-            wording::with_unit(tally.request_bytes),
-            wording::with_unit(tally.response_bytes)
+            size(precisions.exchanges, tally.request_bytes),
+            size(precisions.response_bytes, tally.response_bytes)
         ),
     }];
     let counts = [
-        (tally.produced, "record", "produced"),
-        (n_rejected, "record", "rejected"),
-        (tally.fetched, "record", "fetched"),
-        (tally.unanswered, "request", "unanswered"),
-        (tally.latency.stalls().count, "response", "stalled"),
-        (tally.malformed, "exchange", "malformed"),
-        (figures.n_shared, "exchange", "also counted in other rows"),
+        (tally.produced, precisions.produced, "record", "produced"),
+        (n_rejected, precisions.outcomes(), "record", "rejected"),
+        (tally.fetched, precisions.fetched, "record", "fetched"),
+        (tally.unanswered, precisions.unanswered, "request", "unanswered"),
+        (tally.latency.stalls().count, precisions.latency, "response", "stalled"),
+        (tally.malformed, Precision::Exact, "exchange", "malformed"),
+        (figures.n_shared, precisions.exchanges, "exchange", "also counted in other rows"),
     ];
-    let counts = counts.into_iter().filter(|(n, ..)| *n > 0);
-    parts.extend(counts.map(|(n, noun, what)| format!("{} {what}", counted(n, noun))));
+    for (n, precision, noun, what) in counts.into_iter().filter(|(n, ..)| *n > 0) {
+        parts.push(format!("{} {what}", marked(precision, n, noun)));
+    }
     parts.join(", ")
+}
+
+/// A count with its mark and its noun.
+fn marked(precision: Precision, n: u64, noun: &str) -> String {
+    format!("{}{}", precision.mark(), counted(n, noun))
 }

@@ -1,4 +1,4 @@
-//! The statistics table of topics, and the tables of one topic's partitions, offsets and clients.
+//! The statistics table of topics, and the tables of one topic's partitions, offsets, clients and codecs.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -13,11 +13,11 @@ use super::{
 };
 use crate::analysis::model::escape_str;
 use crate::analysis::query::text_literal;
-use crate::analysis::stats::{By, ClientRole, Key, partition_exchanges, topic_clients};
+use crate::analysis::stats::{By, ClientRole, Decompress, Key, partition_exchanges, topic_clients};
 use crate::analysis::{check, history::host_of};
 use crate::output::render::wording::{self, AccountTable};
 use crate::protocol::event::{Text, counted};
-use crate::source::session::Exchange;
+use crate::source::session::{Exchange, Index};
 
 /// Exchange numbers that the partition rows hold in total, at four bytes each. One Fetch can count
 /// towards thousands of partitions.
@@ -29,7 +29,7 @@ type Users = BTreeMap<Text, BTreeSet<IpAddr>>;
 /// All topics, with who writes and reads them.
 pub(super) fn topics(input: TableInput<'_>) -> TableData {
     let mut users: BTreeMap<(String, ClientRole), Users> = BTreeMap::new();
-    let clients = topic_clients(input.session, input.index, input.keep);
+    let clients = topic_clients(input.session, input.index, input.keep, Decompress::No);
     for (topic, role, client, group) in clients.into_keys() {
         let name = group.as_deref().or(Some(client.id).filter(|id| !id.is_empty()));
         let name = name.map(Text::name).or_else(|| Some(client.address?.to_string().into()));
@@ -74,6 +74,10 @@ pub(super) fn of_topic(input: TableInput<'_>, name: &str, table: TopicTable) -> 
             account(wording::topic_offsets_table(session, index, keep, Some(name)))
         }
         TopicTable::Clients => account(wording::clients_table(session, index, keep, Some(name))),
+        TopicTable::Codecs => {
+            let keep = |exchange: &Exchange| keep(exchange) && names_topic(index, exchange, name);
+            account(wording::topic_codecs_table(session, index, &keep, Some(name)))
+        }
     };
     TableData { title: Text::named("topic", &escape_str(name)) + ": " + &data.title, ..data }
 }
@@ -83,13 +87,14 @@ pub(super) fn topic_filter(name: &str) -> String {
     format!("{} in topics", text_literal(name))
 }
 
+fn names_topic(index: &Index, exchange: &Exchange, name: &str) -> bool {
+    index.topics(exchange).any(|topic| topic == name || index.inferred_name(topic) == Some(name))
+}
+
 /// A row for the whole topic, and one for each partition.
 fn partitions(input: TableInput<'_>, name: &str) -> TableData {
-    let names_topic = |exchange: &Exchange| {
-        let mut topics = input.index.topics(exchange);
-        topics.any(|topic| topic == name || input.index.inferred_name(topic) == Some(name))
-    };
-    let keep = |exchange: &Exchange| (input.keep)(exchange) && names_topic(exchange);
+    let keep =
+        |exchange: &Exchange| (input.keep)(exchange) && names_topic(input.index, exchange, name);
     let input = TableInput { keep: &keep, ..input };
     let (mut indexes, mut n_counted) = (Vec::new(), 0);
     let columns = wording::key_columns(By::Partition);

@@ -19,10 +19,10 @@ use crate::analysis::history::{
 };
 use crate::analysis::model::escape_str;
 use crate::analysis::stats;
-use crate::output::render::wording;
+use crate::output::render::wording::{self, Known};
 use crate::protocol::event::{Text, counted};
 use crate::protocol::schema::error_codes::CONCURRENT_TRANSACTIONS;
-use crate::source::session::{Entity, Index};
+use crate::source::session::Entity;
 
 const COLUMNS: [TableColumn; 10] = [
     text_column("transactional id", 16, 0),
@@ -47,16 +47,17 @@ pub(super) fn transactions(input: TableInput<'_>) -> TableData {
     for repeated in found.ids.iter().filter(|id| !seen.insert(&id.id)) {
         traffic.remove(&*repeated.id);
     }
+    let known = Known::of(input.index, input.keep);
     let mut rows = Vec::new();
     for (id, timelines) in found.ids.iter().zip(&timelines) {
         let n_earlier = rows.len();
         for (nth, transaction) in id.transactions.iter().enumerate() {
             let own = timelines.get(&Some(nth)).map_or(&[][..], Vec::as_slice);
-            rows.push(transaction_row(input.index, id, Some((nth, transaction)), own));
+            rows.push(transaction_row(known, id, Some((nth, transaction)), own));
         }
         let outside = timelines.get(&None).map_or(&[][..], Vec::as_slice);
         if id.transactions.is_empty() || outside.iter().any(|entry| entry.n_faults() > 0) {
-            rows.push(transaction_row(input.index, id, None, outside));
+            rows.push(transaction_row(known, id, None, outside));
         }
         let of_id = traffic.remove(&*id.id);
         for (_, row) in rows.iter_mut().skip(n_earlier) {
@@ -68,9 +69,7 @@ pub(super) fn transactions(input: TableInput<'_>) -> TableData {
         producer.transactional_id.is_none() && has_batches
     });
     let n_idempotent = idempotent.clone().count() as u64;
-    rows.extend(
-        idempotent.enumerate().map(|(idx, producer)| producer_row(input.index, idx, producer)),
-    );
+    rows.extend(idempotent.enumerate().map(|(idx, producer)| producer_row(known, idx, producer)));
     rows.extend(traffic.into_iter().map(|(id, traffic)| {
         let row = mentioned_row(Entity::TransactionalId, id, traffic, COLUMNS.len());
         (false, row)
@@ -157,10 +156,10 @@ impl Entry<'_> {
         }
     }
 
-    fn text(&self, index: &Index) -> Text {
+    fn text(&self, known: Known<'_>) -> Text {
         match self {
-            Entry::Event(event) => wording::transaction_event(event, Some(index)),
-            Entry::Fault(fault) => wording::fault_text(fault, Some(index)),
+            Entry::Event(event) => wording::transaction_event(event, known),
+            Entry::Fault(fault) => wording::fault_text(fault, known.index),
         }
     }
 
@@ -233,7 +232,7 @@ fn timelines<'a>(input: TableInput<'_>, found: &'a Transactions) -> Vec<Timeline
 
 /// The row of a transaction, or of what an id did outside any, and whether it needs attention.
 fn transaction_row(
-    index: &Index,
+    known: Known<'_>,
     id: &Transactional,
     transaction: Option<(usize, &Transaction)>,
     entries: &[Entry<'_>],
@@ -248,10 +247,10 @@ fn transaction_row(
         Some(_) => Tone::Warning,
         None => Tone::Dim,
     };
-    let (n_faults, faults_cell, mut about) = summarise_faults(index, entries);
+    let (n_faults, faults_cell, mut about) = summarise_faults(known, entries);
     let outcome = transaction.map_or_else(
         || "events outside any transaction".to_owned(),
-        |it| format!("{}{}", it.outcome.name(), wording::transaction_details(id, it, Some(index))),
+        |it| format!("{}{}", it.outcome.name(), wording::transaction_details(id, it, known)),
     );
     let mut owner = vec![name.clone()];
     owner.extend(wording::clients(&id.clients));
@@ -268,9 +267,9 @@ fn transaction_row(
             text(transaction.map_or("not begun", |it| it.outcome.name())).toned(tone),
             cell(&|it| it.begun.map_or_else(TableCell::missing, cells::time)),
             cell(&|it| cells::duration(it.duration().or(id.age(it)))),
-            cell(&|it| count(it.records)),
+            cell(&|it| count(it.records).marked(known.written)),
             faults_cell,
-            cell(&|it| text(wording::partitions(&it.partitions, Some(index)))),
+            cell(&|it| text(wording::partitions(&it.partitions, known.index))),
         ],
         details: about,
         target: Some(RowTarget::Table(TableId::Transaction {
@@ -284,14 +283,14 @@ fn transaction_row(
 }
 
 /// The row of an idempotent producer, and whether it has faults.
-fn producer_row(index: &Index, idx: usize, producer: &Producer) -> (bool, TableRow) {
+fn producer_row(known: Known<'_>, idx: usize, producer: &Producer) -> (bool, TableRow) {
     let entries = Vec::from_iter(producer.faults.iter().map(Entry::Fault));
-    let (n_faults, faults_cell, mut about) = summarise_faults(index, &entries);
+    let (n_faults, faults_cell, mut about) = summarise_faults(known, &entries);
     let sequences = producer.sequences.iter();
     let partitions = sequences.clone().map(|it| (it.topic.clone(), it.partition));
     let rejected = producer.faults.iter();
     let partitions = partitions.chain(rejected.map(|it| (it.topic.clone(), it.partition)));
-    let partitions = wording::partitions(&partitions.collect(), Some(index));
+    let partitions = wording::partitions(&partitions.collect(), known.index);
     let epoch = sequences.clone().map(|it| it.epoch).max();
     about.extend(details([
         ("producer", wording::producer_summary(producer)),
@@ -321,7 +320,7 @@ fn producer_row(index: &Index, idx: usize, producer: &Producer) -> (bool, TableR
             text("idempotent").toned(Tone::Dim),
             TableCell::missing(),
             TableCell::missing(),
-            count(sequences.map(|it| it.records).sum()),
+            count(sequences.map(|it| it.records).sum()).marked(known.written),
             faults_cell,
             text(partitions),
         ],
@@ -333,10 +332,10 @@ fn producer_row(index: &Index, idx: usize, producer: &Producer) -> (bool, TableR
 }
 
 /// The number of faults, its cell, and a description of the first one.
-fn summarise_faults(index: &Index, entries: &[Entry<'_>]) -> (u64, TableCell, Vec<Detail>) {
+fn summarise_faults(known: Known<'_>, entries: &[Entry<'_>]) -> (u64, TableCell, Vec<Detail>) {
     let n_faults = entries.iter().map(Entry::n_faults).sum();
     let first = entries.iter().find(|entry| entry.n_faults() > 0);
-    let first = first.map(|entry| Detail::new("fault", entry.text(index)).toned(entry.tone()));
+    let first = first.map(|entry| Detail::new("fault", entry.text(known)).toned(entry.tone()));
     let tone = if entries.iter().any(|entry| entry.tone() == Tone::Error) {
         Tone::Error
     } else {
@@ -351,10 +350,11 @@ fn event_table(
     label: Text,
     numbers: impl Iterator<Item = u32>,
 ) -> TableData {
+    let known = Known::of(input.index, input.keep);
     let all = ExchangeSet::of_numbers(label.as_str(), numbers);
     let rows = entries.iter().enumerate().map(|(nth, entry)| {
         let (time, n) = entry.place();
-        let what = entry.text(input.index);
+        let what = entry.text(known);
         let mut about = vec![Detail::new("event", what.as_str())];
         about.extend(entry.error().into_iter().flat_map(|(code, _)| error_details(code)));
         TableRow {

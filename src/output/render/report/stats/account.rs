@@ -8,6 +8,7 @@ use serde_json::Value as Json;
 use super::{
     cells::{TableCell, TableColumn},
     chart::Glyphs,
+    headline::PARTIAL_NOTE,
     tables::RowLimit,
     text_table::{Fit, write_table},
 };
@@ -29,6 +30,11 @@ pub(crate) struct AccountTable {
     pub rows: Vec<AccountRow>,
     /// How to read the table, or what it lacks.
     pub note: Option<String>,
+}
+
+/// The `note` of a table, which also explains the marks if it `has_marks`.
+pub(super) fn note(note: &str, has_marks: bool) -> Option<String> {
+    Some(if has_marks { format!("{note} Here {PARTIAL_NOTE}.") } else { note.to_owned() })
 }
 
 #[derive(Debug, Default)]

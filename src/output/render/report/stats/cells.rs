@@ -2,6 +2,7 @@
 
 use crate::analysis::model::escape_str;
 use crate::protocol::event::{MILLISECOND, SECOND, Text};
+use crate::source::session::Precision;
 
 /// The CLI, which cannot scroll, hides columns of at least this rank before it shortens any text.
 pub(super) const FIRST_OPTIONAL_RANK: u8 = 9;
@@ -34,6 +35,8 @@ pub(crate) struct TableCell {
     pub text: Text,
     pub tone: Tone,
     pub key: SortKey,
+    /// Whether it is a marked zero, which says too little to add a column for it.
+    pub is_unknown: bool,
 }
 
 /// The emphasis of a cell, which the theme maps to a style.
@@ -90,7 +93,7 @@ impl TableCell {
 
     /// Text in place of a missing value. It is fitted by itself, and so narrows no label in its column.
     pub(crate) fn placeholder(text: impl Into<Text>) -> TableCell {
-        TableCell { text: text.into(), tone: Tone::Dim, key: SortKey::Missing }
+        TableCell { text: text.into(), tone: Tone::Dim, ..TableCell::missing() }
     }
 
     pub(crate) fn has_value(&self) -> bool {
@@ -99,6 +102,22 @@ impl TableCell {
 
     pub(crate) fn toned(self, tone: Tone) -> TableCell {
         TableCell { tone, ..self }
+    }
+
+    /// Marks a figure from partial data. A count that is blank for zero shows a zero that is a bound.
+    pub(crate) fn marked(self, precision: Precision) -> TableCell {
+        let stays_blank = self.text.is_empty() && precision == Precision::Approximate;
+        if !precision.is_partial() || !self.has_value() || stays_blank {
+            return self;
+        }
+        let figure = if self.text.is_empty() { "0" } else { self.text.as_str() };
+        let is_unknown = figure == "0";
+        TableCell {
+            text: format!("{}{figure}", precision.mark()).into(),
+            tone: if is_unknown { Tone::Dim } else { self.tone },
+            is_unknown,
+            ..self
+        }
     }
 }
 

@@ -9,12 +9,12 @@ use super::{
 };
 use crate::analysis::model::escape_str;
 use crate::analysis::stats::{
-    Attribution, By, HostRow, Key, Quantiles, Row, Software, Sort, Tally,
+    Attribution, By, HostRow, Key, Precisions, Quantiles, Row, Software, Sort, Supplement, Tally,
 };
 use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
-use crate::source::session::Entity;
+use crate::source::session::{Entity, Precision};
 
 /// The columns that identify a row, in the order of [`key_cells`].
 pub(crate) fn key_columns(by: By) -> Vec<TableColumn> {
@@ -54,7 +54,7 @@ pub(crate) fn host_cells(row: &HostRow<'_>) -> Vec<TableCell> {
     const MAX_LISTED_IDS: usize = 3;
     let ids = Text::list(MAX_LISTED_IDS, row.client_ids.iter().map(|id| Text::name(id)));
     let key = vec![text(row.host.to_string()), text(ids.escaped(escape_str))];
-    Figures::of_entity(&row.tally, 0).cells_after(key)
+    Figures::of_entity(&row.tally, row.precisions, 0).cells_after(key)
 }
 
 /// The escaped cells that identify a row.
@@ -107,6 +107,7 @@ fn software_text(software: Option<&Software>) -> String {
 pub(crate) struct Figures<'a> {
     pub tally: &'a Tally,
     pub attribution: Option<&'a Attribution>,
+    pub precisions: Precisions,
     pub n_shared: u64,
     latency: Option<Quantiles>,
     latency_without_waits: Option<Quantiles>,
@@ -115,39 +116,48 @@ pub(crate) struct Figures<'a> {
     is_of_error: bool,
 }
 
+/// The title of the column by which partitions are sorted by default.
+pub(crate) const RECORD_BYTES: &str = "record B";
+
 /// Computes the cell of one column.
 type Figure = fn(&Figures<'_>) -> TableCell;
 
 /// The columns after those that identify a row. One that does not apply is empty, and so omitted.
 #[rustfmt::skip]
 const FIGURES: [(TableColumn, Figure); 16] = [
-    (number_column("exchanges", "count", 1), |it| number(it.tally.exchanges)),
-    (number_column("shared", "shared", 8), |it| count(it.n_shared)),
-    (number_column("request B", "req B", 11), |it| it.message_bytes(it.tally.request_bytes)),
-    (number_column("response B", "resp B", 12), |it| it.message_bytes(it.tally.response_bytes)),
-    (number_column("record B", "rec B", 11), |it| it.record_bytes.map_or_else(TableCell::missing, bytes)),
-    (number_column("produced", "produced", 13), |it| count(it.tally.produced)),
+    (number_column("exchanges", "count", 1), |it| number(it.tally.exchanges).marked(it.precisions.exchanges)),
+    (number_column("shared", "shared", 8), |it| count(it.n_shared).marked(it.precisions.exchanges)),
+    (number_column("request B", "req B", 11), |it| it.message_bytes(it.tally.request_bytes).marked(it.precisions.exchanges)),
+    (number_column("response B", "resp B", 12), |it| it.message_bytes(it.tally.response_bytes).marked(it.precisions.response_bytes)),
+    (number_column(RECORD_BYTES, "rec B", 11), |it| {
+        it.record_bytes.map_or_else(TableCell::missing, bytes).marked(it.precisions.records())
+    }),
+    (number_column("produced", "produced", 13), |it| count(it.tally.produced).marked(it.precisions.produced)),
     (number_column("accepted", "accepted", 17), |it| {
         let attribution = it.attribution.filter(|_| it.tally.produced > 0);
-        attribution.map_or_else(TableCell::missing, |of| number(of.accepted))
+        attribution.map_or_else(TableCell::missing, |of| number(of.accepted)).marked(it.precisions.outcomes())
     }),
-    (number_column("fetched", "fetched", 14), |it| count(it.tally.fetched)),
+    (number_column("fetched", "fetched", 14), |it| count(it.tally.fetched).marked(it.precisions.fetched)),
     (number_column("p50", "p50", 9), |it| it.quantile(|of| (of.p50, of.exact))),
     (number_column("p90", "p90", 16), |it| it.quantile(|of| (of.p90, of.exact))),
     (number_column("p99", "p99", 3), |it| it.quantile(|of| (of.p99, of.exact))),
     (number_column("max", "max", 4), |it| it.quantile(|of| (of.max, true))),
-    (number_column("unanswered", "unans.", 5), |it| count(it.tally.unanswered)),
+    (number_column("unanswered", "unans.", 5), |it| count(it.tally.unanswered).marked(it.precisions.unanswered)),
     // In the table of errors, this would repeat the number of exchanges.
-    (number_column("errors", "errors", 2), |it| errors(if it.is_of_error { 0 } else { it.tally.errors })),
+    (number_column("errors", "errors", 2), |it| {
+        errors(if it.is_of_error { 0 } else { it.tally.errors }).marked(it.precisions.errors)
+    }),
     (number_column("malformed", "malf.", 7), |it| errors(it.tally.malformed)),
     (number_column("first", "first", 8), |it| if it.is_of_error { number(it.tally.first) } else { TableCell::missing() }),
 ];
 
 impl<'a> Figures<'a> {
-    pub(crate) fn of_row(by: By, row: &'a Row, attribution: Option<&'a Attribution>) -> Self {
+    pub(crate) fn of_row(by: By, row: &'a Row, supplement: &'a Supplement) -> Self {
+        let attribution = supplement.attribution(row);
         Figures {
             tally: &row.tally,
             attribution,
+            precisions: supplement.precisions(row),
             n_shared: attribution.map_or(0, |of| of.shared_exchanges),
             latency: by.latency(&row.tally),
             latency_without_waits: row.tally.latency.without_waits(),
@@ -156,11 +166,12 @@ impl<'a> Figures<'a> {
         }
     }
 
-    pub(crate) fn of_entity(tally: &'a Tally, n_shared: u64) -> Self {
+    pub(crate) fn of_entity(tally: &'a Tally, precisions: Precisions, n_shared: u64) -> Self {
         let latency = tally.latency.without_waits();
         Figures {
             tally,
             attribution: None,
+            precisions,
             n_shared,
             latency,
             latency_without_waits: latency,
@@ -175,7 +186,7 @@ impl<'a> Figures<'a> {
         let sorted: &[&str] = match sort {
             None => &[],
             Some(Sort::Exchanges) => &["exchanges"],
-            Some(Sort::Bytes) => &["request B", "response B", "record B"],
+            Some(Sort::Bytes) => &["request B", "response B", RECORD_BYTES],
             Some(Sort::Latency) => &["p99"],
             Some(Sort::Errors) => &["errors"],
         };
@@ -200,14 +211,19 @@ impl<'a> Figures<'a> {
     fn quantile(&self, pick: fn(Quantiles) -> (u64, bool)) -> TableCell {
         let nanos = |of: Option<Quantiles>| of.map_or(0, |of| pick(of).0);
         let unintended = nanos(self.latency).min(nanos(self.latency_without_waits));
-        quantile(self.latency, pick).toned(Tone::of_latency(unintended))
+        quantile(self.latency, self.precisions.latency, pick).toned(Tone::of_latency(unintended))
     }
 }
 
-/// The latency that `pick` returns in nanoseconds, marked with `~` unless it is exact.
-pub(crate) fn quantile(of: Option<Quantiles>, pick: fn(Quantiles) -> (u64, bool)) -> TableCell {
+/// The latency that `pick` returns in nanoseconds, with whether it is exact for the samples that have
+/// this `precision`.
+pub(crate) fn quantile(
+    of: Option<Quantiles>,
+    precision: Precision,
+    pick: fn(Quantiles) -> (u64, bool),
+) -> TableCell {
     of.map(pick).map_or_else(TableCell::missing, |(nanos, is_exact)| {
-        let mark = if is_exact { "" } else { "~" };
-        TableCell::number(format!("{mark}{}", latency(nanos)), nanos)
+        let precision = precision.and(Precision::Approximate.when(!is_exact));
+        TableCell::number(latency(nanos), nanos).marked(precision)
     })
 }

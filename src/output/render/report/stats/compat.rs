@@ -8,7 +8,7 @@ use super::{
 };
 use crate::analysis::history::groups::GroupAnalysis;
 use crate::analysis::model::Truncation;
-use crate::analysis::stats::{Attributions, By, Group, Row, Stats, Table};
+use crate::analysis::stats::{By, Group, Row, Stats, Supplement, Table};
 use crate::output::render::text::Palette;
 
 /// Writes a group's summary, its members and up to `row_limit` events.
@@ -47,11 +47,11 @@ pub fn stats_text(
     row_limit: RowLimit,
     line_width: LineWidth,
 ) -> fmt::Result {
-    let (attributions, fit) = (&Attributions::new(), Fit::without_names(line_width));
-    total_text(out, stats, line_width)?;
+    let (supplement, fit) = (&Supplement::default(), Fit::without_names(line_width));
+    total_text(out, stats, supplement.total, line_width)?;
     for table in stats.tables.iter().filter(|table| !table.rows.is_empty()) {
         writeln!(out)?;
-        table_text(out, table, attributions, palette, glyphs, row_limit, fit)?;
+        table_text(out, table, supplement, palette, glyphs, row_limit, fit)?;
     }
     Ok(())
 }
@@ -64,14 +64,14 @@ pub fn stats_lines(
     row_limit: RowLimit,
     line_width: LineWidth,
 ) -> Vec<StatsLine<'_>> {
-    let (attributions, fit) = (&Attributions::new(), Fit::without_names(line_width));
+    let (supplement, fit) = (&Supplement::default(), Fit::without_names(line_width));
     let mut text = String::new();
     // Writing to memory cannot fail.
-    let _ = total_text(&mut text, stats, line_width);
+    let _ = total_text(&mut text, stats, supplement.total, line_width);
     let mut lines: Vec<StatsLine<'_>> = plain_lines(&text).collect();
     for table in stats.tables.iter().filter(|table| !table.rows.is_empty()) {
         let mut text = String::from("\n");
-        let _ = table_text(&mut text, table, attributions, palette, glyphs, row_limit, fit);
+        let _ = table_text(&mut text, table, supplement, palette, glyphs, row_limit, fit);
         let rows = table.rows.iter().take(shown(table, row_limit));
         let subjects = std::iter::repeat_n(None, 1 + header_lines(table.by))
             .chain(rows.map(|row| Some((table, row))))

@@ -2,19 +2,26 @@
 
 use std::fmt::{self, Write};
 
-use super::{bytes, date_time, duration, latency, text_table::LineWidth};
-use crate::analysis::stats::{Latencies, MAX_EXACT_LATENCIES, Stalls, Stats};
+use super::{date_time, duration, latency, text_table::LineWidth};
+use crate::analysis::stats::{
+    Latencies, MAX_EXACT_LATENCIES, Precisions, Quantiles, Stalls, Stats,
+};
 use crate::output::render::text::{latency_text, wrap};
-use crate::protocol::event::counted;
+use crate::protocol::event::{counted, rounded_size};
 use crate::protocol::schema::ApiKey;
+use crate::source::session::Precision;
+
+/// Explains the marks of a table.
+pub(crate) const PARTIAL_NOTE: &str = "the capture lacks bytes: ≥ marks a lower bound, and ~ a figure from the part that was captured";
 
 /// Writes the totals over all exchanges.
 pub(crate) fn total_text(
     out: &mut impl Write,
     stats: &Stats,
+    precisions: Precisions,
     line_width: LineWidth,
 ) -> fmt::Result {
-    total_lines(stats).iter().try_for_each(|line| match line_width {
+    total_lines(stats, precisions).iter().try_for_each(|line| match line_width {
         LineWidth::Bound(columns) => {
             let wrapped = wrap(line, columns.saturating_sub(2));
             writeln!(out, "{}", wrapped.join("\n  "))
@@ -24,18 +31,14 @@ pub(crate) fn total_text(
 }
 
 /// The totals: traffic, latency, then any qualifications of the latency.
-fn total_lines(stats: &Stats) -> Vec<String> {
+fn total_lines(stats: &Stats, precisions: Precisions) -> Vec<String> {
     let latencies = &stats.total.latency;
-    let mut lines = vec![summary(stats)];
+    let mut lines = vec![summary(stats, precisions)];
     if let Some(quantiles) = latencies.without_waits() {
-        let approx = if quantiles.exact { "" } else { "~" };
-        let [p50, p90, p99] = [quantiles.p50, quantiles.p90, quantiles.p99].map(latency);
-        let max = latency(quantiles.max);
-        lines.push(format!(
-            "latency p50 {approx}{p50}, p90 {approx}{p90}, p99 {approx}{p99}, max {max}"
-        ));
+        lines.push(format!("latency {}", quantiles_text(quantiles, precisions.latency)));
     }
-    if latencies.quantiles().is_some_and(|all| !all.exact) {
+    lines.extend(precisions.is_partial().then(|| format!("({PARTIAL_NOTE})")));
+    if latencies.quantiles().is_some_and(|all| !all.exact) && !precisions.latency.is_partial() {
         lines.push(format!(
             "(~: estimated to within 0.1%, as there are more than {MAX_EXACT_LATENCIES} latencies)"
         ));
@@ -50,6 +53,14 @@ fn total_lines(stats: &Stats) -> Vec<String> {
         ));
     }
     lines
+}
+
+/// `p50 1.000 ms, p90 2.000 ms, p99 3.000 ms, max 4.000 ms`
+pub(crate) fn quantiles_text(quantiles: Quantiles, precision: Precision) -> String {
+    let mark = precision.and(Precision::Approximate.when(!quantiles.exact)).mark();
+    let [p50, p90, p99, max] =
+        [quantiles.p50, quantiles.p90, quantiles.p99, quantiles.max].map(latency);
+    format!("p50 {mark}{p50}, p90 {mark}{p90}, p99 {mark}{p99}, max {}{max}", precision.mark())
 }
 
 /// Describes the stalled responses, if there are any.
@@ -73,10 +84,11 @@ pub(crate) fn excluded_waits(latencies: &Latencies) -> Option<String> {
     })
 }
 
-fn summary(stats: &Stats) -> String {
+fn summary(stats: &Stats, precisions: Precisions) -> String {
     let total = &stats.total;
     let mut text = format!(
-        "{} on {}",
+        "{}{} on {}",
+        precisions.exchanges.mark(),
         counted(total.exchanges, "exchange"),
         counted(stats.n_connections, "connection")
     );
@@ -86,26 +98,20 @@ fn summary(stats: &Stats) -> String {
     }
     let _ = write!(
         text,
-        ": {} of requests and {} of responses",
-        with_unit(total.request_bytes),
-        with_unit(total.response_bytes)
+        ": {}{} of requests and {}{} of responses",
+        precisions.exchanges.mark(),
+        rounded_size(total.request_bytes),
+        precisions.response_bytes.mark(),
+        rounded_size(total.response_bytes)
     );
-    for (n, what) in [
-        (total.errors, "with errors"),
-        (total.unanswered, "unanswered"),
-        (total.malformed, "malformed"),
+    for (n, precision, what) in [
+        (total.errors, precisions.errors, "with errors"),
+        (total.unanswered, precisions.unanswered, "unanswered"),
+        (total.malformed, Precision::Exact, "malformed"),
     ] {
         if n > 0 {
-            let _ = write!(text, ", {n} {what}");
+            let _ = write!(text, ", {}{n} {what}", precision.mark());
         }
     }
     text
-}
-
-/// Formats a byte count with its unit.
-pub(crate) fn with_unit(n: u64) -> String {
-    match bytes(n) {
-        text if text.ends_with('B') => text,
-        text => format!("{text} B"),
-    }
 }

@@ -4,16 +4,19 @@ use serde_json::{Map, Value as Json, json};
 
 use super::{ms, rfc3339};
 use crate::analysis::stats::{
-    Attributions, EntityTable, HostRow, Key, Quantiles, Row, Software, Stats, Table, Tally,
+    EntityTable, HostRow, Key, Precisions, Quantiles, Row, Software, Stats, Supplement, Table,
+    Tally,
 };
+use crate::output::render::text::partial_member;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
+use crate::source::session::Precision;
 
 /// The JSON lines of a table's rows.
-pub(crate) fn table_json(table: &Table, attributions: &Attributions) -> impl Iterator<Item = Json> {
+pub(crate) fn table_json(table: &Table, supplement: &Supplement) -> impl Iterator<Item = Json> {
     table.rows.iter().map(move |row| {
         let mut line = row_json(table, row);
-        if let (Json::Object(line), Some(of)) = (&mut line, attributions.get(&row.key)) {
+        if let (Json::Object(line), Some(of)) = (&mut line, supplement.attribution(row)) {
             let members = [
                 ("shared_exchanges", of.shared_exchanges),
                 ("shared_bytes", of.shared_bytes),
@@ -22,8 +25,46 @@ pub(crate) fn table_json(table: &Table, attributions: &Attributions) -> impl Ite
             ];
             line.extend(members.map(|(name, n)| (name.to_owned(), n.into())));
         }
-        line
+        marked_totals(line, supplement.precisions(row))
     })
+}
+
+/// `line` with a boolean after each of its totals that comes from partial data.
+pub(crate) fn marked_totals(line: Json, precisions: Precisions) -> Json {
+    let Precisions { exchanges, response_bytes, produced, fetched, errors, unanswered, latency } =
+        precisions;
+    let members = [
+        ("exchanges", exchanges),
+        ("request_bytes", exchanges),
+        ("response_bytes", response_bytes),
+        ("record_bytes", precisions.records()),
+        ("records_produced", produced),
+        ("records_fetched", fetched),
+        ("records_accepted", precisions.outcomes()),
+        ("records_failed", precisions.outcomes()),
+        ("shared_exchanges", exchanges),
+        ("shared_bytes", exchanges.and(response_bytes)),
+        ("unanswered", unanswered),
+        ("errors", errors),
+        ("latency_ms", latency),
+        ("latency_without_waits_ms", latency),
+    ];
+    marked(line, members)
+}
+
+/// `line` with a boolean after each of these members that it has, and that is not exact.
+pub(crate) fn marked<'n>(
+    mut line: Json,
+    members: impl IntoIterator<Item = (&'n str, Precision)>,
+) -> Json {
+    for (name, _) in members.into_iter().filter(|(_, precision)| precision.is_partial()) {
+        if let Json::Object(line) = &mut line
+            && let Some(position) = line.keys().position(|key| key == name)
+        {
+            line.shift_insert(position + 1, partial_member(name), true.into());
+        }
+    }
+    line
 }
 
 /// The JSON lines of the table of groups or transactional ids.
@@ -34,7 +75,7 @@ pub(crate) fn entity_table_json(table: &EntityTable) -> impl Iterator<Item = Jso
         line.insert(name.into(), row.id.as_str().into());
         totals(&mut line, &row.tally);
         line.insert("shared_exchanges".into(), row.shared_exchanges.into());
-        Json::Object(line)
+        marked_totals(Json::Object(line), row.precisions)
     })
 }
 
@@ -44,7 +85,7 @@ pub(crate) fn host_json(row: &HostRow<'_>) -> Json {
     line.insert("host".into(), row.host.to_string().into());
     line.insert("client_ids".into(), json!(row.client_ids));
     totals(&mut line, &row.tally);
-    Json::Object(line)
+    marked_totals(Json::Object(line), row.precisions)
 }
 
 /// The JSON line with the totals over all exchanges.

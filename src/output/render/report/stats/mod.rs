@@ -5,6 +5,7 @@ pub(crate) mod cells;
 mod changes;
 mod chart;
 pub(crate) mod clients;
+mod codecs;
 mod columns;
 mod compat;
 mod encrypted;
@@ -30,6 +31,7 @@ pub(crate) mod wording;
 pub(crate) use account::{AccountBuilder, AccountTable, account_text};
 pub(crate) use changes::changes_table;
 pub use chart::Glyphs;
+pub(crate) use codecs::codecs_table;
 pub use compat::*;
 pub use encrypted::{encrypted_json, encrypted_text};
 pub(crate) use endings::{ending_cells, ending_text, endings_table};
@@ -37,7 +39,7 @@ pub(crate) use group_table::groups_text;
 pub(crate) use groups::TimelineStyle;
 pub use groups_json::group_json;
 pub(crate) use headline::{stalls_text, total_text};
-pub(crate) use json::{entity_table_json, host_json, table_json};
+pub(crate) use json::{entity_table_json, host_json, marked_totals, table_json};
 pub use json::{row_json, total_json};
 pub(crate) use offsets::offsets_table;
 pub(crate) use segment::partitions_text;
@@ -49,32 +51,17 @@ pub use text_table::LineWidth;
 pub(crate) use topic_clients::topic_clients_table;
 pub(crate) use transactions::named_transactions_text;
 pub use transactions::transactions_text;
+pub(crate) use transactions_json::marked_transactions_json;
 pub use transactions_json::transactions_json;
 pub(crate) use waits::waits_table;
 
 use crate::analysis::model::{date, timestamp};
 use crate::output::render::text::{latency_text, time_of_day};
+use crate::protocol::event::{MIN_ROUNDED_SIZE, rounded_size};
 
-/// Formats a byte count: exact up to five digits, then with an SI prefix.
+/// Formats a byte count for a table, where an exact one has no unit.
 pub(crate) fn bytes(n: u64) -> String {
-    const UNITS: [&str; 5] = ["kB", "MB", "GB", "TB", "PB"];
-    if n < 100_000 {
-        return n.to_string();
-    }
-    let mut value = n as f64;
-    let mut unit = "";
-    for next in UNITS {
-        if value < 1000.0 {
-            break;
-        }
-        value /= 1000.0;
-        unit = next;
-    }
-    match value {
-        value if value < 10.0 => format!("{value:.2} {unit}"),
-        value if value < 100.0 => format!("{value:.1} {unit}"),
-        _ => format!("{value:.0} {unit}"),
-    }
+    if n < MIN_ROUNDED_SIZE { n.to_string() } else { rounded_size(n) }
 }
 
 /// Formats a latency given in nanoseconds.

@@ -5,8 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::json;
 
 use super::{
-    account::{AccountRow, AccountTable},
+    account::{AccountRow, AccountTable, note},
     cells::{TableCell, TableColumn, Tone, count, number, number_column, text, text_column},
+    json::marked,
     rfc3339,
 };
 use crate::analysis::history::{
@@ -15,6 +16,7 @@ use crate::analysis::history::{
     topology::{TopicPartition, Topology},
 };
 use crate::analysis::model::escape_unquoted;
+use crate::analysis::stats::{Losses, Precisions};
 use crate::output::render::text::time_of_day;
 use crate::protocol::event::Text;
 use crate::source::session::{Index, Partition, Session};
@@ -73,10 +75,12 @@ pub(crate) fn topic_offsets_table(
         (is_sound, offsets.identity(at), consumer)
     });
     let is_kept = |&n: &u32| index.exchange(n as usize).is_some_and(|exchange| keep(&exchange));
+    let precisions = Losses::of(index).unplaced(&|_| true).fields;
     let rows = entries.into_iter().filter_map(|(at, consumer, positions)| {
         let end = growth.get(&at).map(|(_, high)| high.offset);
         let duplicates = duplicates.get(&at).map_or(&[][..], Vec::as_slice);
-        let row = row((&offsets, &topology), (at, end, duplicates), consumer, positions);
+        let row =
+            row((&offsets, &topology), (at, end, duplicates), consumer, positions, precisions);
         let is_selected = selected.as_ref().is_none_or(|selected| {
             selected.contains(&(offsets.identity(at), consumer.cloned()))
                 || row.exchanges.iter().any(is_kept)
@@ -93,12 +97,12 @@ pub(crate) fn topic_offsets_table(
         noun: "partition",
         columns: COLUMNS.to_vec(),
         rows,
-        note: Some(
+        note: note(
             "A range is the first position in the capture and the last. Produced, acked, appended \
              and duplicated belong to the partition, and repeat for each of its consumers. Lag \
              counts from the last commit, or else from the last record fetched. A client without a \
-             group has none once it has read to the end and stopped."
-                .to_owned(),
+             group has none once it has read to the end and stopped.",
+            precisions.is_partial(),
         ),
     }
 }
@@ -121,7 +125,10 @@ fn row(
     (partition, end, duplicates): (Partition, Option<i64>, &[&Duplicate]),
     consumer: Option<&Consumer<'_>>,
     positions: &ConsumerProgress,
+    precisions: Precisions,
 ) -> AccountRow {
+    // Any missing commit or response may have had a later position.
+    let (of_writes, of_reads) = (precisions.outcomes(), precisions.exchanges);
     let group = consumer.and_then(Consumer::group);
     let commits = group.map_or(&[][..], |id| offsets.commits(id, partition));
     let writes = offsets.writes.get(&partition);
@@ -179,21 +186,31 @@ fn row(
         Consumer::Client(client) => Some(client),
         Consumer::Group(_) => None,
     });
+    let members = [
+        ("produced", precisions.produced),
+        ("acknowledged", of_writes),
+        ("lag", of_reads),
+        ("skipped", of_reads),
+        ("refetched", of_reads),
+        ("duplicated", of_writes),
+    ];
     AccountRow {
         id: format!("{label} {consumer:?}"),
         cells: vec![
             text(label),
             text(name),
-            count(produced.unsigned_abs()),
-            count(acked.unsigned_abs()),
+            count(produced.unsigned_abs()).marked(precisions.produced),
+            count(acked.unsigned_abs()).marked(of_writes),
             range(appended),
             optional(end),
             range(fetched),
             range(committed),
-            optional(lag),
-            count(positions.skipped().unsigned_abs()).toned(Tone::Warning),
-            count(positions.refetched.unsigned_abs()),
-            count(duplicated.unsigned_abs()).toned(Tone::Warning),
+            optional(lag).marked(of_reads.derived()),
+            count(positions.skipped().unsigned_abs())
+                .toned(Tone::Warning)
+                .marked(of_reads.derived()),
+            count(positions.refetched.unsigned_abs()).marked(of_reads.derived()),
+            count(duplicated.unsigned_abs()).toned(Tone::Warning).marked(of_writes),
             optional(stuck).toned(Tone::Warning),
         ],
         details: jumps.chain(repeats).collect(),
@@ -203,33 +220,36 @@ fn row(
             lag.unwrap_or(0),
         ),
         exchanges: stated.map(|at| at.n).chain(duplicates.iter().map(|it| it.first.n)).collect(),
-        json: json!({
-            "type": "offsets",
-            "topic": offsets.reader.topic(partition),
-            "partition": partition.index,
-            "cluster_id": cluster_id,
-            "recreations": instance.generation,
-            "topic_inferred": is_inferred,
-            "group": group,
-            "client_id": client.map(|client| client.id),
-            "host": client.and_then(|client| client.address).map(|host| host.to_string()),
-            "produced": produced,
-            "acknowledged": acked,
-            "appended": ends(appended),
-            "log_end": end,
-            "fetched": ends(fetched),
-            "committed": ends(committed),
-            "lag": lag,
-            "skipped": positions.skipped(),
-            "refetched": positions.refetched,
-            "duplicated": duplicated,
-            "stuck_at": stuck,
-            "jumps": Vec::from_iter(positions.jumps.iter().map(|it| {
-                json!({"cause": it.cause.name(), "from": position(it.from), "to": position(it.to)})
-            })),
-            "duplicates": Vec::from_iter(copies.map(|(it, offset, retry)| {
-                json!({"records": it.repeated, "offset": offset, "exchange": it.first.n, "retry": position(retry)})
-            })),
-        }),
+        json: marked(
+            json!({
+                "type": "offsets",
+                "topic": offsets.reader.topic(partition),
+                "partition": partition.index,
+                "cluster_id": cluster_id,
+                "recreations": instance.generation,
+                "topic_inferred": is_inferred,
+                "group": group,
+                "client_id": client.map(|client| client.id),
+                "host": client.and_then(|client| client.address).map(|host| host.to_string()),
+                "produced": produced,
+                "acknowledged": acked,
+                "appended": ends(appended),
+                "log_end": end,
+                "fetched": ends(fetched),
+                "committed": ends(committed),
+                "lag": lag,
+                "skipped": positions.skipped(),
+                "refetched": positions.refetched,
+                "duplicated": duplicated,
+                "stuck_at": stuck,
+                "jumps": Vec::from_iter(positions.jumps.iter().map(|it| {
+                    json!({"cause": it.cause.name(), "from": position(it.from), "to": position(it.to)})
+                })),
+                "duplicates": Vec::from_iter(copies.map(|(it, offset, retry)| {
+                    json!({"records": it.repeated, "offset": offset, "exchange": it.first.n, "retry": position(retry)})
+                })),
+            }),
+            members,
+        ),
     }
 }

@@ -9,14 +9,12 @@ use super::{
         TableCell, TableColumn, bytes, count, errors, name, number, number_column, text,
         text_column,
     },
-    date_time, duration,
-    headline::with_unit,
-    rfc3339,
+    date_time, duration, rfc3339,
     text_table::{Fit, write_table},
 };
 use crate::analysis::stats::SegmentStats;
 use crate::output::render::{list::codec_name, text::Palette};
-use crate::protocol::event::counted;
+use crate::protocol::event::{counted, rounded_size};
 use crate::protocol::records::Attributes;
 use crate::source::log_segment::Partition;
 
@@ -113,7 +111,7 @@ pub(crate) fn segment_lines(stats: &SegmentStats) -> Vec<String> {
 pub(crate) fn codecs(stats: &SegmentStats) -> String {
     let shares = stats.codecs.iter().map(|(&number, share)| {
         let codec = codec_name(Attributes(number)).unwrap_or_else(|| "uncompressed".to_owned());
-        format!("{codec} {}", with_unit(share.bytes))
+        format!("{codec} {}", rounded_size(share.bytes))
     });
     shares.collect::<Vec<_>>().join(", ")
 }

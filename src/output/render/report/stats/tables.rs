@@ -8,7 +8,7 @@ use super::{
     columns::{Figures, HOST_COLUMNS, entity_column, host_cells, key_cells, key_columns},
     text_table::{Fit, LineWidth, write_table},
 };
-use crate::analysis::stats::{Attributions, By, EntityTable, HostRow, Table};
+use crate::analysis::stats::{By, EntityTable, HostRow, Supplement, Table};
 use crate::output::render::text::{Palette, wrap};
 
 /// How many rows of a table are shown.
@@ -42,7 +42,7 @@ pub(super) fn shown(table: &Table, row_limit: RowLimit) -> usize {
 pub(crate) fn table_text(
     out: &mut impl Write,
     table: &Table,
-    attributions: &Attributions,
+    supplement: &Supplement,
     palette: Palette,
     glyphs: Glyphs,
     row_limit: RowLimit,
@@ -51,14 +51,14 @@ pub(crate) fn table_text(
     let bold = palette.title();
     if table.by == By::Time {
         writeln!(out, "{bold}{}{bold:#}", chart::title(table))?;
-        return chart(out, table, palette, glyphs, fit.width.columns());
+        return chart(out, table, supplement, palette, glyphs, fit.width.columns());
     }
     writeln!(out, "{bold}{}{bold:#}", title(table.by))?;
     let shown = shown(table, row_limit);
     let visible = table.rows.iter().take(shown);
-    let visible = visible.map(|row| (row, attributions.get(&row.key)));
+    let visible = visible.map(|row| (row, supplement.attribution(row)));
     let rows = visible.clone().map(|(row, attribution)| {
-        Figures::of_row(table.by, row, attribution).cells_after(key_cells(row, attribution))
+        Figures::of_row(table.by, row, supplement).cells_after(key_cells(row, attribution))
     });
     let columns = Figures::columns_after(key_columns(table.by), fit.sort);
     write_table(out, &columns, rows, fit, palette)?;
@@ -85,7 +85,8 @@ pub(crate) fn entity_table_text(
     let shown = row_limit.of(table.rows.len());
     let visible = table.rows.iter().take(shown);
     let rows = visible.clone().map(|row| {
-        Figures::of_entity(&row.tally, row.shared_exchanges).cells_after(vec![name(&row.id)])
+        Figures::of_entity(&row.tally, row.precisions, row.shared_exchanges)
+            .cells_after(vec![name(&row.id)])
     });
     let columns = Figures::columns_after(vec![key], fit.sort);
     write_table(out, &columns, rows, fit, palette)?;

@@ -116,6 +116,9 @@ impl TextTable {
     /// Widens the columns for a row.
     pub(crate) fn measure(&mut self, row: &[TableCell]) {
         for ((_, content), cell) in self.0.iter_mut().zip(row) {
+            if cell.is_unknown {
+                continue;
+            }
             if cell.has_value() {
                 content.add(&cell.text);
             } else {

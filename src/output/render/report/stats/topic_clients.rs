@@ -3,14 +3,15 @@
 use serde_json::json;
 
 use super::{
-    account::{AccountRow, AccountTable},
+    account::{AccountRow, AccountTable, note},
     cells::{
         TableCell, TableColumn, address_column, bytes, number, number_column, text, text_column,
     },
+    json::marked,
 };
 use crate::analysis::history::ExchangeFilter;
 use crate::analysis::model::escape_unquoted;
-use crate::analysis::stats::{ClientRole, topic_clients};
+use crate::analysis::stats::{ClientRole, Decompress, topic_clients};
 use crate::protocol::event::{SECOND, Text};
 use crate::source::session::{Index, Session};
 
@@ -27,6 +28,9 @@ const COLUMNS: [TableColumn; 11] = [
     number_column("records/s", "rec/s", 1),
     number_column("bytes/s", "B/s", 9),
 ];
+
+/// The JSON members that missing batches change.
+const FIGURES: [&str; 4] = ["records", "bytes", "records_per_second", "bytes_per_second"];
 
 pub(crate) fn topic_clients_table(
     session: &Session,
@@ -48,18 +52,15 @@ pub(crate) fn clients_table(
         (start.min(it.time()), end.max(it.response.map_or(it.time(), |last| last.last_time)))
     });
     let seconds = Some(end.saturating_sub(start) as f64 / SECOND as f64).filter(|it| *it > 0.0);
-    let mut clients = Vec::from_iter(topic_clients(session, index, keep));
+    let mut clients = Vec::from_iter(topic_clients(session, index, keep, Decompress::No));
     clients.retain(|((topic, ..), _)| wanted.is_none_or(|name| topic == name));
     // Applications come before replication and Kafka's internal topics.
     clients.sort_by_key(|((topic, role, ..), _)| {
         (topic.starts_with("__"), *role == ClientRole::Follower)
     });
+    let has_marks = clients.iter().any(|(_, usage)| usage.precision.is_partial());
     let rows = clients.into_iter().map(|((topic, role, client, group), usage)| {
-        let role = match role {
-            ClientRole::Producer => "producer",
-            ClientRole::Consumer => "consumer",
-            ClientRole::Follower => "follower",
-        };
+        let (role, records, precision) = (role.name(), usage.records(), usage.precision);
         let host = client.address.map(|host| host.to_string());
         let software = usage.software.iter();
         let software = Vec::from_iter(software.map(|it| format!("{} {}", it.name, it.version)));
@@ -67,9 +68,9 @@ pub(crate) fn clients_table(
             -1 => "all".to_owned(),
             acks => acks.to_string(),
         });
-        let codecs = Vec::from_iter(usage.codecs);
+        let codecs = Vec::from_iter(usage.codecs.into_keys());
         let rate = |n: f64| seconds.map(|seconds| (n / seconds * 10.0).round() / 10.0);
-        let (records_rate, bytes_rate) = (rate(usage.records as f64), rate(usage.bytes as f64));
+        let (records_rate, bytes_rate) = (rate(records as f64), rate(usage.bytes as f64));
         let names = [
             Text::topic(&topic, "", usage.is_inferred),
             role.into(),
@@ -82,11 +83,13 @@ pub(crate) fn clients_table(
         ]
         .map(|name| text(name.escaped(escape_unquoted)));
         let figures = [
-            number(usage.records),
+            number(records).marked(precision),
             records_rate.map_or_else(TableCell::missing, |rate| {
-                TableCell::number(format!("{rate:.1}"), usage.records)
+                TableCell::number(format!("{rate:.1}"), records).marked(precision.derived())
             }),
-            bytes_rate.map_or_else(TableCell::missing, |rate| bytes(rate as u64)),
+            bytes_rate.map_or_else(TableCell::missing, |rate| {
+                bytes(rate as u64).marked(precision.derived())
+            }),
         ];
         AccountRow {
             id: format!("{topic:?} {role} {client:?} {group:?}"),
@@ -94,21 +97,24 @@ pub(crate) fn clients_table(
             details: Vec::new(),
             topic: Some(topic.clone()),
             weight: (false, usage.bytes as i64),
-            json: json!({
-                "type": "topic-client",
-                "topic": topic,
-                "role": role,
-                "host": host,
-                "client_id": client.id,
-                "software": software,
-                "group": group,
-                "acks": Vec::from_iter(usage.acks),
-                "compression": codecs,
-                "records": usage.records,
-                "bytes": usage.bytes,
-                "records_per_second": records_rate,
-                "bytes_per_second": bytes_rate,
-            }),
+            json: marked(
+                json!({
+                    "type": "topic-client",
+                    "topic": topic,
+                    "role": role,
+                    "host": host,
+                    "client_id": client.id,
+                    "software": software,
+                    "group": group,
+                    "acks": Vec::from_iter(usage.acks),
+                    "compression": codecs,
+                    "records": records,
+                    "bytes": usage.bytes,
+                    "records_per_second": records_rate,
+                    "bytes_per_second": bytes_rate,
+                }),
+                FIGURES.map(|member| (member, precision)),
+            ),
             exchanges: usage.exchanges,
         }
     });
@@ -116,10 +122,10 @@ pub(crate) fn clients_table(
         noun: "client",
         columns: COLUMNS.to_vec(),
         rows: rows.collect(),
-        note: Some(
+        note: note(
             "Rates are means over the selected period and include retries. Software is known only \
-             where a connection names it in ApiVersions."
-                .to_owned(),
+             where a connection names it in ApiVersions.",
+            has_marks,
         ),
     }
 }

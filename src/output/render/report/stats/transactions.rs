@@ -10,14 +10,35 @@ use crate::analysis::history::transactions::{
     Event, Fault, FaultKind, Outcome, Producer, Transaction, TransactionEventKind as What,
     Transactional, Transactions,
 };
-use crate::analysis::model::escape_str;
+use crate::analysis::{history::ExchangeFilter, model::escape_str, stats::Losses};
 use crate::output::render::text::Palette;
 use crate::protocol::event::{Severity, Text, counted};
 use crate::protocol::explain::ErrorCode;
-use crate::source::session::Index;
+use crate::source::session::{Index, Precision};
 
 /// Topic-partition pairs.
 pub(super) type Partitions = BTreeSet<(Box<str>, i32)>;
+
+/// What the capture tells beyond the timelines.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Known<'a> {
+    /// Has the names that were inferred for topic ids.
+    pub(crate) index: Option<&'a Index>,
+    /// The precision of the counts of batches and records.
+    pub(crate) written: Precision,
+}
+
+impl<'a> Known<'a> {
+    pub(crate) fn of(index: &'a Index, keep: ExchangeFilter<'_>) -> Known<'a> {
+        Known { index: Some(index), written: Losses::of(index).written(keep) }
+    }
+
+    /// As in `15 records in 3 batches`.
+    fn records_in_batches(self, n_records: u64, n_batches: u64) -> String {
+        let mark = self.written.mark();
+        format!("{mark}{} in {mark}{}", counted(n_records, "record"), counted(n_batches, "batch"))
+    }
+}
 
 /// Writes each transactional id, then the producers, with at most `row_limit` lines per list.
 pub fn transactions_text(
@@ -27,14 +48,14 @@ pub fn transactions_text(
     glyphs: Glyphs,
     row_limit: RowLimit,
 ) -> fmt::Result {
-    named_transactions_text(out, found, None, palette, glyphs, row_limit)
+    named_transactions_text(out, found, Known::default(), palette, glyphs, row_limit)
 }
 
-/// Like [`transactions_text`], with the names that the `index` has inferred for topic ids.
+/// Like [`transactions_text`], with inferred topic names and the marks of partial counts.
 pub(crate) fn named_transactions_text(
     out: &mut impl Write,
     found: &Transactions,
-    index: Option<&Index>,
+    known: Known<'_>,
     palette: Palette,
     glyphs: Glyphs,
     row_limit: RowLimit,
@@ -43,7 +64,7 @@ pub(crate) fn named_transactions_text(
         if nth > 0 {
             writeln!(out)?;
         }
-        timeline(out, id, index, palette, glyphs, row_limit)?;
+        timeline(out, id, known, palette, glyphs, row_limit)?;
     }
     // A transactional producer is listed separately only if its sequences have faults.
     let shown = found
@@ -54,7 +75,7 @@ pub(crate) fn named_transactions_text(
         if nth > 0 || !found.ids.is_empty() {
             writeln!(out)?;
         }
-        sequences(out, producer, index, palette, glyphs, row_limit)?;
+        sequences(out, producer, known, palette, glyphs, row_limit)?;
     }
     Ok(())
 }
@@ -62,7 +83,7 @@ pub(crate) fn named_transactions_text(
 fn timeline(
     out: &mut impl Write,
     id: &Transactional,
-    index: Option<&Index>,
+    known: Known<'_>,
     palette: Palette,
     glyphs: Glyphs,
     row_limit: RowLimit,
@@ -88,7 +109,7 @@ fn timeline(
             "  transaction {}  {style}{}{style:#}{}",
             at + 1,
             transaction.outcome.name(),
-            transaction_details(id, transaction, index)
+            transaction_details(id, transaction, known)
         )?;
     }
     let n_width = id.events.iter().map(|event| event.n).max();
@@ -109,7 +130,7 @@ fn timeline(
             "  {dim}{}  {:>n_width$}{dim:#}  {of}{style}{}{style:#}",
             time_of_day(event.time),
             event.n,
-            event_text(event, index)
+            event_text(event, known)
         )?;
     }
     write_omitted(out, glyphs, id.events.len() - shown)
@@ -131,7 +152,7 @@ fn write_omitted(out: &mut impl Write, glyphs: Glyphs, more: usize) -> fmt::Resu
 pub(crate) fn transaction_details(
     id: &Transactional,
     transaction: &Transaction,
-    index: Option<&Index>,
+    known: Known<'_>,
 ) -> String {
     let mut text = String::new();
     if transaction.outcome == Outcome::Unknown {
@@ -151,15 +172,11 @@ pub(crate) fn transaction_details(
     }
     let _ = write!(text, ", producer {} epoch {}", transaction.producer_id, transaction.epoch);
     if transaction.batches > 0 {
-        let _ = write!(
-            text,
-            ", {} in {}",
-            counted(transaction.records, "record"),
-            counted(transaction.batches, "batch")
-        );
+        let written = known.records_in_batches(transaction.records, transaction.batches);
+        let _ = write!(text, ", {written}");
     }
     if !transaction.partitions.is_empty() {
-        let _ = write!(text, ", {}", partitions(&transaction.partitions, index));
+        let _ = write!(text, ", {}", partitions(&transaction.partitions, known.index));
     }
     for group in &transaction.groups {
         let _ = write!(text, ", offsets of group {}", escape_str(group));
@@ -168,7 +185,8 @@ pub(crate) fn transaction_details(
     text
 }
 
-pub(crate) fn event_text(event: &Event, index: Option<&Index>) -> Text {
+pub(crate) fn event_text(event: &Event, known: Known<'_>) -> Text {
+    let index = known.index;
     let partitions = |found| partitions(found, index);
     let group = |id| Text::named("group", &escape_str(id));
     match &event.what {
@@ -181,7 +199,8 @@ pub(crate) fn event_text(event: &Event, index: Option<&Index>) -> Text {
             "commits offsets of " + group(id) + " for " + partitions(found)
         }
         What::Produced { partitions: found, records, requests, last_time, .. } => {
-            let mut text = Text::from("writes ") + counted(*records, "record");
+            let mut text =
+                Text::from("writes ") + known.written.mark() + counted(*records, "record");
             text += " to " + partitions(found);
             if *requests > 1 {
                 text += format!(", in {requests} requests until {}", time_of_day(*last_time));
@@ -249,24 +268,24 @@ pub(crate) fn heading(producer: &Producer) -> String {
 fn sequences(
     out: &mut impl Write,
     producer: &Producer,
-    index: Option<&Index>,
+    known: Known<'_>,
     palette: Palette,
     glyphs: Glyphs,
     row_limit: RowLimit,
 ) -> fmt::Result {
     let (bold, dim) = (palette.title(), palette.dim());
     writeln!(out, "{bold}producer {}{bold:#}: {}", producer.producer_id, heading(producer))?;
+    let index = known.index;
     let shown = row_limit.of(producer.sequences.len());
     for sequence in producer.sequences.iter().take(shown) {
         writeln!(
             out,
-            "  {}  epoch {}, sequence {} to {}, {} in {}",
+            "  {}  epoch {}, sequence {} to {}, {}",
             partition_text(&sequence.topic, sequence.partition, index),
             sequence.epoch,
             sequence.first,
             sequence.last,
-            counted(sequence.records, "record"),
-            counted(sequence.batches, "batch")
+            known.records_in_batches(sequence.records, sequence.batches)
         )?;
     }
     write_omitted(out, glyphs, producer.sequences.len() - shown)?;

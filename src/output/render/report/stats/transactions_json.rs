@@ -2,14 +2,21 @@
 
 use serde_json::{Value as Json, json};
 
-use super::{failure::failure_json, ms, rfc3339, transactions::Partitions};
+use super::{failure::failure_json, json::marked, ms, rfc3339, transactions::Partitions};
 use crate::analysis::history::transactions::{
     Event, FaultKind, Producer, Transaction, TransactionEventKind as What, Transactions,
 };
 use crate::protocol::explain::ErrorCode;
+use crate::source::session::Precision;
 
 /// The JSON lines of all transactional ids and producers.
 pub fn transactions_json(found: &Transactions) -> Vec<Json> {
+    marked_transactions_json(found, Precision::Exact)
+}
+
+/// Like [`transactions_json`], with the precision of the batches and records that were `written`.
+pub(crate) fn marked_transactions_json(found: &Transactions, written: Precision) -> Vec<Json> {
+    let mark = |line| marked(line, [("batches", written), ("records", written)]);
     let mut lines = Vec::new();
     for id in &found.ids {
         let own = json!({
@@ -17,7 +24,7 @@ pub fn transactions_json(found: &Transactions) -> Vec<Json> {
             "transactional_id": id.id,
             "client_ids": id.clients,
             "timeout_ms": id.timeout_ms,
-            "transactions": id.transactions.iter().map(transaction_json).collect::<Vec<_>>(),
+            "transactions": id.transactions.iter().map(transaction_json).map(mark).collect::<Vec<_>>(),
         });
         lines.push(own);
         for event in &id.events {
@@ -31,10 +38,10 @@ pub fn transactions_json(found: &Transactions) -> Vec<Json> {
             if let (Json::Object(line), Json::Object(what)) = (&mut line, event_json(event)) {
                 line.extend(what);
             }
-            lines.push(line);
+            lines.push(mark(line));
         }
     }
-    lines.extend(found.producers.iter().map(producer_json));
+    lines.extend(found.producers.iter().map(|producer| producer_json(producer, mark)));
     lines
 }
 
@@ -104,9 +111,9 @@ fn event_json(event: &Event) -> Json {
     }
 }
 
-fn producer_json(producer: &Producer) -> Json {
+fn producer_json(producer: &Producer, mark: impl Fn(Json) -> Json) -> Json {
     let sequences = producer.sequences.iter().map(|sequence| {
-        json!({
+        mark(json!({
             "producer_epoch": sequence.epoch,
             "topic": sequence.topic,
             "partition": sequence.partition,
@@ -114,7 +121,7 @@ fn producer_json(producer: &Producer) -> Json {
             "last_sequence": sequence.last,
             "batches": sequence.batches,
             "records": sequence.records,
-        })
+        }))
     });
     let faults = producer.faults.iter().map(|fault| {
         let mut line = json!({

@@ -21,7 +21,10 @@ use crate::protocol::event::{DynSink, Sink};
 use crate::protocol::explain::{Cluster, ClusterFact, ErrorCode, FactCollector};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
 use crate::protocol::wire::Pieces;
-use crate::source::session::{misread::has_broken_layout, record_counter::RecordCounter};
+use crate::source::session::{
+    misread::has_broken_layout,
+    record_counter::{RecordCounter, UnreadBytes},
+};
 use crate::traffic::kafka::RequestHeader;
 use body::{BodyLocator, CORRELATION_ID_END, is_complete_frame, is_size_of};
 use content::{GroupTypes, states_group_type};
@@ -85,6 +88,7 @@ impl SchemaSummariser {
             listener: &mut self.listener,
             is_metadata_log: false,
             counter: RecordCounter::default(),
+            unread: UnreadBytes::default(),
         }
     }
 
@@ -199,6 +203,7 @@ impl Summariser for SchemaSummariser {
                 response(catalogue, framing, frame, ApiKey(api_key), version, sink)
             }
         };
+        facts.is_all_counted = sink.unread.hides_nothing();
         discard_unreliable_throttle(facts);
         self.learn(facts);
     }

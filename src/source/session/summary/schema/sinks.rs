@@ -10,7 +10,7 @@ use crate::protocol::event::{
 use crate::protocol::explain::{Cluster, FactCollector};
 use crate::protocol::schema::{Direction, FieldContent, OtherFieldKind, Plan, Surveyor};
 use crate::protocol::wire::{BufferId, Pieces, Span};
-use crate::source::session::record_counter::RecordCounter;
+use crate::source::session::record_counter::{RecordCounter, UnreadBytes};
 
 /// A sink that collects facts from fields according to their roles.
 pub(super) struct FactSink<'d> {
@@ -20,6 +20,7 @@ pub(super) struct FactSink<'d> {
     /// Whether the most recent topic is `__cluster_metadata`.
     pub(super) is_metadata_log: bool,
     pub(super) counter: RecordCounter,
+    pub(super) unread: UnreadBytes,
 }
 
 /// Collects the same facts on the fast path.
@@ -151,6 +152,7 @@ impl Sink for FactSink<'_> {
     fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
         self.listener.boundary();
         self.counter.enter(node.role);
+        self.unread.enter(node.role);
         if matches!(node.role, Role::Records | Role::Batch | Role::Message) {
             return Descend::Into;
         }
@@ -163,7 +165,8 @@ impl Sink for FactSink<'_> {
         }
     }
 
-    fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
+    fn value(&mut self, node: &Node, value: Value<'_>, span: Span) {
+        self.unread.value(node.role, span, self.counter);
         let n_records = self.counter.value(node.role, value);
         self.facts.records = self.facts.records.saturating_add(n_records);
         match (node.role, value) {
@@ -182,6 +185,7 @@ impl Sink for FactSink<'_> {
     }
 
     fn leave(&mut self, _: usize) {
+        self.unread.leave();
         self.listener.boundary();
     }
 

@@ -1,0 +1,84 @@
+//! How a figure relates to the truth if the capture lacks some of the bytes behind it.
+
+use super::{Connection, Exchange, Message};
+use crate::protocol::schema::Direction;
+
+/// What a figure is worth. Every table marks it in the same way.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Precision {
+    #[default]
+    Exact,
+    AtLeast,
+    AtMost,
+    Approximate,
+}
+
+impl Precision {
+    /// The sign in front of the figure.
+    pub(crate) fn mark(self) -> &'static str {
+        match self {
+            Precision::Exact => "",
+            Precision::AtLeast => "≥",
+            Precision::AtMost => "≤",
+            Precision::Approximate => "~",
+        }
+    }
+
+    pub(crate) fn is_partial(self) -> bool {
+        self != Precision::Exact
+    }
+
+    /// This precision if `is_partial`, and otherwise exact.
+    #[inline]
+    pub(crate) fn when(self, is_partial: bool) -> Precision {
+        if is_partial { self } else { Precision::Exact }
+    }
+
+    /// The precision of a sum of two figures.
+    pub(crate) fn and(self, other: Precision) -> Precision {
+        match (self, other) {
+            (Precision::Exact, only) | (only, Precision::Exact) => only,
+            (first, second) if first == second => first,
+            _ => Precision::Approximate,
+        }
+    }
+
+    /// The precision of a rate, mean or quantile that is derived from the figure.
+    pub(crate) fn derived(self) -> Precision {
+        Precision::Approximate.when(self.is_partial())
+    }
+}
+
+impl Exchange {
+    /// The precision of [`Exchange::latency`]. A request whose end is lost ended later than it seems.
+    #[inline]
+    pub(crate) fn latency_precision(&self) -> Precision {
+        Precision::AtMost.when(is_end_lost(&self.request) && self.response.is_some())
+    }
+
+    /// The precision of [`Exchange::latency_to_last`].
+    pub(crate) fn latency_to_last_precision(&self) -> Precision {
+        let ends_later = is_end_lost(&self.response) && self.request.is_some();
+        self.latency_precision().and(Precision::AtLeast.when(ends_later))
+    }
+
+    /// The precision of [`Exchange::records`].
+    pub(crate) fn records_precision(&self) -> Precision {
+        let carrier = self.api_key().records_direction().and_then(|it| self.message(it));
+        Precision::AtLeast.when(carrier.is_some_and(|message| message.hides_fields))
+    }
+}
+
+impl Connection {
+    /// Whether a `message` that was sent in `direction` is incomplete because the connection or the
+    /// capture ended, and not because of a gap.
+    pub(crate) fn cuts_off(&self, message: &Message, direction: Direction) -> bool {
+        let counts = if direction == Direction::Request { self.counts.a } else { self.counts.b };
+        !message.is_fully_captured() && (message.ended.is_some() || counts.lost == 0)
+    }
+}
+
+#[inline]
+fn is_end_lost(message: &Option<Message>) -> bool {
+    message.as_ref().is_some_and(|message| message.is_end_lost)
+}

@@ -1,0 +1,219 @@
+//! A figure from a capture that lacks bytes is either right or marked.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::{Value as Json, json};
+
+use crate::support::{
+    capture_builder::{Traffic, lines},
+    network_scene::{CLIENT, METADATA, Network, SERVER, metadata},
+    program::kafscope,
+    random::Random,
+    recording::{Recording, recordings},
+    sweep,
+};
+
+const ZSTD: i16 = 4;
+
+const TABLES: &str = "api,client,host,broker,topic,partition,group,topic-clients,codec";
+
+/// The members that identify a row. Rows that differ only in software or group are added up,
+/// because those names may be among the missing bytes.
+const KEY: [&str; 12] = [
+    "type",
+    "by",
+    "api",
+    "version",
+    "client_id",
+    "host",
+    "server",
+    "topic",
+    "partition",
+    "role",
+    "codec",
+    "kind",
+];
+
+const SUMS: [&str; 12] = [
+    "exchanges",
+    "request_bytes",
+    "response_bytes",
+    "record_bytes",
+    "records_produced",
+    "records_fetched",
+    "records_accepted",
+    "records_failed",
+    "errors",
+    "batches",
+    "records",
+    "bytes",
+];
+
+/// The value of each sum and whether it is marked, by row and member.
+type Figures = BTreeMap<(String, &'static str), (u64, bool)>;
+
+fn figures(recording: &Recording) -> Figures {
+    let mut figures = Figures::new();
+    for row in lines(&kafscope(&["stats", "--json", "--by", TABLES, "-"], recording.to_pcap())) {
+        // A response without its request belongs to no API, and its row is only approximate.
+        if row["by"] == "api" && row["api"].is_null() {
+            continue;
+        }
+        let mut key = KEY.map(|member| row[member].to_string()).join(" ");
+        if row["by"] == "group" {
+            key += &row["group"].to_string();
+        }
+        for member in SUMS {
+            if let Some(value) = row[member].as_u64() {
+                let figure = figures.entry((key.clone(), member)).or_default();
+                figure.0 += value;
+                figure.1 |= row[format!("{member}_partial")] == true;
+            }
+        }
+    }
+    figures
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Damage {
+    SnapLength(usize),
+    /// Some packets lack their last bytes.
+    Truncation,
+    /// Some packets are missing, but not the first or last with data of their stream.
+    Drops,
+}
+
+fn damaged(mut recording: Recording, damage: Damage, random: &mut Random) -> Recording {
+    let stream = |frame: &[u8]| frame[26..38].to_vec();
+    let payload_len = |frame: &[u8]| frame.len() - 34 - 4 * usize::from(frame[46] >> 4);
+    let mut inner: BTreeMap<Vec<u8>, Vec<usize>> = BTreeMap::new();
+    for (idx, packet) in recording.packets.iter().enumerate() {
+        if packet.frame.len() > 54 && packet.frame[23] == 6 && payload_len(&packet.frame) > 0 {
+            inner.entry(stream(&packet.frame)).or_default().push(idx);
+        }
+    }
+    let inner = inner.values().flat_map(|all| all.get(1..all.len() - 1).unwrap_or_default());
+    let hit: BTreeSet<usize> = inner.copied().filter(|_| random.below(30) == 0).collect();
+    let mut indexes = 0..;
+    recording.packets.retain_mut(|packet| {
+        let (is_hit, frame) = (hit.contains(&indexes.next().unwrap()), &mut packet.frame);
+        match damage {
+            Damage::SnapLength(len) => frame.truncate(len),
+            Damage::Truncation if is_hit => {
+                frame.truncate(frame.len() - 1 - random.below(payload_len(frame)));
+            }
+            Damage::Truncation => {}
+            Damage::Drops => return !is_hit,
+        }
+        true
+    });
+    recording
+}
+
+#[test]
+fn each_count_is_exact_or_a_marked_bound() {
+    let mut random = Random(1);
+    let mut n_marked = 0;
+    for name in sweep::sample(recordings(), 10, &mut random) {
+        let recording = Recording::read(&name);
+        let complete = figures(&recording);
+        assert!(complete.values().all(|&(_, is_marked)| !is_marked), "{name}");
+        let snap_length = Damage::SnapLength(96 << random.below(3));
+        for damage in [snap_length, Damage::Truncation, Damage::Drops] {
+            for (key, (value, is_marked)) in
+                figures(&damaged(recording.clone(), damage, &mut random))
+            {
+                // A row of an unresolved topic id or of an unknown client has no counterpart.
+                let Some(&(truth, _)) = complete.get(&key) else { continue };
+                // The loss of a whole request may split the next exchange, whose count then has a `~`.
+                let is_bound =
+                    value <= truth || matches!((damage, key.1), (Damage::Drops, "exchanges"));
+                let is_honest = value == truth || is_marked && is_bound;
+                assert!(is_honest, "{name} with {damage:?}: {key:?} is {value}, not {truth}");
+                n_marked += usize::from(is_marked);
+            }
+        }
+    }
+    assert!(n_marked > 100, "{n_marked}");
+}
+
+#[test]
+fn a_capture_that_only_starts_and_ends_in_the_traffic_has_no_mark() {
+    let mut random = Random(7);
+    for name in sweep::sample(recordings(), 6, &mut random) {
+        let mut recording = Recording::read(&name);
+        let n_packets = recording.packets.len();
+        recording.packets.truncate(n_packets - random.below(n_packets / 3));
+        recording.packets.drain(..random.below(n_packets / 3));
+        let marked = figures(&recording).into_iter().find(|(_, (_, is_marked))| *is_marked);
+        assert_eq!(marked, None, "{name}");
+    }
+}
+
+fn produce(n_records: usize, codec: i16) -> Json {
+    let records = vec![json!({"value": "61".repeat(200)}); n_records];
+    json!({"Acks": 1, "TopicData": [{"Name": "orders", "PartitionData": [
+        {"Records": [{"attributes": codec, "records": records}]}]}]})
+}
+
+fn accepted() -> Json {
+    json!({"Responses": [{"Name": "orders", "PartitionResponses": [{}]}]})
+}
+
+#[test]
+fn a_latency_is_an_upper_bound_if_the_last_packet_of_its_request_was_dropped() {
+    for lost in [1, 2] {
+        let mut net = Network::new();
+        let mut socket = net.bootstrap(1, 9092);
+        let [request, response] = net.encode(("Produce", 9), &produce(9, 0), &accepted());
+        for (nth, part) in request.chunks(request.len().div_ceil(3)).enumerate() {
+            net.wait(10);
+            let len = net.file.len();
+            net.packet(&mut socket, CLIENT, ".", part);
+            if nth == lost {
+                net.file.truncate(len);
+            }
+        }
+        net.wait(5);
+        net.packet(&mut socket, SERVER, ".", &response);
+        let row = &lines(&kafscope(&["list", "--json", "-"], &net.file))[1];
+        let text = kafscope(&["list", "-"], &net.file).stdout;
+        if lost == 2 {
+            assert_eq!((&row["latency_ms"], &row["latency_partial"]), (&json!(15.0), &json!(true)));
+            assert!(text.contains("≤15.0 ms"), "{text}");
+        } else {
+            assert_eq!((&row["latency_ms"], &row["latency_partial"]), (&json!(5.0), &Json::Null));
+            assert!(!text.contains('≤'), "{text}");
+        }
+    }
+}
+
+#[test]
+fn truncated_packets_are_counted_beyond_the_listed_notes() {
+    let mut traffic = Traffic::new();
+    traffic.n_cut = 2;
+    for _ in 0..10_050 {
+        traffic.exchange(1, "app", ("ApiVersions", 3), &json!({}), &json!({}));
+    }
+    let findings = traffic.json(&["check"]);
+    let cut = findings.iter().find(|finding| finding["kind"] == "snap-cut").unwrap();
+    assert_eq!(cut["count"], 10_050);
+}
+
+#[test]
+fn the_table_of_codecs_has_batch_sizes_and_the_compression_ratio() {
+    let mut net = Network::new();
+    let mut socket = net.connect(1, 9092);
+    net.exchange(&mut socket, METADATA, &metadata(&[1], 1));
+    for codec in [0, ZSTD, ZSTD, 0] {
+        net.call(&mut socket, ("Produce", 9), &produce(10, codec), &accepted());
+    }
+    let rows = lines(&kafscope(&["stats", "--json", "--by", "codec", "-"], &net.file));
+    let [plain, compressed] = &rows[..] else { panic!("{rows:?}") };
+    assert_eq!((&plain["codec"], &compressed["codec"]), (&json!("none"), &json!("zstd")));
+    for row in [plain, compressed] {
+        assert_eq!((&row["batches"], &row["records_per_batch"]), (&json!(2), &json!(10.0)));
+        let ratio = plain["bytes"].as_f64().unwrap() / row["bytes"].as_f64().unwrap();
+        assert!((row["compression_ratio"].as_f64().unwrap() - ratio).abs() < 0.01, "{row}");
+    }
+}
