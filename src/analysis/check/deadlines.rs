@@ -25,10 +25,15 @@ impl Deadlines {
         let busy_until = self.0.entry(exchange.connection).or_default();
         if let Some(response) = exchange.response {
             let muted = i64::from(index.throttle_ms(exchange).unwrap_or(0).max(0));
-            *busy_until = response.last_time.saturating_add(muted * MILLISECOND);
+            let free = response.last_time.saturating_add(muted * MILLISECOND);
+            // A response to an uncaptured request does not end the wait of those behind it.
+            *busy_until = if exchange.request.is_some() { free } else { free.max(*busy_until) };
         }
         let request = exchange.request.filter(|_| is_unanswered(exchange))?;
-        let start = request.last_time.max(*busy_until);
+        // A response whose request predates the capture is numbered after the requests that it delays.
+        let previous = index.served_before(exchange).and_then(|previous| previous.response);
+        let free = previous.map_or(i64::MIN, |response| response.last_time);
+        let start = request.last_time.max(free).max(*busy_until);
         *busy_until = if is_wait_unknown(session, exchange) {
             i64::MAX
         } else {
