@@ -21,7 +21,7 @@ pub(crate) struct UnintendedWait {
     /// The unintended nanoseconds in each part of the wait.
     parts: [(i64, WaitPart); WaitPart::ALL.len()],
     /// Whether the capture dropped packets that could explain the wait: an earlier long poll on the
-    /// connection, or the missing response.
+    /// connection, the end of the request, or the missing response.
     pub(crate) is_doubtful: bool,
 }
 
@@ -55,10 +55,14 @@ impl UnintendedWait {
         let sent = exchange.time();
         let must_be_captured =
             Period::new(sent, if exchange.response.is_some() { sent } else { end });
+        // An early acknowledgment of the lost end shows that the request did not take the time.
+        let second_half = Period::new(sent.midpoint(response_start), response_start);
+        let may_be_sending =
+            exchange.latency_precision().is_partial() && connection.has_dropped(second_half);
         Some(UnintendedWait {
             whole,
             parts: WaitPart::ALL.map(|(part, ..)| (unintended(part), part)),
-            is_doubtful: connection.has_dropped(must_be_captured),
+            is_doubtful: connection.has_dropped(must_be_captured) || may_be_sending,
         })
     }
 

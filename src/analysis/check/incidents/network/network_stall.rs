@@ -167,12 +167,23 @@ fn delay<'c>(
                             .response
                             .is_some_and(|response| response.time >= stall.end - MIN_ZERO_WINDOW)
                 });
-            stall.end - stall.start >= MIN_ZERO_WINDOW && !is_broker_busy
+            stall.end - stall.start >= MIN_ZERO_WINDOW
+                && !is_broker_busy
+                && !(is_request && may_hide_exchange(connection, stall))
         }
     };
     let n =
         interrupted.or(begun.last()).and_then(|exchange| connection.number_if_successful(exchange));
     is_lost_time.then_some(Delay { connection, stall, n })
+}
+
+/// Whether a zero window may have ended with the response to an uncaptured request, which kept the
+/// broker busy. That response is either dropped too, or lacks its request.
+fn may_hide_exchange(connection: &TcpConnection<'_>, stall: Stall) -> bool {
+    let since = stall.end - MIN_ZERO_WINDOW;
+    let orphan = connection.index.next_orphan_time(connection.n, since);
+    connection.has_dropped(Period::new(since, stall.end - 1))
+        || orphan.is_some_and(|time| time <= stall.end + MIN_ZERO_WINDOW)
 }
 
 /// The number of segments with which one side filled the other's receive window.
