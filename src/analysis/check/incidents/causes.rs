@@ -312,7 +312,8 @@ impl Causes {
     pub(in crate::analysis::check) fn of(incidents: &[Incident]) -> Causes {
         let mut causes = Causes::default();
         for (idx, root) in incidents.iter().enumerate() {
-            for incident in root.with_symptoms() {
+            // Small batches cite ordinary writes, and cause neither an error nor a missing message.
+            for incident in root.with_symptoms().filter(|it| it.kind != IncidentKind::TinyBatches) {
                 for place in incident.citations() {
                     causes.0.entry(place).or_default().push((idx, root.severity(), incident.kind));
                 }

@@ -22,18 +22,27 @@ const BATCHED_RECORDS: u64 = 2;
 /// Requests count as tiny if they average under half of `batch.size`. Two larger records would not
 /// share a batch.
 const MAX_REQUEST_BYTES: u64 = BATCH_SIZE / 2;
+/// The share of a burst whose batch headers must all be captured. A snap length hides those of the
+/// larger requests, and the others alone would seem tiny.
+const MIN_COUNTED_PERCENT: usize = 90;
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let produces = traffic.of_api(ApiKey::PRODUCE).filter(|exchange| {
-        exchange.records > 0
-            && exchange.request.is_some_and(|request| request.is_fully_captured())
+        (exchange.records > 0 || exchange.records_precision().is_partial())
             && traffic.index.errors(exchange).is_empty()
     });
     let mut incidents = Vec::new();
     for (client, mut bursts) in bursts::by_client(traffic, produces, REQUESTS_PER_SECOND) {
         let mut records = 0;
         let mut bytes = 0;
-        bursts.retain(|burst| {
+        bursts.retain_mut(|burst| {
+            let n_sent = burst.len();
+            burst.retain(|request| {
+                request.exchange(traffic).is_some_and(|it| !it.records_precision().is_partial())
+            });
+            if 100 * burst.len() < MIN_COUNTED_PERCENT * n_sent {
+                return false;
+            }
             let n_requests = burst.len() as u64;
             let (burst_records, burst_bytes) = totals(traffic, burst);
             let is_tiny = burst_records < n_requests * BATCHED_RECORDS
