@@ -21,6 +21,7 @@ mod restarts;
 mod retries;
 mod survival;
 mod symptoms;
+mod throughput;
 mod topology;
 mod who;
 mod writes;

@@ -15,6 +15,8 @@ mod offline_partition;
 mod other_hosts;
 mod security_mismatch;
 mod slow_brokers;
+mod slow_transfer;
+mod transfer_time;
 
 use super::{Detector, incident::Incident, traffic::Traffic};
 use connections::Connections;

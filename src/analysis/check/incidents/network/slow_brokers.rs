@@ -15,6 +15,7 @@ use super::{
     delays::{Delay, MIN_DELAY},
     network_stall::stalled_connections,
     other_hosts::OtherHosts,
+    slow_transfer::SlowTransfer,
 };
 use crate::analysis::check::{
     evidence::Evidence,
@@ -29,7 +30,7 @@ use crate::analysis::history::{
     Subject,
     brokers::{Broker, BrokerState, MIN_FAILOVER, unanswered},
     defaults::OFFSETS_COMMIT_TIMEOUT,
-    periods::Period,
+    periods::{Period, Periods},
     waits::WaitPart,
 };
 use crate::protocol::event::{MILLISECOND, counted, duration};
@@ -120,7 +121,10 @@ fn add_incidents(
         }
     }
     let mut explained = BTreeSet::new();
-    for ((kind, _, lone_host), mut episodes) in by_cause {
+    // A wait in a queue may be explained by the transfer that it followed, so those come last.
+    let mut by_cause = Vec::from_iter(by_cause);
+    by_cause.sort_by_key(|&((kind, part, _), _)| (kind, part == WaitPart::Queue));
+    for ((kind, part, lone_host), mut episodes) in by_cause {
         if kind == LongWait {
             episodes.retain(|episode| {
                 episode.delays.iter().any(|delay| !explained.contains(&delay.exchange.n))
@@ -142,9 +146,28 @@ fn add_incidents(
                     incident.explained_exchanges.push(n);
                 }
             }
+        } else if part == WaitPart::Receiving {
+            let queued = queued_behind(&episodes, &delays).filter(|&n| explained.insert(n));
+            incident.explained_exchanges.extend(queued);
         }
         incidents.push(incident);
     }
+}
+
+/// The exchanges among `delays` that waited in the queue of a connection during its slow responses.
+fn queued_behind(transfers: &[Episode<'_>], delays: &[Delay]) -> impl Iterator<Item = u32> {
+    let mut by_connection: BTreeMap<u32, Vec<Period>> = BTreeMap::new();
+    for transfer in transfers.iter().flat_map(|episode| &episode.delays) {
+        by_connection.entry(transfer.exchange.connection).or_default().push(transfer.period);
+    }
+    let busy: BTreeMap<u32, Periods> =
+        by_connection.into_iter().map(|(n, periods)| (n, periods.into_iter().collect())).collect();
+    let queued = delays.iter().filter(move |delay| {
+        let periods = busy.get(&delay.exchange.connection);
+        delay.part == WaitPart::Queue
+            && periods.is_some_and(|periods| periods.within(delay.middle()).next().is_some())
+    });
+    queued.map(|delay| delay.exchange.n)
 }
 
 /// Removes the delays that overlap a broker outage, and makes each a symptom of the earliest such
@@ -214,9 +237,11 @@ fn incident(
     }
     let servers: BTreeSet<_> = delays.iter().map(|delay| delay.server).collect();
     let node = |&server: &Endpoint| topology.broker_at(server, first);
+    let transfer = SlowTransfer::of(traffic, worst);
+    let may_be_path = transfer.as_ref().is_none_or(SlowTransfer::blames_path);
     let subject = match lone_host {
-        Some(host) => path_name(traffic, &[host], &servers, first),
-        None => broker_names(traffic, &servers, first),
+        Some(host) if may_be_path => path_name(traffic, &[host], &servers, first),
+        _ => broker_names(traffic, &servers, first),
     };
     let is_uncompared = matches!(kind, SlowBroker | SlowReplication)
         && sole(delays.iter().map(|delay| delay.host)).is_some();
@@ -240,13 +265,17 @@ fn incident(
         _ => format!("responses were overdue {occasions}"),
     };
     let evidence: Vec<_> = delays.iter().map(|delay| cite(delay)).collect();
-    let incident = Incident {
+    let transit = transfer.as_ref().map(|it| format!(". {}", it.summary())).unwrap_or_default();
+    let mut incident = Incident {
         summary: format!(
-            "{what}. {} waited; at worst, {}{comparison}",
+            "{what}. {} waited; at worst, {}{transit}{comparison}",
             counted(delays.len(), "request"),
             cite(worst).detail,
         ),
-        advice: advice(activity, kind, lone_host, &delays, worst).to_owned(),
+        advice: match &transfer {
+            Some(transfer) => transfer.advice(traffic),
+            None => advice(activity, kind, lone_host, &delays, worst).to_owned(),
+        },
         scope: traffic.scope(delays.iter().map(|delay| &delay.exchange)),
         figures: vec![
             ("requests", delays.len() as i64),
@@ -259,6 +288,7 @@ fn incident(
         periods: episodes.iter().map(|episode| episode.period).collect(),
         ..Incident::new(kind, subject, evidence)
     };
+    incident.figures.extend(transfer.iter().flat_map(SlowTransfer::figures));
     if kind == SlowReplication {
         return Some(Incident { last_change: departure(traffic, worst), ..incident });
     }
@@ -309,7 +339,7 @@ fn advice(
             "find the in-sync follower that lags, by its replica fetcher's MaxLag, and repair \
              or stop it; it holds up writes until replica.lag.time.max.ms removes it from the ISR"
         }
-        (LongWait, WaitPart::Sending | WaitPart::Network | WaitPart::Receiving) => {
+        (LongWait, WaitPart::Network) => {
             "the time went in transit, so look for congestion or packet loss on the path"
         }
         (LongWait, _) if lone_host.is_some() => {
