@@ -123,7 +123,10 @@ fn a_stall_is_reported_although_the_end_of_its_request_was_dropped() {
     let mut socket = net.bootstrap(1, 9092);
     let [request, response] = net.frames(METADATA, &metadata(&[1, 2], 2));
     let (start, end) = request.split_at(request.len() - 2);
-    net.packet(&mut socket, CLIENT, ".", start);
+    for segment in start.chunks(20) {
+        net.wait(1);
+        net.packet(&mut socket, CLIENT, ".", segment);
+    }
     socket.next[CLIENT] += end.len() as u32;
     net.wait(1);
     net.packet(&mut socket, SERVER, ".", &[]);
