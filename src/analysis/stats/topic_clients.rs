@@ -108,8 +108,8 @@ pub(crate) fn topic_clients<'a>(
                 let group = share_group.clone().or(group.map(str::to_owned));
                 let topic = reader.topic(row.partition).to_owned();
                 let usage = clients.entry((topic, role, client, group)).or_default();
-                for batch in batches_of(reader, row).filter(|it| !it.header.attributes.is_control())
-                {
+                let batches = batches_of(reader, row, index.is_cut_off(&exchange, direction));
+                for batch in batches.filter(|it| !it.header.attributes.is_control()) {
                     let codec = batch.header.attributes.codec().map_or("none", |it| it.name());
                     usage.codecs.entry(codec).or_default().add_batch(&batch, meter.as_mut());
                     if batch.header.count().is_none() && batch.bytes.is_none() {

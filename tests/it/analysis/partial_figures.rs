@@ -189,6 +189,20 @@ fn a_latency_is_an_upper_bound_if_the_last_packet_of_its_request_was_dropped() {
 }
 
 #[test]
+fn a_batch_that_was_never_sent_whole_is_not_counted_for_its_client() {
+    let mut net = Network::new();
+    let mut socket = net.bootstrap(1, 9092);
+    net.call(&mut socket, ("Produce", 9), &produce(3, 0), &accepted());
+    let [request, _] = net.encode(("Produce", 9), &produce(9, 0), &accepted());
+    net.packet(&mut socket, CLIENT, ".", &request[..500]);
+    net.close(&mut socket, SERVER);
+    let args = ["stats", "--json", "--by", "topic-clients,codec", "-"];
+    let rows = lines(&kafscope(&args, &net.file));
+    let counts = Vec::from_iter(rows.iter().map(|row| (&row["records"], &row["records_partial"])));
+    assert_eq!(counts, [(&json!(3), &Json::Null); 2]);
+}
+
+#[test]
 fn truncated_packets_are_counted_beyond_the_listed_notes() {
     let mut traffic = Traffic::new();
     traffic.n_cut = 2;

@@ -23,13 +23,16 @@ pub(crate) fn batches(mut bytes: &[u8]) -> impl Iterator<Item = (Overview, &[u8]
     })
 }
 
-/// All batches in a `row` of the reader's last message whose header was captured.
+/// All batches in a `row` of the reader's last message whose header was captured. If that message
+/// [`is_cut_off`](Index::is_cut_off), its last batch was never delivered, and is left out.
 pub(crate) fn batches_of<'r>(
     reader: &'r PartitionReader<'_>,
     row: &PartitionRow,
+    is_cut_off: bool,
 ) -> impl Iterator<Item = CapturedBatch<'r>> {
     let (frame, gaps) = reader.frame();
-    captured_batches(frame, row.records.start..row.records.end.min(frame.len()), gaps)
+    let field = row.records.start..row.records.end.min(frame.len());
+    captured_batches(frame, field, gaps).filter(move |batch| batch.bytes.is_some() || !is_cut_off)
 }
 
 /// The type of the record in a control batch, which is never compressed.

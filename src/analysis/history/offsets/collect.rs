@@ -158,7 +158,7 @@ impl<'a> Offsets<'a> {
         }
         let has_counts = detail == Detail::Writes || !retries.is_empty();
         for produce in produces.into_iter().filter_map(exchange) {
-            offsets.produce(&produce, has_counts);
+            offsets.produce(index, &produce, has_counts);
         }
 
         offsets.sort();

@@ -8,15 +8,17 @@ use super::{
     log::Position,
 };
 use crate::protocol::schema::Direction;
-use crate::source::session::{Exchange, Partition};
+use crate::source::session::{Exchange, Index, Partition};
 
 impl Offsets<'_> {
-    pub(super) fn produce(&mut self, exchange: &Exchange, has_counts: bool) {
+    pub(super) fn produce(&mut self, index: &Index, exchange: &Exchange, has_counts: bool) {
         let mut counts: HashMap<Partition, i64> = HashMap::default();
         if has_counts {
             self.reader.read(exchange, Direction::Request);
+            let is_cut_off = index.is_cut_off(exchange, Direction::Request);
             for row in &self.reader.body.rows {
-                let count = batches_of(&self.reader, row).map(|batch| records_in(&batch)).sum();
+                let batches = batches_of(&self.reader, row, is_cut_off);
+                let count = batches.map(|batch| records_in(&batch)).sum();
                 self.writes.entry(row.partition).or_default().produced += count;
                 counts.insert(row.partition, count);
             }

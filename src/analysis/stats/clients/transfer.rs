@@ -87,10 +87,7 @@ impl TransferDraft {
         if exchange.records > 0 || is_partial {
             self.messages.push(Period::new(message.time, message.last_time.max(message.time)));
         }
-        let is_cut_off = || {
-            index.connection(exchange.connection).is_none_or(|it| it.cuts_off(message, direction))
-        };
-        if !is_partial || exchange.problems == 0 && !is_cut_off() {
+        if !is_partial || exchange.problems == 0 && !index.is_cut_off(exchange, direction) {
             self.n_sent += u64::from(exchange.records);
         }
         if exchange.records > 0 && !is_partial {

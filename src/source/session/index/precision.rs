@@ -1,6 +1,6 @@
 //! How a figure relates to the truth if the capture lacks some of the bytes behind it.
 
-use super::{Connection, Exchange, Message};
+use super::{Exchange, Index, Message};
 use crate::protocol::schema::Direction;
 
 /// What a figure is worth. Every table marks it in the same way.
@@ -69,12 +69,18 @@ impl Exchange {
     }
 }
 
-impl Connection {
-    /// Whether a `message` that was sent in `direction` is incomplete because the connection or the
-    /// capture ended, and not because of a gap.
-    pub(crate) fn cuts_off(&self, message: &Message, direction: Direction) -> bool {
-        let counts = if direction == Direction::Request { self.counts.a } else { self.counts.b };
-        !message.is_fully_captured() && (message.ended.is_some() || counts.lost == 0)
+impl Index {
+    /// Whether a message is incomplete because its connection or the capture ended, and not because of a
+    /// gap. The rest of it may never have been sent.
+    pub(crate) fn is_cut_off(&self, exchange: &Exchange, direction: Direction) -> bool {
+        let has_gaps = || {
+            self.connection(exchange.connection).is_some_and(|connection| match direction {
+                Direction::Request => connection.counts.a.lost > 0,
+                Direction::Response => connection.counts.b.lost > 0,
+            })
+        };
+        let message = exchange.message(direction);
+        message.is_some_and(|it| !it.is_fully_captured() && (it.ended.is_some() || !has_gaps()))
     }
 }
 

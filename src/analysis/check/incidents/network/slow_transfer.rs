@@ -35,7 +35,7 @@ impl SlowTransfer {
             message.last_time.max(delay.period.start.min(message.time) + delay.period.length());
         let message = Message { last_time: end, ..message };
         let time = TransferTime::of(traffic, connection, &message, direction);
-        let is_finished = !connection.info.cuts_off(&message, direction);
+        let is_finished = !traffic.index.is_cut_off(&delay.exchange, direction);
         Some(SlowTransfer { message, connection: connection.n, direction, time, is_finished })
     }
 
