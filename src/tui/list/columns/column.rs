@@ -1,7 +1,5 @@
 //! One column of the exchange list: its name, its width and the source of its cells.
 
-use std::collections::BTreeSet;
-
 use unicode_width::UnicodeWidthStr;
 
 use crate::analysis::model::ExchangeField;
@@ -103,8 +101,6 @@ pub(crate) struct ListColumn {
     pub content: ColumnContent,
     /// The width of the longest name of a topic in the rows that have been measured.
     pub longest_topic: usize,
-    /// For `broker`, the servers of the measured rows that have no node id.
-    unidentified_servers: BTreeSet<String>,
     /// A floor for the user's width, because a truncated exchange number would be misleading.
     width_floor: usize,
 }
@@ -118,7 +114,6 @@ impl ListColumn {
             is_pinned: false,
             content: ColumnContent::default(),
             longest_topic: 0,
-            unidentified_servers: BTreeSet::new(),
             width_floor: 0,
         }
     }
@@ -296,32 +291,6 @@ impl ListColumn {
         if self.is(ExchangeField::N) {
             self.width_floor = max.to_string().len();
             self.content.widest = self.width_floor;
-        }
-    }
-
-    /// Whether this is `broker`, and its cells tell the servers of the measured rows apart. An empty
-    /// cell can stand for one of them, such as a bootstrap address.
-    pub(crate) fn identifies_servers(&self) -> bool {
-        self.source == CellSource::Broker
-            && self.content.widest > 0
-            && self.unidentified_servers.len() < 2
-    }
-
-    /// Widens the column for `row`.
-    pub(crate) fn observe_row(&mut self, row: &Row) {
-        self.observe_cell(&self.typed(self.text(row).unwrap_or_default(), row));
-        self.longest_topic = self.longest_topic.max(row.longest_topic);
-        if self.is(ExchangeField::Errors) {
-            self.observe_cell(&row.tcp_analysis.as_str().into());
-        }
-        if self.source == CellSource::Broker {
-            // A node id may be inferred after its rows were first measured.
-            let server = row.text(ExchangeField::Server);
-            if row.broker.is_empty() {
-                self.unidentified_servers.insert(server.to_owned());
-            } else {
-                self.unidentified_servers.remove(server);
-            }
         }
     }
 

@@ -186,20 +186,21 @@ fn fitted(
 
 /// Lets `info` become ample before long names grow, and before a column that adds little appears.
 fn yield_to_info(all: &[ListColumn], widths: &mut [ColumnWidth]) {
-    let knows_brokers = all.iter().any(ListColumn::identifies_servers);
+    let knows_broker =
+        all.iter().any(|it| it.source == CellSource::Broker && it.content.widest > 0);
     let has_long_topics = all.iter().any(|it| it.longest_topic > MAX_SHORT_TOPIC_WIDTH);
     let ample_info =
         if has_long_topics { AMPLE_INFO_WIDTH_FOR_LONG_NAMES } else { AMPLE_INFO_WIDTH };
     for (column, width) in all.iter().zip(widths) {
         width.ample =
             width.full.min(if column.name == INFO { ample_info } else { SHORT_CELL_WIDTH });
-        let repeats_broker = column.is(ExchangeField::Server) && knows_brokers;
+        let repeats_broker = column.is(ExchangeField::Server) && knows_broker;
         if repeats_broker {
             width.hide_rank = SERVER_PRIORITY_BESIDE_BROKER;
         }
         if repeats_broker
             || column.repeats_info()
-            || column.source == CellSource::Broker && column.content.widest == 0
+            || column.source == CellSource::Broker && !knows_broker
             || column.is(ExchangeField::Client) && has_long_topics
         {
             width.yields_to = Growth::Ample;
@@ -279,21 +280,6 @@ mod tests {
         assert_eq!(topics(others + 20), 20);
         assert_eq!(topics(others + 35), 35);
         assert_eq!(topics(others + 80), 50);
-    }
-
-    #[test]
-    fn the_server_yields_to_info_only_while_broker_tells_the_servers_apart() {
-        let mut columns = columns("n,server,broker,api,info");
-        let mut shows_server = |server: &str, broker: &str| {
-            let mut row = Row::default().with(ExchangeField::Server, server);
-            row.broker = broker.to_owned();
-            columns.observe_rows(&[row]);
-            shown(&fitted(columns.all(), 90, "", 0)).iter().any(|&(idx, _)| idx == 1)
-        };
-        assert!(shows_server("10.0.1.1:9092", ""));
-        assert!(!shows_server("10.0.1.2:9092", "2"));
-        assert!(shows_server("10.0.1.3:9092", ""));
-        assert!(!shows_server("10.0.1.3:9092", "3"));
     }
 
     #[test]

@@ -223,7 +223,13 @@ impl Columns {
     /// Widens the automatic widths for `rows`.
     pub(crate) fn observe_rows(&mut self, rows: &[Row]) {
         for column in &mut self.all {
-            rows.iter().for_each(|row| column.observe_row(row));
+            for row in rows {
+                column.observe_cell(&column.typed(column.text(row).unwrap_or_default(), row));
+                column.longest_topic = column.longest_topic.max(row.longest_topic);
+                if column.is(F::Errors) {
+                    column.observe_cell(&row.tcp_analysis.as_str().into());
+                }
+            }
         }
     }
 
