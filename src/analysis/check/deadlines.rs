@@ -26,7 +26,7 @@ impl Deadlines {
         if let Some(response) = exchange.response {
             let muted = i64::from(index.throttle_ms(exchange).unwrap_or(0).max(0));
             let free = response.last_time.saturating_add(muted * MILLISECOND);
-            // A response to an uncaptured request does not end the wait of those behind it.
+            // A response to an uncaptured request does not end the wait of later requests.
             *busy_until = if exchange.request.is_some() { free } else { free.max(*busy_until) };
         }
         let request = exchange.request.filter(|_| is_unanswered(exchange))?;

@@ -1,4 +1,4 @@
-//! How a figure relates to the truth if the capture lacks some of the bytes behind it.
+//! How a figure relates to the truth if the capture lacks some of the bytes that it counts.
 
 use super::{Exchange, Index, Message};
 use crate::protocol::schema::Direction;
