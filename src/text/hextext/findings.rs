@@ -146,6 +146,8 @@ impl RawPart {
 pub(crate) struct RawCandidate {
     pub(crate) family: Family,
     pub(crate) notation: &'static str,
+    /// Whether the bytes are one column of a table, or the values of named fields.
+    pub(crate) is_table: bool,
     pub(crate) confidence: u8,
     pub(crate) why: String,
     pub(crate) parts: Vec<RawPart>,

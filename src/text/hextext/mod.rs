@@ -35,6 +35,7 @@ mod tests;
 pub use compat::*;
 pub(crate) use conversation::{Chunk, Clock, Connection, Conversation, Side, Timestamp};
 pub(crate) use excerpt::{Likeness, Lines};
+pub(crate) use outcome::ParsedText;
 pub use outcome::{
     Candidate, Family, Gap, LineColumn, LogNumber, NotText, Note, NumberRole, ParseError,
     ParseOutcome, ParseWarning, Part,
@@ -63,9 +64,14 @@ const PLAUSIBLE: u8 = 50;
 ///
 /// Takes time and memory linear in the input, and never panics.
 pub fn read(input: &[u8]) -> ParseOutcome {
+    parse(input).outcome
+}
+
+/// Like [`read`], but also tells which candidates are tables.
+pub(crate) fn parse(input: &[u8]) -> ParsedText {
     let text = match NormalisedText::new(input) {
         Ok(text) => text,
-        Err(not_text) => return ParseOutcome::Binary(not_text),
+        Err(not_text) => return ParseOutcome::Binary(not_text).into(),
     };
     parse_text(text, nested_strings::MAX_DEPTH)
 }
@@ -90,7 +96,8 @@ pub(crate) fn read_traffic(input: &[u8]) -> Option<Traffic> {
         return Some(Traffic::Conversation(conversation));
     }
     let code = text.bytes().to_vec();
-    let ParseOutcome::Bytes(candidates) = parse_text(text, nested_strings::MAX_DEPTH) else {
+    let ParseOutcome::Bytes(candidates) = parse_text(text, nested_strings::MAX_DEPTH).outcome
+    else {
         return None;
     };
     let parts = candidates.into_iter().next()?.parts;
@@ -114,7 +121,7 @@ pub(crate) fn is_text(input: &[u8]) -> bool {
 }
 
 /// Parses normalised text, unwrapping up to `depth` levels of nested strings.
-fn parse_text(text: NormalisedText, depth: usize) -> ParseOutcome {
+fn parse_text(text: NormalisedText, depth: usize) -> ParsedText {
     let code = preprocess::blank_decoration(text.bytes());
     let mut found = Findings::default();
     tshark::find(&code, &mut found);

@@ -63,6 +63,19 @@ impl fmt::Display for NotText {
     }
 }
 
+/// A [`ParseOutcome`] with the facts that its released type cannot hold.
+pub(crate) struct ParsedText {
+    pub(crate) outcome: ParseOutcome,
+    /// The indices of the candidates that are a column of a table, or the values of named fields.
+    pub(crate) tables: Vec<usize>,
+}
+
+impl From<ParseOutcome> for ParsedText {
+    fn from(outcome: ParseOutcome) -> ParsedText {
+        ParsedText { outcome, tables: Vec::new() }
+    }
+}
+
 /// One interpretation of the paste.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Candidate {
@@ -81,11 +94,6 @@ pub struct Candidate {
 }
 
 impl Candidate {
-    /// Whether the bytes are one column of a table, or named fields.
-    pub(crate) fn is_table(&self) -> bool {
-        self.notation == TABLE_NOTATION
-    }
-
     /// The bytes of all parts, concatenated.
     pub fn bytes(&self) -> Vec<u8> {
         let mut bytes = Vec::new();

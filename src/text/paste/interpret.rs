@@ -16,7 +16,7 @@ use super::{
 use crate::protocol::payload::Token;
 use crate::protocol::records::decompressed;
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{self, LineColumn, ParseError, ParseOutcome, Part};
+use crate::text::hextext::{self, LineColumn, ParseError, ParseOutcome, ParsedText, Part};
 use crate::traffic::capture::{Format, broker_text_file};
 
 /// The interpretations of a paste, or of some of its lines.
@@ -75,10 +75,11 @@ pub(super) fn parse_bytes(
     if Token::of(token).is_some_and(is_textual) {
         return Ok(vec![raw_bytes(token)]);
     }
-    match hextext::read(input) {
+    let text = hextext::parse(input);
+    match text.outcome {
         ParseOutcome::Binary(_) if is_capture(input) => Err(PasteError::Capture),
         ParseOutcome::Binary(_) => Ok(vec![raw_bytes(input)]),
-        outcome => parse_outcome(catalogue, outcome),
+        _ => parse_outcome(catalogue, text),
     }
 }
 
@@ -91,17 +92,17 @@ fn is_capture(input: &[u8]) -> bool {
 /// The bytes that were found in text, or the reason why there are none.
 pub(super) fn parse_outcome(
     catalogue: &'static Catalogue,
-    outcome: ParseOutcome,
+    text: ParsedText,
 ) -> Result<Vec<ParsedBytes>, PasteError> {
-    match outcome {
+    match text.outcome {
         ParseOutcome::Binary(_) => Err(PasteError::Empty),
         ParseOutcome::Bytes(candidates) => {
             let likeliest = candidates.first();
             if let Some(format) = likeliest.and_then(|first| capture_format(&first.parts)) {
                 return Err(PasteError::CaptureDump { format });
             }
-            let parsed = candidates.into_iter().map(|candidate| ParsedBytes {
-                is_table: candidate.is_table(),
+            let parsed = candidates.into_iter().enumerate().map(|(idx, candidate)| ParsedBytes {
+                is_table: text.tables.contains(&idx),
                 notation: candidate.notation,
                 family: Some(candidate.family),
                 evidence: candidate.why,

@@ -74,8 +74,8 @@ pub(super) fn settle_table(
     }
 }
 
-/// Whether the only gap of `part` is a closing row of dots after a whole message whose size counts
-/// itself.
+/// Whether the only gap of `part` is a row of dots in a message that is whole without it. The message
+/// must have a size that counts itself, or else rows after the dots.
 fn omits_nothing(catalogue: &'static Catalogue, options: PasteOptions, part: &Part) -> bool {
     let Some((size, content)) = part.bytes.split_first_chunk() else {
         return false;
@@ -85,13 +85,12 @@ fn omits_nothing(catalogue: &'static Catalogue, options: PasteOptions, part: &Pa
     };
     let mut notes = part.notes.iter().filter(|note| note.place.line == place.line);
     let is_described = notes.any(|note| note.text.contains(char::is_alphanumeric));
-    if at < part.bytes.len()
-        || is_described
-        || u32::from_be_bytes(*size) as usize != part.bytes.len()
-    {
+    let counts_itself = u32::from_be_bytes(*size) as usize == part.bytes.len();
+    if is_described || !counts_itself && at == part.bytes.len() {
         return false;
     }
-    let bytes = [&(content.len() as u32).to_be_bytes(), content].concat();
+    let size = if counts_itself { (content.len() as u32).to_be_bytes() } else { *size };
+    let bytes = [&size, content].concat();
     let trials =
         try_parts(catalogue, options, &[Part { bytes, holes: Vec::new(), ..part.clone() }]);
     trials.iter().all(|trial| trial.fit == Fit::Sound && trial.n_faults == 0 && !trial.has_inferred)

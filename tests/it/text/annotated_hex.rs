@@ -270,3 +270,41 @@ fn an_omission_in_a_table_is_a_gap() {
         assert!(!lines(&run).iter().any(|line| line.to_string().contains("diagnosis")), "{text}");
     }
 }
+
+#[test]
+fn a_row_whose_note_sounds_like_a_correction_keeps_its_bytes() {
+    for fields in requests(&mut Random(3)) {
+        let bytes = Vec::from_iter(fields.iter().flat_map(|it| &it.1).copied());
+        for note in ["here", "expected 00 00", "should be 00 06", "missing"] {
+            for noted in 1..fields.len() {
+                let mut rows = Vec::from_iter(fields.iter().map(|it| pairs(&it.1)));
+                rows[noted] += &format!(" {note}");
+                let (text, expected) = (rows.join("\n"), repaired(&hex(&bytes)));
+                let found = repaired(&text);
+                assert!(found == expected || found == (1, String::new()), "{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn values_sections_quoted_names_and_times_change_no_repair() {
+    let [_, wrong_size, no_size] = requests(&mut Random(1));
+    for fields in [wrong_size, no_size] {
+        let bytes = Vec::from_iter(fields.iter().flat_map(|it| &it.1).copied());
+        let rows = |row: &dyn Fn(&Field) -> String| Vec::from_iter(fields.iter().map(row));
+        let table = rows(&|(name, bytes, _)| format!("| {name} | {} | |", pairs(bytes)));
+        let values =
+            rows(&|(name, bytes, value)| format!("{name} | {}\n    {value}", pairs(bytes)));
+        let texts = [
+            values.join("\n"),
+            format!("20261103\n{}", rows(&|it| format!("{},{}", it.0, hex(&it.1))).join("\n")),
+            format!("{}\n| body | ... | |\n{}", table[..5].join("\n"), table[5..].join("\n")),
+            rows(&|(name, bytes, _)| format!("{} \"{name}\"", pairs(bytes))).join("\n"),
+            format!("{}\n10:11:13", pairs(&bytes).replace(' ', ":")),
+        ];
+        for text in texts {
+            assert_eq!(repaired(&text), repaired(&hex(&bytes)), "{text}");
+        }
+    }
+}

@@ -62,6 +62,7 @@ pub(super) fn find(text: &NormalisedText, code: &[u8], found: &mut Findings) {
     found.add(RawCandidate {
         family: conversation.family,
         notation: conversation.notation,
+        is_table: false,
         confidence: CONFIDENCE,
         why: match conversation.family {
             Family::Hex => "the text shows both directions of a stream in Wireshark's format",

@@ -112,6 +112,7 @@ fn build(code: &[u8], rows: &DumpRows, layout: &DumpLayout, found: &mut Findings
     found.add(RawCandidate {
         family: Family::Dump,
         notation,
+        is_table: false,
         confidence,
         why: why(layout, builder.rows),
         parts: builder.parts,

@@ -47,6 +47,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) -> bool {
     found.add(RawCandidate {
         family: Family::Dump,
         notation: "od -c",
+        is_table: false,
         confidence: 94,
         why: "characters and escapes are aligned in four-character columns".into(),
         parts,

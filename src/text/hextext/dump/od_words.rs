@@ -63,6 +63,7 @@ pub(crate) fn find(code: &[u8], found: &mut Findings) -> bool {
         found.add(RawCandidate {
             family: Family::List,
             notation: "od words",
+            is_table: false,
             confidence,
             why: format!("each number is a word of {size} bytes, {why}"),
             parts: vec![part],

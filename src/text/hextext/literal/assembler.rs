@@ -87,6 +87,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) -> bool {
     found.add(RawCandidate {
         family: Family::Escaped,
         notation: "assembler data",
+        is_table: false,
         confidence: 95,
         why: "data directives of an assembler".into(),
         parts,

@@ -67,6 +67,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     found.add(RawCandidate {
         family: Family::BitSyntax,
         notation: if elixir { "Elixir binary" } else { "Erlang binary" },
+        is_table: false,
         confidence: 95,
         why,
         parts,

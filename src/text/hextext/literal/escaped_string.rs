@@ -224,6 +224,7 @@ fn read(
     Ok(RawCandidate {
         family: Family::Escaped,
         notation: "",
+        is_table: false,
         confidence,
         why: format!("{escapes} escapes"),
         parts,

@@ -74,6 +74,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     found.add(RawCandidate {
         family: Family::Hex,
         notation: "hex in quotes",
+        is_table: false,
         confidence,
         why: match strings {
             1 => "hex digits only between the quotes".into(),

@@ -61,6 +61,7 @@ pub(crate) fn find_verbatim(raw: &Scan, found: &mut Findings) {
     let verbatim = RawCandidate {
         family: Family::Escaped,
         notation: NOTATION,
+        is_table: false,
         confidence: if are_frames { FRAMED_CONFIDENCE } else { UNFRAMED_CONFIDENCE },
         why: "if every character among the escapes is data".into(),
         parts,

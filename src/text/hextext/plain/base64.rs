@@ -69,6 +69,7 @@ pub(crate) fn find(code: &[u8], found: &mut Findings) {
     found.add(RawCandidate {
         family: Family::Base64,
         notation: "base64",
+        is_table: false,
         confidence: best,
         why: match best {
             80.. => "the Base64 digits start like a size prefix or are labelled as base64".into(),

@@ -52,6 +52,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     let candidate = RawCandidate {
         family: Family::Hex,
         notation: TABLE_NOTATION,
+        is_table: true,
         confidence: FRAMED_CONFIDENCE,
         why: FRAMED_REASON.into(),
         parts: vec![part],

@@ -40,6 +40,7 @@ pub(crate) fn find(code: &[u8], found: &mut Findings) {
     let candidate = RawCandidate {
         family: Family::Hex,
         notation: "hex in a log",
+        is_table: false,
         confidence: 97,
         why: "each hex string is a complete frame or has the length stated on its line".into(),
         parts,

@@ -78,6 +78,7 @@ pub(super) fn find(scan: &Scan, endpoints: &Endpoints, found: &mut Findings) {
     found.add(RawCandidate {
         family: Family::Hex,
         notation: stats.name(),
+        is_table: false,
         confidence: if bits.is_some() { 60 } else { confidence },
         why: if only_hex {
             "hex digits and separators only".into()
@@ -92,6 +93,7 @@ pub(super) fn find(scan: &Scan, endpoints: &Endpoints, found: &mut Findings) {
         found.add(RawCandidate {
             family: Family::Binary,
             notation: "binary digits",
+            is_table: false,
             confidence: 75,
             why: "the digits are all 0 or 1, eight per byte".into(),
             parts,
@@ -150,6 +152,7 @@ fn triples(scan: &Scan, groups: &[Group<'_>]) -> Option<RawCandidate> {
         Some(RawCandidate {
             family: Family::Hex,
             notation,
+            is_table: false,
             confidence: 91,
             why: why.into(),
             parts: triples_of(radix, &scan.code, groups)?,

@@ -101,7 +101,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
             && other.same_bytes(&candidate)
             && (has_messages && other.parts.len() >= candidate.parts.len()
                 || other.parts.len() == 1 && !has_messages)
-            && (other.notation == TABLE_NOTATION || !needs_notation)
+            && (other.is_table || !needs_notation)
     };
     if !found.candidates.iter().any(is_known) {
         found.add(candidate);
@@ -267,6 +267,7 @@ impl<'r> Column<'r> {
         RawCandidate {
             family: Family::Hex,
             notation: TABLE_NOTATION,
+            is_table: true,
             confidence,
             why: why.into(),
             parts,

@@ -16,7 +16,7 @@ use super::{
     normalise::NormalisedText,
     outcome::{LineColumn, Part},
 };
-use style::{Style, is_decimal, number};
+use style::{Style, is_decimal, is_time_of_day, number};
 use words::{PlacedByte, Word};
 
 /// The digits of the largest int32. A longer decimal number may well be text in hex.
@@ -110,6 +110,9 @@ impl<'a, 't> PartText<'a, 't> {
     fn skipped(&self) -> Vec<(LineColumn, SkippedKind)> {
         let mut skipped = Vec::new();
         let mut n_rows: usize = 0;
+        // If every row ends in quotes, they hold the names of the fields.
+        let has_quoted_names =
+            self.rows.len() > 1 && self.rows.iter().all(|row| quoted(row).is_some());
         for line in &self.lines {
             let is_row = line.iter().any(Word::is_read);
             let above = n_rows.checked_sub(1).and_then(|idx| self.rows.get(idx)).copied();
@@ -121,7 +124,7 @@ impl<'a, 't> PartText<'a, 't> {
                     let is_first = above.is_none() && !run.before.iter().any(Word::is_read);
                     let kind = if is_first { SkippedKind::Line } else { SkippedKind::Cell };
                     skipped.push((run.first.place, kind));
-                } else if let Some(word) = self.quoted_data(line) {
+                } else if !has_quoted_names && let Some(word) = self.quoted_data(line) {
                     skipped.push((word.place, SkippedKind::Cell));
                 }
             } else if let Some(run) = runs.find(|run| self.is_skipped_line(run, around)) {
@@ -221,10 +224,14 @@ impl<'a, 't> PartText<'a, 't> {
         is_in_column && is_like_row && (is_distinctive || run.ends_cell() && rows_have_words)
     }
 
-    /// Whether `run`, in the line before or after the part, is an id or is outside the list's brackets.
+    /// Whether `run`, in the line before or after the part, is an id or a time of day, or is outside
+    /// the list's brackets.
     fn is_set_apart(&self, run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
         if !self.style.is_list() {
-            return run.words.iter().any(|word| self.style.is_too_long(word.text));
+            return run
+                .words
+                .iter()
+                .any(|word| self.style.is_too_long(word.text) || is_time_of_day(word.text));
         }
         // The words from the run to the nearest element, without the first.
         let between = match (around.above, around.below) {
@@ -258,15 +265,14 @@ impl<'a, 't> PartText<'a, 't> {
             return false;
         };
         run.words.len() == 1
-            && run.first.place.column > first.place.column
+            && run.first.place.column != first.place.column
             && restates(run.words, &self.values(first.bytes.start..last.bytes.end))
     }
 
     /// The text in quotes after the hex of `row`, unless it restates those bytes: `00 02 "eu"`.
     fn quoted_data(&self, row: Line<'a, 't>) -> Option<&Word<'t>> {
-        let last = row.iter().rposition(Word::is_read)?;
-        let word = row.get(last + 1)?;
-        if !self.style.is_hex() || !matches!(word.gap, b" \"" | b" '") {
+        let word = quoted(row)?;
+        if !self.style.is_hex() {
             return None;
         }
         let (start, end) = (row.first()?.bytes.start, word.bytes.start);
@@ -332,6 +338,12 @@ impl<'a, 't> PartText<'a, 't> {
     fn values(&self, range: Range<usize>) -> Vec<u8> {
         self.bytes.get(range).unwrap_or_default().iter().map(|byte| byte.value).collect()
     }
+}
+
+/// The first word in quotes directly after the bytes of `row`.
+fn quoted<'a, 't>(row: Line<'a, 't>) -> Option<&'a Word<'t>> {
+    let last = row.iter().rposition(Word::is_read)?;
+    row.get(last + 1).filter(|word| matches!(word.gap, b" \"" | b" '"))
 }
 
 /// How many of `outwards`, the words beyond `edge`, are on its line or on the next one. The words of

@@ -101,6 +101,12 @@ pub(super) fn is_decimal(word: &[u8]) -> bool {
     word.iter().all(u8::is_ascii_digit) && !word.starts_with(b"0")
 }
 
+/// Whether `word` is a time such as `10:11:12`. One that starts with `00` is rather the bytes of a number.
+pub(super) fn is_time_of_day(word: &[u8]) -> bool {
+    let parts = Vec::from_iter(word.split(|&byte| byte == b':').map(|part| number(part, 10)));
+    matches!(parts[..], [Some(1..24), Some(0..60), Some(0..60)])
+}
+
 /// `word` without its `0x`.
 pub(super) fn digits(word: &[u8]) -> &[u8] {
     word.strip_prefix(b"0x").unwrap_or(word)

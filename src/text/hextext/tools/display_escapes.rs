@@ -138,6 +138,7 @@ pub(crate) fn find(scan: &Scan, raw: &Scan, found: &mut Findings) {
         found.add(RawCandidate {
             family: Family::Escaped,
             notation: style.name(),
+            is_table: false,
             confidence: if is_framed { 89 } else { 88 },
             why: format!("{} bytes are escaped, {} of them NUL", parser.escapes, parser.nuls),
             warnings: match (style, parser.ambiguous) {

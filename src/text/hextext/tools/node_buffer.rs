@@ -57,6 +57,7 @@ fn candidate(code: &[u8], marker: &str, notation: &'static str) -> RawCandidate 
     RawCandidate {
         family: Family::Hex,
         notation,
+        is_table: false,
         confidence: 96,
         why: format!("the bytes follow `{}`, as Node prints them", marker.trim_end()),
         parts,

@@ -39,6 +39,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) -> bool {
     found.add(RawCandidate {
         family: Family::Escaped,
         notation: "sed -n l",
+        is_table: false,
         // Outranks the string parsers, since the data may contain quotes and comments.
         confidence: 94,
         why: "its lines end in `\\` or `$`, and all escapes are sed's".into(),

@@ -46,6 +46,7 @@ pub(crate) fn find(code: &[u8], found: &mut Findings) {
         return found.add(RawCandidate {
             family: Family::Hex,
             notation: "tshark packets",
+            is_table: false,
             confidence: 97,
             why: "the text has tshark's field names".into(),
             warnings,

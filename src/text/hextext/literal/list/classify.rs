@@ -66,6 +66,7 @@ pub(super) fn choose(scan: &Scan, lists: Vec<(u8, List)>, found: &mut Findings) 
     found.add(RawCandidate {
         family: Family::List,
         notation,
+        is_table: false,
         confidence: best,
         why: why(&kept),
         warnings,

@@ -32,7 +32,27 @@ pub(super) fn with_bare_rows<'r>(
         all.extend(shape.adjacent_cells(code, after.iter(), last));
         all.sort_by_key(|cell| cell.row.line_idx);
     }
-    Some(all)
+    if are_framed(&all) {
+        return Some(all);
+    }
+    Some(without_numbers(code, all))
+}
+
+/// `cells` without the lines of one decimal number, such as a total or the value of the row above. Such
+/// a line stays if it may be the end of a wrapped field.
+fn without_numbers<'r>(code: &[u8], mut cells: Vec<Cell<'r>>) -> Vec<Cell<'r>> {
+    let widest = cells.iter().map(|cell| cell.part.bytes.len()).max().unwrap_or(0);
+    let n_widest = cells.iter().filter(|cell| cell.part.bytes.len() == widest).count();
+    let may_wrap = widest.is_power_of_two() || n_widest > 1;
+    let mut follows_full_row = false;
+    cells.retain(|cell| {
+        let text = slice(code, cell.range.clone()).trim_ascii();
+        let is_number = cell.row.is_bare && text.len() <= MAX_OFFSET_DIGITS && is_decimal(text);
+        let stays = !is_number || follows_full_row;
+        follows_full_row = may_wrap && cell.part.bytes.len() == widest;
+        stays
+    });
+    cells
 }
 
 /// What a line without a separator must be like to continue a column, and not a note.
