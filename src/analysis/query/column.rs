@@ -245,7 +245,7 @@ fn alternatives(name: &str) -> String {
             let names: Vec<&str> = column_names().chain(computed).collect();
             format!("; available: {}, and paths such as body.Topics[].Name", names.join(", "))
         }
-        hint => hint,
+        hint => hint.to_string(),
     }
 }
 

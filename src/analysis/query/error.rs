@@ -14,12 +14,6 @@ const CONTEXT_CHARS: usize = 24;
 /// The maximum length of an error message. Only one that quotes a huge name or literal is longer.
 const MAX_MESSAGE_CHARS: usize = 1000;
 
-/// The words that introduce spelling suggestions in an error message.
-const DID_YOU_MEAN: &str = "; did you mean ";
-
-/// The hint for an unknown name that resembles no other.
-pub(super) const EXPECTED_NAME: &str = "; expected a column name or a quoted string";
-
 /// An error or warning about a filter, column list or sort order. `Display` gives the message and
 /// [`QueryError::pointer`] the position.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,20 +22,15 @@ pub struct QueryError {
     text: String,
     /// The offending span, in characters.
     at: Range<usize>,
-    message: String,
+    message: Message,
     /// The whole input as it was probably meant.
     correction: Option<String>,
 }
 
 impl QueryError {
     /// An error at the character range `at` of `text`.
-    pub(super) fn new(text: &str, at: Range<usize>, message: impl Into<String>) -> QueryError {
-        QueryError {
-            text: text.to_owned(),
-            at,
-            message: abridged(message.into()),
-            correction: None,
-        }
+    pub(super) fn new(text: &str, at: Range<usize>, message: impl Into<Message>) -> QueryError {
+        QueryError { text: text.to_owned(), at, message: message.into(), correction: None }
     }
 
     /// The error for a bare `word` that only occurs within `names`.
@@ -50,24 +39,23 @@ impl QueryError {
         names: &[String],
         correction: Option<String>,
     ) -> QueryError {
-        let hint = did_you_mean(&Vec::from_iter(names.iter().map(String::as_str)));
-        let message = match names {
+        let fault = match names {
             [] => format!(
                 "no topic, group, transactional id or client id matches {}",
                 escape_user_input(word)
             ),
-            _ => format!("the capture has no name {}{hint}", escape_user_input(word)),
+            _ => format!("the capture has no name {}", escape_user_input(word)),
         };
+        let message = Message { fault, hint: Hint::Spellings(names.to_vec()) };
         QueryError { correction, ..QueryError::new(word, 0..word.chars().count(), message) }
     }
 
-    /// Offers `correction`, and drops the hints that it replaces or contradicts.
+    /// Offers `correction`, and drops a hint that it replaces or contradicts.
     pub(super) fn with_correction(mut self, correction: String) -> QueryError {
         let agrees = self.suggested_name().is_some_and(|name| correction.contains(name));
-        let hints = [EXPECTED_NAME, "; to test"].into_iter();
-        let hints = hints.chain((!agrees).then_some(DID_YOU_MEAN));
-        let end = hints.filter_map(|hint| self.message.find(hint)).min();
-        self.message.truncate(end.unwrap_or(self.message.len()));
+        if !agrees {
+            self.message.hint = Hint::default();
+        }
         self.correction = Some(correction);
         self
     }
@@ -81,8 +69,10 @@ impl QueryError {
 
     /// The first name that the message offers in place of the offending span.
     pub(super) fn suggested_name(&self) -> Option<&str> {
-        let (_, names) = self.message.rsplit_once(DID_YOU_MEAN)?;
-        names.split([' ', ',', '?']).next()
+        match &self.message.hint {
+            Hint::Spellings(names) => names.first().map(String::as_str),
+            Hint::Advice(_) => None,
+        }
     }
 
     /// The input before, within and after the offending span.
@@ -138,21 +128,69 @@ fn abridged(message: String) -> String {
 
 impl fmt::Display for QueryError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message)
+        f.write_str(&abridged(format!("{}{}", self.message.fault, self.message.hint)))
     }
 }
 
 impl std::error::Error for QueryError {}
 
+/// What is wrong with a query, and how to put it right.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Message {
+    pub(super) fault: String,
+    pub(super) hint: Hint,
+}
+
+impl<T: Into<String>> From<T> for Message {
+    fn from(fault: T) -> Message {
+        Message { fault: fault.into(), hint: Hint::default() }
+    }
+}
+
+/// The end of a message, which a corrected filter can replace.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Hint {
+    /// Names that may have been meant, likeliest first. There may be none.
+    Spellings(Vec<String>),
+    Advice(&'static str),
+}
+
+impl Default for Hint {
+    fn default() -> Hint {
+        Hint::Spellings(Vec::new())
+    }
+}
+
+impl Hint {
+    pub(super) fn is_empty(&self) -> bool {
+        *self == Hint::default()
+    }
+}
+
+impl fmt::Display for Hint {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let names = match self {
+            Hint::Advice(advice) => return write!(f, "; {advice}"),
+            Hint::Spellings(names) => names,
+        };
+        match names.split_at(names.len().min(MAX_SUGGESTIONS)) {
+            ([], _) => Ok(()),
+            (all, []) => write!(f, "; did you mean {}?", all.join(" or ")),
+            (first, more) => {
+                write!(f, "; did you mean {} and {} more?", first.join(", "), more.len())
+            }
+        }
+    }
+}
+
 /// The most spelling suggestions that an error lists. Any others are only counted.
 const MAX_SUGGESTIONS: usize = 3;
 
-/// Suggests names that are similar to `name` or start with it, e.g. `; did you mean A or B?` or `;
-/// did you mean A, B, C and 4 more?`. Returns an empty string if there are none.
-pub(super) fn suggestion<'a>(name: &str, names: impl Iterator<Item = &'a str>) -> String {
+/// Suggests names that are similar to `name` or start with it.
+pub(super) fn suggestion<'a>(name: &str, names: impl Iterator<Item = &'a str>) -> Hint {
     // A very long name resembles no known name, and its edit distances are slow to compute.
     if name.len() > MAX_FULL_INPUT_CHARS {
-        return String::new();
+        return Hint::default();
     }
     // One or two letters are within edit distance of almost anything.
     let is_short = name.chars().count() < 3;
@@ -169,19 +207,7 @@ pub(super) fn suggestion<'a>(name: &str, names: impl Iterator<Item = &'a str>) -
     if candidates.is_empty() {
         candidates.extend(nearest(name, names.iter().copied()));
     }
-    did_you_mean(&candidates)
-}
-
-fn did_you_mean(candidates: &[&str]) -> String {
-    match candidates.split_at_checked(MAX_SUGGESTIONS) {
-        _ if candidates.is_empty() => String::new(),
-        Some((first, more)) if !more.is_empty() => {
-            let first = first.join(", ");
-            let more = more.len();
-            format!("{DID_YOU_MEAN}{first} and {more} more?")
-        }
-        _ => format!("{DID_YOU_MEAN}{}?", candidates.join(" or ")),
-    }
+    Hint::Spellings(candidates.into_iter().map(str::to_owned).collect())
 }
 
 /// The CEL operator for `and`, `or` or `not`.
@@ -200,20 +226,21 @@ mod tests {
 
     #[test]
     fn suggests_completions_and_similar_spellings() {
-        let names = || ["Topics", "TopicStates", "TopicData", "Acks"].into_iter();
-        assert_eq!(suggestion("topics", names()), "; did you mean Topics?");
+        let suggestion = |name, names: &[&str]| suggestion(name, names.iter().copied()).to_string();
+        let names = &["Topics", "TopicStates", "TopicData", "Acks"];
+        assert_eq!(suggestion("topics", names), "; did you mean Topics?");
         let both = "; did you mean TopicData or TopicStates?";
-        assert_eq!(suggestion("Topic", ["TopicStates", "TopicData"].into_iter()), both);
+        assert_eq!(suggestion("Topic", &["TopicStates", "TopicData"]), both);
         let many = ["TopicErrors", "TopicStates", "TopicData", "TopicIds", "TopicId", "Topics"];
         for (word, expected) in [
             ("TopicI", "; did you mean TopicId or TopicIds?"),
             ("Topic", "; did you mean Topics, TopicId, TopicIds and 3 more?"),
             ("TOPICID", "; did you mean TopicId?"),
         ] {
-            assert_eq!(suggestion(word, many.into_iter().chain(["Topics"])), expected);
+            assert_eq!(suggestion(word, &[&many[..], &["Topics"]].concat()), expected);
         }
-        assert_eq!(suggestion("Akcs", names()), "; did you mean Acks?");
-        assert_eq!(suggestion("Partition", names()), "");
+        assert_eq!(suggestion("Akcs", names), "; did you mean Acks?");
+        assert_eq!(suggestion("Partition", names), "");
     }
 
     #[test]

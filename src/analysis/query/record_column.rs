@@ -338,6 +338,6 @@ fn alternatives(name: &str) -> String {
             "; available: {}, and paths such as value.customer.name or header.trace-id",
             names().collect::<Vec<_>>().join(", ")
         ),
-        hint => hint,
+        hint => hint.to_string(),
     }
 }

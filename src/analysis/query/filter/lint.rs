@@ -11,14 +11,17 @@ use cel::{
 };
 
 use crate::analysis::model::ERROR_WORDS;
-use crate::analysis::query::{error::suggestion, types::Ty};
+use crate::analysis::query::{
+    error::{Message, suggestion},
+    types::Ty,
+};
 use crate::protocol::explain::{ErrorCode, UNKNOWN_ERROR};
 use crate::protocol::schema::ApiKey;
 use crate::source::record_scan::{Flow, Mark, Outcome};
 use crate::source::session::{Kind, Status};
 
 /// The error for comparing `variable`, which has a closed set of values, with any other `text`.
-pub(super) fn impossible_value(variable: &str, text: &str) -> Option<String> {
+pub(super) fn impossible_value(variable: &str, text: &str) -> Option<Message> {
     let (noun, names): (_, Vec<&str>) = match variable {
         "api" => ("API", ApiKey::all().filter_map(ApiKey::name).collect()),
         "kind" => ("exchange kind", Kind::ALL.map(Kind::name).to_vec()),
@@ -31,13 +34,12 @@ pub(super) fn impossible_value(variable: &str, text: &str) -> Option<String> {
     if names.contains(&text) {
         return None;
     }
-    let known = match suggestion(text, names.iter().copied()) {
-        hint if hint.is_empty() && names.len() < 10 => {
-            format!("; available: {}", names.join(", "))
-        }
-        hint => hint,
-    };
-    Some(format!("unknown {noun} {text}{known}"))
+    let hint = suggestion(text, names.iter().copied());
+    let mut fault = format!("unknown {noun} {text}");
+    if hint.is_empty() && names.len() < 10 {
+        fault += &format!("; available: {}", names.join(", "));
+    }
+    Some(Message { fault, hint })
 }
 
 /// Warns if `variable` holds error names and `text` is not one.
@@ -79,7 +81,7 @@ fn hint_if_unknown(text: &str, names: &[&str]) -> Option<String> {
     if Some(text) == ErrorCode::NONE.name() {
         return Some("; to match exchanges without errors, use errors.size() == 0".to_owned());
     }
-    Some(suggestion(text, names.iter().copied()))
+    Some(suggestion(text, names.iter().copied()).to_string())
 }
 
 /// Points to the `records` command if `name`, which no exchange has, is a field of a record.
@@ -121,15 +123,14 @@ fn compared_api(variable: &IdedExpr, literal: &IdedExpr) -> Option<ApiKey> {
 }
 
 /// Warns if the messages of `api` have no field `name` at this position.
-pub(super) fn field_missing_from_api(api: ApiKey, owner: &Ty, name: &str) -> Option<String> {
+pub(super) fn field_missing_from_api(api: ApiKey, owner: &Ty, name: &str) -> Option<Message> {
     let mut names = owner.of_api(api)?.select(name).err()?;
-    let known = match suggestion(name, names.iter().copied()) {
-        hint if hint.is_empty() => {
-            let mut seen = HashSet::new();
-            names.retain(|&name| seen.insert(name));
-            format!("; available: {}", names.join(", "))
-        }
-        hint => hint,
-    };
-    Some(format!("no {api} message has a field {name} here{known}"))
+    let hint = suggestion(name, names.iter().copied());
+    let mut fault = format!("no {api} message has a field {name} here");
+    if hint.is_empty() {
+        let mut seen = HashSet::new();
+        names.retain(|&name| seen.insert(name));
+        fault += &format!("; available: {}", names.join(", "));
+    }
+    Some(Message { fault, hint })
 }

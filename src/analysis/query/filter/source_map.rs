@@ -7,7 +7,7 @@ use cel::{
     common::ast::{Expr, SourceInfo},
 };
 
-use crate::analysis::query::error::QueryError;
+use crate::analysis::query::error::{Message, QueryError};
 
 /// A filter's source text with the parser's position information.
 pub(super) struct SourceMap<'e> {
@@ -16,7 +16,7 @@ pub(super) struct SourceMap<'e> {
 }
 
 impl SourceMap<'_> {
-    pub(super) fn error(&self, expr: &IdedExpr, message: String) -> QueryError {
+    pub(super) fn error(&self, expr: &IdedExpr, message: impl Into<Message>) -> QueryError {
         QueryError::new(self.text, self.span(expr), message)
     }
 

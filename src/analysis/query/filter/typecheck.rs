@@ -24,7 +24,7 @@ use super::{
 use crate::analysis::query::{
     INFO,
     computed::ComputedField,
-    error::{EXPECTED_NAME, QueryError, operator, suggestion},
+    error::{Hint, Message, QueryError, operator, suggestion},
     types::{INTEREST, Ty, variables},
 };
 use crate::protocol::schema::ApiKey;
@@ -82,7 +82,7 @@ struct Scope {
 }
 
 impl Checker<'_> {
-    fn fail<T>(&self, expr: &IdedExpr, message: String) -> Result<T, QueryError> {
+    fn fail<T>(&self, expr: &IdedExpr, message: impl Into<Message>) -> Result<T, QueryError> {
         Err(self.source_map.error(expr, message))
     }
 
@@ -155,11 +155,11 @@ impl Checker<'_> {
         if let Some(message) = record_field(name) {
             return self.fail(expr, message);
         }
-        let known = match suggestion(name, names()) {
-            hint if hint.is_empty() => EXPECTED_NAME.to_owned(),
-            hint => hint,
-        };
-        self.fail(expr, format!("unknown variable {name}{known}"))
+        let mut hint = suggestion(name, names());
+        if hint.is_empty() {
+            hint = Hint::Advice("expected a column name or a quoted string");
+        }
+        self.fail(expr, Message { fault: format!("unknown variable {name}"), hint })
     }
 
     /// The innermost macro variable with this name.
@@ -200,18 +200,19 @@ impl Checker<'_> {
             return self.fail(expr, message);
         }
         let message = match owner {
-            Ty::List(_) => {
-                format!("a list has no field {name}; to test its elements, use .exists(x, ...)")
-            }
+            Ty::List(_) => Message {
+                fault: format!("a list has no field {name}"),
+                hint: Hint::Advice("to test its elements, use .exists(x, ...)"),
+            },
             Ty::Bodies(_) | Ty::Structs(_) | Ty::Object(_) => {
-                let hint = suggestion(name, names.iter().copied());
-                match owner {
-                    Ty::Bodies(_) => format!("no message has a field {name}{hint}"),
-                    Ty::Structs(_) => format!("no message has a field {name} here{hint}"),
-                    _ => format!("unknown field {name}{hint}"),
-                }
+                let fault = match owner {
+                    Ty::Bodies(_) => format!("no message has a field {name}"),
+                    Ty::Structs(_) => format!("no message has a field {name} here"),
+                    _ => format!("unknown field {name}"),
+                };
+                Message { fault, hint: suggestion(name, names.iter().copied()) }
             }
-            owner => format!("{} has no field {name}", owner.description()),
+            owner => format!("{} has no field {name}", owner.description()).into(),
         };
         self.fail(expr, message)
     }
@@ -348,7 +349,7 @@ impl Checker<'_> {
         Ok(())
     }
 
-    fn warn(&mut self, expr: &IdedExpr, message: Option<String>) {
+    fn warn(&mut self, expr: &IdedExpr, message: Option<impl Into<Message>>) {
         let message = message.filter(|_| self.warnings.len() < MAX_WARNINGS);
         let warning = message.map(|message| self.source_map.error(expr, message));
         self.warnings.extend(warning);
@@ -398,7 +399,7 @@ impl Checker<'_> {
                 return self.fail(expr, format!("invalid use of {name}; expected {how}"));
             }
             let hint = suggestion(name, names.chain(macros));
-            return self.fail(expr, format!("unknown function {name}{hint}"));
+            return self.fail(expr, Message { fault: format!("unknown function {name}"), hint });
         }
         let mut args = Vec::new();
         for arg in &call.args {

@@ -41,7 +41,8 @@ pub(super) fn conditions(word: &str, known: KnownNames<'_>) -> Vec<String> {
     conditions
 }
 
-/// Selects a client id at one address. The start of that may be left out, in whole groups of digits.
+/// Selects a client id at one address. The start of that may be left out, in whole groups of digits,
+/// unless it is a prefix such as `10.0.*`.
 fn pod_condition(word: &str, known: KnownNames<'_>) -> Option<String> {
     let (id, address) = word.rsplit_once('@')?;
     let address = address.trim_matches(['[', ']']).to_ascii_lowercase();
@@ -56,6 +57,9 @@ fn pod_condition(word: &str, known: KnownNames<'_>) -> Option<String> {
         Ok(address) => format!(r"^\[?{}", regex::escape(&address.to_string())),
         Err(_) if address.starts_with('*') => expression(&address),
         Err(_) if address.parse::<SocketAddr>().is_ok() => return None,
+        Err(_) if address.ends_with('*') && !address.starts_with(WILDCARDS) => {
+            format!(r"^\[?{}", expression(&address))
+        }
         Err(_) => {
             let end = address.trim_start_matches(WILDCARDS).trim_start_matches(['.', ':']);
             format!(r"(^|[\[.:]){}", expression(end))
