@@ -1,10 +1,10 @@
 //! `error`: prints an error code's meaning, the suggested action and the APIs that return it; or
-//! the meaning of a kind of finding.
+//! the meaning of a kind of finding, and how to confirm it.
 
 use anyhow::anyhow;
 use serde_json::json;
 
-use crate::analysis::check;
+use crate::analysis::check::Explanation;
 use crate::cli::{
     Outcome,
     args::ErrorArgs,
@@ -15,9 +15,10 @@ use crate::protocol::explain::{ErrorCode, version_notes};
 use crate::protocol::schema::{ApiKey, nearest};
 
 pub(super) fn run(args: &ErrorArgs, output: &mut Output) -> anyhow::Result<Outcome> {
-    match (ErrorCode::parse(&args.code), check::meaning(&args.code)) {
+    let kind = Explanation::all().find(|(name, _)| *name == args.code);
+    match (ErrorCode::parse(&args.code), kind) {
         (Some(code), _) => explain_code(code, args, output),
-        (None, Some(meaning)) => explain_kind(&meaning, args, output),
+        (None, Some((_, explanation))) => explain_kind(explanation, args, output),
         (None, None) => Err(not_found(&args.code)),
     }?;
     Ok(Outcome::Success)
@@ -26,19 +27,22 @@ pub(super) fn run(args: &ErrorArgs, output: &mut Output) -> anyhow::Result<Outco
 /// Suggests a kind of finding for a name that is spelt like one, and otherwise error codes.
 fn not_found(name: &str) -> anyhow::Error {
     let is_like_kind = name.chars().all(|c| c.is_ascii_lowercase() || c == '-');
-    match nearest(name, check::kind_names().into_iter()).filter(|_| is_like_kind) {
+    match nearest(name, Explanation::all().map(|(kind, _)| kind)).filter(|_| is_like_kind) {
         Some(kind) => anyhow!("no finding is of this kind; did you mean {kind}?"),
         None => anyhow!(ErrorCode::not_found_message(name)),
     }
 }
 
-fn explain_kind(meaning: &str, args: &ErrorArgs, output: &mut Output) -> anyhow::Result<()> {
+fn explain_kind(kind: Explanation, args: &ErrorArgs, output: &mut Output) -> anyhow::Result<()> {
+    let (meaning, confirm) = (kind.meaning, kind.how_to_confirm());
     if args.json {
-        output.json(&json!({"type": "kind", "kind": args.code, "meaning": meaning}))?;
+        output.json(
+            &json!({"type": "kind", "kind": args.code, "meaning": meaning, "confirm": confirm}),
+        )?;
         return Ok(());
     }
     output.line(format_args!("{} (a finding of kafscope check)", args.code))?;
-    print_rows([("meaning", meaning)], output)
+    print_rows([("meaning", meaning), ("to confirm", &confirm)], output)
 }
 
 fn explain_code(code: ErrorCode, args: &ErrorArgs, output: &mut Output) -> anyhow::Result<()> {

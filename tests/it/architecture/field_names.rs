@@ -25,9 +25,6 @@ const OTHER_NAMES: &[&str] = &[
     "Ms",
     "RebalanceInProgress",
     "KeyLogFile",
-    "Meaning",
-    "Note",
-    "Warning",
     // Functions of CEL.
     "endsWith",
     "startsWith",

@@ -196,5 +196,7 @@ fn error_explains_a_kind_of_finding() {
     let explained = run("error poll-timeout");
     assert_eq!(explained.status, 0, "{}", explained.stderr);
     assert!(explained.stdout.contains("poll"), "{}", explained.stdout);
+    let confirmation = r#"to confirm   Run "kafscope stats --groups"."#;
+    assert!(explained.stdout.contains(confirmation), "{}", explained.stdout);
     assert!(run("error poll-timeou").stderr.contains("did you mean poll-timeout?"));
 }

@@ -18,8 +18,7 @@ macro_rules! incident_kinds {
         }
 
         impl IncidentKind {
-            #[cfg(test)]
-            const ALL: &[IncidentKind] = &[$($kind,)*];
+            pub(in crate::analysis::check) const ALL: &[IncidentKind] = &[$($kind,)*];
 
             fn row(self) -> Row {
                 match self {
