@@ -42,6 +42,10 @@ impl SharedIds {
         SharedIds::new(firsts.map(|exchange| ClientKey::of(index, &exchange)))
     }
 
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     pub(crate) fn contains(&self, id: &str) -> bool {
         self.0.contains_key(id)
     }

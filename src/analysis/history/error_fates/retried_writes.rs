@@ -44,8 +44,10 @@ pub(super) fn verify(history: &History<'_>, runs: &mut [Run]) {
             let place = (failure.n, run.target.clone());
             let around =
                 Period::new(failure.sent, failure.answered.saturating_add(REQUEST_TIMEOUT));
-            let may_have_moved = history.reach().served.lacks_brokers()
-                && history.brokers().has_change(history.topology.cluster_of(&last), around);
+            let served = &history.reach().served;
+            let may_have_moved = failure.class.follows_move() && !served.has_all_brokers()
+                || served.lacks_brokers()
+                    && history.brokers().has_change(history.topology.cluster_of(&last), around);
             match left.is_refused.get(&place) {
                 Some(true) if !may_have_moved => RunEnd::Abandoned,
                 None if !left.incomparable.contains(&failure.n) => RunEnd::Succeeded,

@@ -22,8 +22,8 @@ use crate::protocol::schema::error_codes::DUPLICATE_SEQUENCE_NUMBER;
 use crate::source::record_scan::{Outcome, Record};
 use crate::source::session::Exchange;
 
-/// How many later requests to a partition are searched for a retry. Concurrent sends can overtake
-/// it during its backoff.
+/// How many requests to a partition are searched for a retry once its backoff is over. Concurrent sends
+/// can overtake it.
 const MAX_DISTANCE: usize = 100;
 
 /// What became of a producer's records. Each is counted once, however often it was sent.
@@ -121,6 +121,9 @@ impl WriteLedger {
         if n_read < exchange.records.max(1) {
             self.untraced.extend(history.index.errors(exchange));
             self.incomparable.insert(exchange.n);
+        }
+        if exchange.time().saturating_sub(self.last_attempt) <= 2 * RETRY_BACKOFF_MAX {
+            return;
         }
         for partition in partitions {
             if let Some(remaining @ 1..) = self.watched.remove(&partition) {

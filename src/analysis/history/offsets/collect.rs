@@ -166,7 +166,7 @@ impl<'a> Offsets<'a> {
         offsets.find_repeated_acks(session, index);
         offsets.settle_breaches(index);
         if detail == Detail::Writes {
-            offsets.lost_coordinators = lost_coordinators(index, &offsets);
+            offsets.lost_coordinators = lost_coordinators(index, topology, &offsets);
         }
         let has_one_leader = |partition, before: Position, after: Position| {
             let server = |at: Position| index.exchange(at.n as usize).map(|it| it.server());

@@ -1,12 +1,12 @@
 //! How far a consumer has come in a partition by the end of the capture.
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::{
     collect::Offsets, consumer_progress::ConsumerProgress, fetch_run::FetchRun, log::Position,
 };
-use crate::analysis::history::defaults::AUTO_COMMIT_INTERVAL;
-use crate::protocol::schema::error_codes::NOT_COORDINATOR;
+use crate::analysis::history::{defaults::AUTO_COMMIT_INTERVAL, topology::Topology};
+use crate::protocol::schema::{ApiKey, error_codes::NOT_COORDINATOR};
 use crate::source::session::{Index, Partition};
 
 /// The first and last offsets that the capture shows to be appended to a partition, and fetched and
@@ -93,10 +93,22 @@ fn stopped_at_log_end(
     )
 }
 
-/// For the exchange of each last commit, when its broker then disowned the group or hung up.
-pub(super) fn lost_coordinators(index: &Index, offsets: &Offsets<'_>) -> HashMap<u32, i64> {
+/// For the exchange of each last commit, when its broker then disowned the group or hung up. It is empty if
+/// the capture has clients of every broker, and so would show the commits at the new coordinator.
+pub(super) fn lost_coordinators(
+    index: &Index,
+    topology: &Topology,
+    offsets: &Offsets<'_>,
+) -> HashMap<u32, i64> {
     let mut losses = HashMap::default();
+    // A server whose id is not shown stands for one broker.
+    let mut captured = HashSet::default();
     for exchange in index.exchanges_by_time() {
+        if matches!(exchange.api_key(), ApiKey::PRODUCE | ApiKey::OFFSET_COMMIT) {
+            let server = exchange.server();
+            let broker = topology.broker_of(exchange.connection, server, exchange.time());
+            captured.insert(broker.ok_or(server));
+        }
         let is_cut_off =
             index.connection(exchange.connection).is_some_and(|it| it.is_closed_by_server());
         if index.sent_errors(&exchange).contains(&NOT_COORDINATOR) {
@@ -105,6 +117,9 @@ pub(super) fn lost_coordinators(index: &Index, offsets: &Offsets<'_>) -> HashMap
             losses
                 .insert(exchange.connection, exchange.time().saturating_add(AUTO_COMMIT_INTERVAL));
         }
+    }
+    if (1..=captured.len()).contains(&topology.brokers.addresses.len()) {
+        return HashMap::default();
     }
     let last_commits =
         offsets.committed.values().flat_map(HashMap::values).filter_map(|all| all.last());

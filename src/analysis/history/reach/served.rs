@@ -66,6 +66,11 @@ impl<'a> Served<'a> {
         self.n_seen < self.n_listed
     }
 
+    /// Whether the brokers are known, and each has traffic of clients in the capture.
+    pub(crate) fn has_all_brokers(&self) -> bool {
+        self.n_listed > 0 && !self.lacks_brokers()
+    }
+
     pub(crate) fn has_clients(&self, history: &History<'_>, node: Node) -> bool {
         self.connections(node).iter().any(|it| !it.is_between_brokers(history))
     }

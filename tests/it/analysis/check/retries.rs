@@ -14,12 +14,16 @@ const CONCURRENT_TRANSACTIONS: i16 = 51;
 const OFFSET_NOT_AVAILABLE: i16 = 78;
 
 fn write(traffic: &mut Traffic, value: u8, error: i16) {
+    send(traffic, value, error);
+    traffic.wait(SECOND);
+}
+
+fn send(traffic: &mut Traffic, value: u8, error: i16) {
     let records = json!([{"records": [{"value": format!("00{value:02x}")}]}]);
     let topics = json!([{"Name": "orders", "PartitionData": [{"Records": records}]}]);
     let results = json!([{"Name": "orders", "PartitionResponses": [{"ErrorCode": error}]}]);
     let request = json!({"Acks": -1, "TopicData": topics});
     traffic.exchange(1, "app", ("Produce", 9), &request, &json!({"Responses": results}));
-    traffic.wait(SECOND);
 }
 
 /// The report, after a client on another host has prolonged the capture.
@@ -39,6 +43,27 @@ fn a_write_is_retried_only_by_the_same_records() {
         assert!(text.contains(outcome) && !text.contains("who:"), "{text}");
         assert_eq!(text.starts_with("warning [produce-failures]"), next == 2, "{text}");
     }
+}
+
+#[test]
+fn a_redirected_write_may_be_retried_at_an_unknown_broker() {
+    const NOT_LEADER_OR_FOLLOWER: i16 = 6;
+    let mut traffic = Traffic::new();
+    (0..6).for_each(|_| write(&mut traffic, 1, NOT_LEADER_OR_FOLLOWER));
+    write(&mut traffic, 2, NONE);
+    let text = report(traffic);
+    assert!(text.contains("NOT_LEADER_OR_FOLLOWER") && !text.contains("not sent again"), "{text}");
+}
+
+#[test]
+fn any_number_of_writes_may_overtake_a_retry_during_its_backoff() {
+    let mut traffic = Traffic::new();
+    (0..5).for_each(|_| write(&mut traffic, 1, NOT_ENOUGH_REPLICAS));
+    send(&mut traffic, 1, NOT_ENOUGH_REPLICAS);
+    (2..=200).for_each(|value| send(&mut traffic, value, NONE));
+    write(&mut traffic, 1, NONE);
+    let text = report(traffic);
+    assert!(text.contains("before one succeeded") && text.contains("wrote 200 records"), "{text}");
 }
 
 #[test]

@@ -106,6 +106,20 @@ fn a_shared_quota_names_the_largest_sender_first_or_alone() {
     assert_eq!(who_shares_quota(5_000), "app at 10.0.0.2");
 }
 
+#[test]
+fn the_size_of_throttled_fetches_names_no_culprit() {
+    let mut traffic = Traffic::new();
+    for _ in 0..20 {
+        for (host, n_partitions) in [(1, 1), (2, 40)] {
+            let partitions = Vec::from_iter((0..n_partitions).map(|it| json!({"Partition": it})));
+            let request = json!({"Topics": [{"Topic": "orders", "Partitions": partitions}]});
+            traffic.exchange(host, "app", ("Fetch", 11), &request, &json!({"ThrottleTimeMs": 900}));
+        }
+        traffic.wait(1_000_000);
+    }
+    assert_eq!(who(&traffic.file()).unwrap(), "app at 10.0.0.2, 10.0.0.1");
+}
+
 fn who_shares_quota(largest: usize) -> String {
     let mut traffic = Traffic::new();
     for _ in 0..20 {

@@ -15,7 +15,7 @@ use super::{
     delays::{Delay, MIN_DELAY},
     network_stall::stalled_connections,
     other_hosts::OtherHosts,
-    slow_transfer::SlowTransfer,
+    slow_transfer::{SlowTransfer, Suspect},
 };
 use crate::analysis::check::{
     evidence::Evidence,
@@ -238,10 +238,13 @@ fn incident(
     let servers: BTreeSet<_> = delays.iter().map(|delay| delay.server).collect();
     let node = |&server: &Endpoint| topology.broker_at(server, first);
     let transfer = SlowTransfer::of(traffic, worst);
-    let may_be_path = transfer.as_ref().is_none_or(SlowTransfer::blames_path);
-    let subject = match lone_host {
-        Some(host) if may_be_path => path_name(traffic, &[host], &servers, first),
-        _ => broker_names(traffic, &servers, first),
+    let brokers = broker_names(traffic, &servers, first);
+    let subject = match (lone_host, transfer.as_ref().map(SlowTransfer::suspect)) {
+        (None, _) | (_, Some(Suspect::Broker)) => brokers,
+        (Some(host), None | Some(Suspect::Path)) => path_name(traffic, &[host], &servers, first),
+        (Some(host), Some(Suspect::ClientOrUnknown)) => {
+            format!("connections from {host} to {brokers}")
+        }
     };
     let is_uncompared = matches!(kind, SlowBroker | SlowReplication)
         && sole(delays.iter().map(|delay| delay.host)).is_some();

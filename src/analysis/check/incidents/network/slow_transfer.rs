@@ -20,6 +20,14 @@ pub(super) struct SlowTransfer {
     is_finished: bool,
 }
 
+/// Where the largest part of the time was seen to be lost.
+#[derive(Clone, Copy)]
+pub(super) enum Suspect {
+    Broker,
+    Path,
+    ClientOrUnknown,
+}
+
 impl SlowTransfer {
     /// `None` unless most of the delay was spent in sending the request or the response.
     pub(super) fn of(traffic: &Traffic<'_>, delay: &Delay) -> Option<SlowTransfer> {
@@ -39,9 +47,15 @@ impl SlowTransfer {
         Some(SlowTransfer { message, connection: connection.n, direction, time, is_finished })
     }
 
-    /// Whether segments were seen to be lost for longer than anything else held up the message.
-    pub(super) fn blames_path(&self) -> bool {
-        self.time.largest() == Some(Cause::Loss)
+    pub(super) fn suspect(&self) -> Suspect {
+        match (self.time.largest(), self.direction) {
+            (Some(Cause::Loss), _) => Suspect::Path,
+            (Some(Cause::SenderIdle), Direction::Response)
+            | (Some(Cause::WindowFull | Cause::WindowClosed), Direction::Request) => {
+                Suspect::Broker
+            }
+            _ => Suspect::ClientOrUnknown,
+        }
     }
 
     /// A sentence such as `Its response of 52.4 MB moved at 1.77 MB/s; the client's receive window was
@@ -105,8 +119,8 @@ impl SlowTransfer {
                     .to_owned()
             }
             (None, _) => format!(
-                "the packets do not show what limited the rate; on the {sender}'s host, ss -ti shows \
-                 what limits each connection"
+                "the packets do not show whether the link or a host limited the rate; on the \
+                 {sender}'s host, ss -ti shows what limits each connection"
             ),
         }
     }

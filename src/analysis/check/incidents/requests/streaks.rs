@@ -31,7 +31,7 @@ pub(super) struct Streak<'a> {
     pub(super) target: Target,
     /// The rejected requests in time order; never empty.
     pub(super) failures: Vec<Failure>,
-    /// The broker's message about the first failure.
+    /// The broker's message about the first failure, or else about the last with the same code.
     pub(super) message: Option<String>,
     /// The exchange in which the operation next had another result.
     pub(super) recovery: Option<Exchange>,
@@ -100,13 +100,16 @@ pub(super) fn streaks_in<'a>(
         }
     }
     let cluster = traffic.session.cluster();
+    let messages_in = |exchange: &Exchange| {
+        let outcomes = outcomes(traffic, &cluster, exchange).into_iter();
+        BTreeMap::from_iter(outcomes.map(|Outcome { target, message, .. }| (target, message)))
+    };
     let mut streaks = Vec::new();
     for ((_, n), parts) in by_start {
         let Some(exchange) = traffic.index.exchange(n as usize) else { continue };
         // Thousands of partitions can fail in one response, which is decoded once.
-        let outcomes = outcomes(traffic, &cluster, &exchange).into_iter();
-        let messages =
-            BTreeMap::from_iter(outcomes.map(|Outcome { target, message, .. }| (target, message)));
+        let messages = messages_in(&exchange);
+        let mut later_messages = BTreeMap::new();
         for (run, failures, next) in parts {
             let found = match Layout::of_response(&exchange) {
                 Some(_) => messages.get_key_value(&Target {
@@ -115,11 +118,17 @@ pub(super) fn streaks_in<'a>(
                 }),
                 None => messages.first_key_value(),
             };
+            let mut later_message = |target| {
+                let (first, rest) = failures.split_first()?;
+                let last = rest.iter().rfind(|it| it.code == first.code)?.exchange(traffic)?;
+                let messages = later_messages.entry(last.n).or_insert_with(|| messages_in(&last));
+                messages.get(target)?.clone()
+            };
             streaks.extend(found.map(|(target, message)| Streak {
                 client: traffic.client(&exchange),
                 target: target.clone(),
                 failures: failures.to_vec(),
-                message: message.clone(),
+                message: message.clone().or_else(|| later_message(target)),
                 recovery: next.and_then(|n| traffic.index.exchange(n as usize)),
                 end: run.end,
             }));

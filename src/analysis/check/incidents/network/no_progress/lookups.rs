@@ -101,10 +101,8 @@ fn incident(
     let connections: BTreeSet<_> = lookups.iter().map(|lookup| lookup.connection).collect();
     let is_sent_on = addresses.iter().any(|address| *address != last.server().to_string());
     let is_restarting = connections.len() >= MIN_BOOTSTRAPS && is_sent_on;
-    if addresses.is_empty()
-        || !addresses.is_disjoint(uncaptured)
-        || lookups.len() < MIN_LOOKUPS && !is_restarting
-    {
+    let may_be_working = !addresses.is_disjoint(uncaptured) || lookups.len() < MIN_LOOKUPS;
+    if addresses.is_empty() || may_be_working && !is_restarting {
         return None;
     }
     let scope = traffic.scope(lookups);
