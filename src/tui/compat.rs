@@ -1,6 +1,6 @@
-//! Names from release 0.1.0 that have since been renamed.
+//! Released names that have since been renamed, and released functions that kafscope no longer uses.
 
-use super::{App, Bookmarks, Config, Effect, History, Pattern, View};
+use super::{App, Bookmarks, Config, Effect, History, Link, Pattern, TextLine, View, ViewText};
 use crate::message::tree::Tree;
 use crate::protocol::wire::Span;
 
@@ -67,5 +67,42 @@ impl Pattern {
     #[doc(hidden)]
     pub fn places(&self, tree: &Tree) -> Vec<Span> {
         self.find_all(tree)
+    }
+}
+
+// For text from other crates. kafscope's own lines get their links from typed targets.
+impl ViewText {
+    /// Splits `text` into lines with [`TextLine::of`].
+    pub fn new(title: impl Into<String>, text: &str) -> ViewText {
+        ViewText { title: title.into(), lines: text.lines().map(TextLine::of).collect() }
+    }
+}
+
+impl TextLine {
+    /// A line that links to the first exchange it mentions, if any.
+    pub fn of(text: &str) -> TextLine {
+        TextLine { link: mentioned_exchange(text).map(Link::Exchange), text: text.to_owned() }
+    }
+}
+
+/// The first exchange that a line mentions, written as `exchange 12` or `exchanges 3, 5`.
+fn mentioned_exchange(text: &str) -> Option<usize> {
+    let (_, rest) = text.split_once("exchange")?;
+    let rest = rest.strip_prefix('s').unwrap_or(rest).trim_start();
+    let digits: String = rest.chars().take_while(char::is_ascii_digit).collect();
+    digits.parse::<usize>().ok()?.checked_sub(1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lines_link_to_the_first_exchange_they_mention() {
+        let link = |text| TextLine::of(text).link;
+        assert_eq!(link("warning: broker: slow (exchanges 3, 5)"), Some(Link::Exchange(2)));
+        assert_eq!(link("exchange 12: truncated"), Some(Link::Exchange(11)));
+        assert_eq!(link("7 exchanges in all"), None);
+        assert_eq!(link("exchange 0"), None);
     }
 }

@@ -1,4 +1,5 @@
-//! Reads `config.toml`: the theme, key bindings and columns. `docs/TUI.md` describes the format.
+//! Reads `config.toml`: the theme, key bindings and columns. `docs/CONFIGURATION.md` has the
+//! format.
 //!
 //! An invalid setting is reported with its line number and ignored; the other settings still apply.
 

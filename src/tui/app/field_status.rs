@@ -106,8 +106,7 @@ pub(super) fn row_problems(app: &App, areas: &Areas) -> Vec<Part> {
 }
 
 /// What to draw in `area` about the selected row of the list: its `problems`, what the row cuts of its
-/// `info` and client id, and its packet. What TCP did and the meaning of an error follow if there is
-/// room.
+/// `info` and client id, and its packet. What TCP did follows if there is room.
 pub(super) fn row_parts(
     app: &App,
     forms: &[Text],
@@ -121,8 +120,6 @@ pub(super) fn row_parts(
     let client = client.filter(|text| is_cut(ExchangeField::ClientId.name(), text));
     let packet = app.panes.message().and_then(OpenMessage::first_packet);
     let mut facts = Vec::from_iter(client.map(|text| (text.into(), dim)));
-    let server = row.filter(|row| row.broker.is_empty()).map(|row| row.text(ExchangeField::Server));
-    let server = server.filter(|text| is_cut(ExchangeField::Server.name(), text));
     facts.extend(packet.map(|number| (format!("packet {number}"), dim)));
     let with_info =
         |info: String, facts: &[Part]| [problems, &[(info, Style::new())], facts].concat();
@@ -141,17 +138,34 @@ pub(super) fn row_parts(
     let (width, facts) =
         candidates.find(|&(width, facts)| fits(&shortened(width, facts), area)).unwrap_or_default();
     let mut parts = shortened(width, facts);
-    let mut extras = Vec::from_iter(row.map(|row| (row.tcp_analysis.clone(), app.theme.warning())));
-    let advice = app.panes.message().into_iter().flat_map(|it| error_texts(it, it.selected()));
-    extras.extend(advice.map(|text| (text.to_owned(), Style::new())));
-    if app.list.width_of("broker", areas.exchanges) > 0 {
-        extras.extend(server.map(|server| (format!("to {server}"), dim)));
-    }
-    add_fitting(&mut parts, &extras, area);
+    let tcp = row.map(|row| (row.tcp_analysis.clone(), app.theme.warning()));
+    add_fitting(&mut parts, tcp.as_slice(), area);
     parts
 }
 
-fn add_fitting(parts: &mut Vec<Part>, extras: &[Part], area: Rect) {
+/// What follows [`row_parts`] if there is room: the meaning of an error and, on a wide screen, the
+/// addresses that the row lacks.
+pub(super) fn row_extras(app: &App, areas: &Areas) -> Vec<Part> {
+    let advice = app.panes.message().into_iter().flat_map(|it| error_texts(it, it.selected()));
+    let mut extras = Vec::from_iter(advice.map(|text| (text.to_owned(), Style::new())));
+    let width_of = |name| app.list.width_of(name, areas.exchanges);
+    if let Some(row) = app.list.selected_row()
+        && width_of("broker") > 0
+    {
+        let mut add = |word, field: ExchangeField| {
+            if row.text(field).width() > width_of(field.name()) {
+                extras.push((format!("{word} {}", row.text(field)), app.theme.dim()));
+            }
+        };
+        add("from", ExchangeField::Client);
+        if row.broker.is_empty() {
+            add("to", ExchangeField::Server);
+        }
+    }
+    extras
+}
+
+pub(super) fn add_fitting(parts: &mut Vec<Part>, extras: &[Part], area: Rect) {
     for extra in extras {
         parts.push(extra.clone());
         if !fits(parts, area) {

@@ -415,7 +415,7 @@ impl App {
                 "hiding heartbeats, empty fetches, replication and controller traffic"
             }
             Hidden::Uneventful => {
-                "also hiding harmless faults, and successful writes, reads, commits and logins"
+                "also hiding expected errors, and successful writes, reads, commits and logins"
             }
         });
         effect

@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     App, Screen,
-    field_status::{FieldStatus, Part, fits, row_parts, row_problems},
+    field_status::{FieldStatus, Part, add_fitting, fits, row_extras, row_parts, row_problems},
     hints,
 };
 use crate::analysis::model::escape_user_input;
@@ -69,13 +69,16 @@ pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
         let essential = Vec::from_iter(usual.iter().filter(|it| it.1 != app.theme.dim()).cloned());
         let is_enough =
             |area| fits(&problems, area) && (area == usual_area || fits(&essential, area));
-        match make_room(&is_enough) {
+        let area = make_room(&is_enough);
+        let mut parts = match area {
             area if area.height > usual_area.height => {
                 row_parts(app, &info, &problems, areas, area)
             }
             area if area.height == usual_area.height || fits(&usual, area) => usual,
             _ => essential,
-        }
+        };
+        add_fitting(&mut parts, &row_extras(app, areas), area);
+        parts
     } else if let Some(field) = field_status(app, areas) {
         field.parts(make_room(&|area| field.fits(area)))
     } else {
@@ -91,13 +94,9 @@ pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
 
 /// Why the selected exchange is flagged, in one line. A mere note would only repeat the row.
 fn flag_reason(app: &App, width: usize) -> Option<Part> {
-    let citation = app.citation().filter(|it| it.finding.is_notable)?;
+    let citation = app.citation().filter(|it| it.finding.severity > Severity::Note)?;
     let finding = &citation.finding;
-    let lead = match (citation.is_symptom, finding.severity) {
-        (true, _) => "symptom of ",
-        (false, Severity::Note) => "",
-        (false, _) => "! ",
-    };
+    let lead = if citation.is_symptom { "symptom of " } else { "! " };
     let text = Text::from(lead) + finding.kind + ": " + &finding.headline;
     Some((app.traffic.names().fit(&text, width), app.theme.severity(finding.severity)))
 }

@@ -12,7 +12,7 @@ pub(crate) enum Hidden {
     #[default]
     Nothing,
     Routine,
-    /// Also successful writes, fetches, commits and lookups, and harmless faults.
+    /// Also successful writes, fetches, commits and lookups, and expected errors.
     Uneventful,
 }
 

@@ -1,7 +1,7 @@
 //! Bookmarked exchanges with their notes, and the file that stores them.
 //!
 //! The file is kept next to the capture so that the two can be moved together. It has one JSON
-//! object per line, which `docs/TUI.md` describes.
+//! object per line, which `docs/CONFIGURATION.md` describes.
 
 use std::{
     collections::{BTreeMap, HashSet},

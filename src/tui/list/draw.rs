@@ -145,6 +145,9 @@ impl ListWidget<'_> {
                 _ if layout.shows_hosts && column.is(ExchangeField::ClientId) => {
                     ui.names.fit(&self.list.client_text(row), visible.width)
                 }
+                (_, Some("")) if layout.shows_server_ends && column.is_broker() => {
+                    server_end(row.text(ExchangeField::Server), visible.width)
+                }
                 (_, Some(text)) => {
                     ui.names.cell(&[column.typed(text, row)], column.content.room(visible.width))
                 }
@@ -332,4 +335,11 @@ fn aligned(text: &str, width: usize, right: bool) -> String {
     let text = cut_to_width(text, width);
     let pad = " ".repeat(width.saturating_sub(text.width()));
     if right { format!("{pad}{text}") } else { format!("{text}{pad}") }
+}
+
+/// The last group of digits of an address and its port, such as `…214:9092`, if they fit.
+fn server_end(server: &str, width: usize) -> String {
+    let mut separators = server.rmatch_indices(['.', ':']).skip(1);
+    let end = separators.next().and_then(|(at, _)| server.get(at + 1..));
+    end.filter(|end| end.len() < width).map(|end| format!("…{end}")).unwrap_or_default()
 }

@@ -40,7 +40,7 @@ const DESCRIPTION_INDENT: usize = 6;
 /// Help that comes from neither table.
 const TIPS: [&str; 4] = [
     "side-by-side request and response needs at least 160 columns",
-    "{config} sets keys, columns and theme: docs/TUI.md",
+    "{config} sets keys, columns and theme: docs/CONFIGURATION.md",
     "paste hex in any notation to decode it",
     "mouse: click selects, double click unfolds, wheel scrolls, drag moves dividers",
 ];

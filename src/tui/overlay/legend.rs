@@ -15,7 +15,7 @@ const LIST: Legend = (
         ("orders (6)", "six partitions of orders"),
         ("0@541", "partition 0 at offset 541"),
         ("3 markers", "records that end a transaction; applications do not get them"),
-        ("a dim error", "a harmless fault, which healthy traffic has too"),
+        ("a dim error", "an expected error, which healthy traffic has too"),
         ("▂▅!◆", "sparkline: requests over time; ! or red is trouble, ◆ the selection"),
     ],
 );

@@ -138,7 +138,7 @@ const COMMANDS: &[CommandSpec] = &[
     entry("groups", "", "groups table", |_| Ok(Command::Show(View::Groups))),
     entry("help", "", "show keys and commands", |_| Ok(Command::Help)),
     entry("layout", "API[:VERSION]", "show the documented layout of a version", layout),
-    entry("notes", "", "show notes about the capture", |_| Ok(Command::Show(View::Notes))),
+    entry("notes", "", "list remarks about the capture", |_| Ok(Command::Show(View::Notes))),
     entry("offset", "N", "go to a byte offset, such as 18 or 0x12", |text| {
         if text.starts_with("0x") {
             parse_offset(text).map(Command::ByteOffset)

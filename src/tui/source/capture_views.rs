@@ -76,7 +76,7 @@ fn notes(session: &Session) -> ViewText {
         .map(|note| TextLine::plain(escape_user_input(&note)))
         .collect();
     if lines.is_empty() {
-        lines.push(TextLine::plain("no notes; tab 3 has the findings"));
+        lines.push(TextLine::plain("no remarks; tab 3 has the findings"));
     }
-    ViewText { title: "capture notes".to_owned(), lines }
+    ViewText { title: "remarks about the capture".to_owned(), lines }
 }

@@ -74,11 +74,6 @@ pub enum Link {
 }
 
 impl ViewText {
-    /// Splits `text` into lines with [`TextLine::of`].
-    pub fn new(title: impl Into<String>, text: &str) -> ViewText {
-        ViewText { title: title.into(), lines: text.lines().map(TextLine::of).collect() }
-    }
-
     /// Splits `text` into lines without links.
     pub(crate) fn plain(title: impl Into<String>, text: &str) -> ViewText {
         ViewText { title: title.into(), lines: text.lines().map(TextLine::plain).collect() }
@@ -86,11 +81,6 @@ impl ViewText {
 }
 
 impl TextLine {
-    /// A line that links to the first exchange it mentions, if any.
-    pub fn of(text: &str) -> TextLine {
-        TextLine { link: mentioned_exchange(text).map(Link::Exchange), text: text.to_owned() }
-    }
-
     /// A line without a link.
     pub(crate) fn plain(text: impl Into<String>) -> TextLine {
         TextLine { text: text.into(), link: None }
@@ -99,27 +89,5 @@ impl TextLine {
     /// A line with an explicit link.
     pub fn to(text: impl Into<String>, link: Link) -> TextLine {
         TextLine { text: text.into(), link: Some(link) }
-    }
-}
-
-/// The first exchange that a line mentions, written as `exchange 12` or `exchanges 3, 5`.
-fn mentioned_exchange(text: &str) -> Option<usize> {
-    let (_, rest) = text.split_once("exchange")?;
-    let rest = rest.strip_prefix('s').unwrap_or(rest).trim_start();
-    let digits: String = rest.chars().take_while(char::is_ascii_digit).collect();
-    digits.parse::<usize>().ok()?.checked_sub(1)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn lines_link_to_the_first_exchange_they_mention() {
-        let link = |text| TextLine::of(text).link;
-        assert_eq!(link("warning: broker: slow (exchanges 3, 5)"), Some(Link::Exchange(2)));
-        assert_eq!(link("exchange 12: truncated"), Some(Link::Exchange(11)));
-        assert_eq!(link("7 exchanges in all"), None);
-        assert_eq!(link("exchange 0"), None);
     }
 }

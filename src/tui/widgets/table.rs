@@ -44,6 +44,8 @@ impl Tone {
 #[derive(Clone, Debug)]
 pub(crate) struct Table {
     columns: TextTable,
+    /// For each column, the mark that all of its cells share. It is `None` until the first cell.
+    shared_marks: Vec<Option<&'static str>>,
     len: usize,
     cursor: usize,
     /// The first visible row.
@@ -58,6 +60,8 @@ pub(crate) struct Table {
 #[derive(Clone, Copy, Debug)]
 struct Placed {
     slot: Slot,
+    /// The mark of a partial figure that the heading has instead of the cells.
+    mark: &'static str,
     /// Offset from the left edge of the table.
     x: usize,
     /// Cells before the next column.
@@ -65,6 +69,13 @@ struct Placed {
 }
 
 impl Placed {
+    fn text(&self, cell: &TableCell, ui: DrawContext<'_>) -> String {
+        if self.mark.is_empty() {
+            return self.slot.text(cell, ui.names);
+        }
+        cell.text.trim_start_matches(self.mark).to_owned()
+    }
+
     fn start_of(&self, text: &str) -> u16 {
         u16::try_from(self.x + self.slot.indent(text)).unwrap_or(u16::MAX)
     }
@@ -74,6 +85,7 @@ impl Table {
     pub(crate) fn new(columns: &[TableColumn]) -> Table {
         Table {
             columns: TextTable::measured(columns, &[]),
+            shared_marks: vec![None; columns.len()],
             len: 0,
             cursor: 0,
             scroll: 0,
@@ -85,6 +97,7 @@ impl Table {
     /// Replaces the columns and forgets their widths.
     pub(crate) fn set_columns(&mut self, columns: &[TableColumn]) {
         self.columns = TextTable::measured(columns, &[]);
+        self.shared_marks = vec![None; columns.len()];
     }
 
     /// The indexes of the columns that have content.
@@ -135,6 +148,11 @@ impl Table {
     /// Widens the columns for a row.
     pub(crate) fn measure(&mut self, row: &[TableCell]) {
         self.columns.measure(row);
+        for (shared, cell) in self.shared_marks.iter_mut().zip(row) {
+            if !cell.text.is_empty() && *shared.get_or_insert(cell.mark) != cell.mark {
+                *shared = Some("");
+            }
+        }
     }
 
     /// Performs a movement action. Returns false for any other.
@@ -209,7 +227,7 @@ impl Table {
             let cells = cells(row);
             for placed in &columns {
                 let (text, style) = match cells.and_then(|cells| cells.get(placed.slot.idx)) {
-                    Some(cell) => (placed.slot.text(cell, ui.names), cell.tone.style(ui.theme)),
+                    Some(cell) => (placed.text(cell, ui), cell.tone.style(ui.theme)),
                     None => ("…".to_owned(), Style::new()),
                 };
                 text_at(buffer, body, placed.start_of(&text), y, &text, style);
@@ -228,9 +246,9 @@ impl Table {
         let to_edge = usize::from(area.width).saturating_sub(placed.x + arrow.width());
         // The full title leaves a blank before the next one.
         let room = room.width.min(room.width + placed.gap - 1 - arrow.width().min(room.width));
-        let fits = column.title.width() <= room.min(to_edge);
+        let fits = placed.mark.width() + column.title.width() <= room.min(to_edge);
         let title = if fits { column.title } else { column.short_title };
-        let text = format!("{}{arrow}", cut_to_width(title, to_edge));
+        let text = format!("{}{}{arrow}", placed.mark, cut_to_width(title, to_edge));
         let style = if arrow.is_empty() { theme.dim() } else { theme.notice() };
         text_at(buffer, area, placed.start_of(&text), 0, &text, style);
     }
@@ -253,9 +271,28 @@ impl Table {
         })
     }
 
-    /// Fits the columns that have content into `available` cells.
+    /// Fits the columns that have content into `available` cells. Marks move into the headings if that
+    /// makes room for another column.
     fn layout(&self, available: usize) -> Vec<Placed> {
+        let usual = self.place(available, &[]);
+        let marks = self.columns.filled().filter_map(|(idx, column, content)| {
+            let mark = (*self.shared_marks.get(idx)?)?;
+            let saves_width = content.widest > column.short_title.width() + mark.width();
+            (saves_width && !mark.is_empty()).then_some((idx, mark))
+        });
+        let marks = Vec::from_iter(marks);
+        if marks.is_empty() {
+            return usual;
+        }
+        let compact = self.place(available, &marks);
+        if compact.len() > usual.len() { compact } else { usual }
+    }
+
+    /// `marks` are those that the headings have, by the index of their column.
+    fn place(&self, available: usize, marks: &[(usize, &'static str)]) -> Vec<Placed> {
+        let mark_of = |idx| marks.iter().find(|it| it.0 == idx).map_or("", |it| it.1);
         let wanted = |idx: usize, column: TableColumn, widest: usize| {
+            let widest = widest - mark_of(idx).width();
             let is_sorted = self.sorted.is_some_and(|(sorted, _)| sorted == idx);
             let full = widest.max(column.title.width());
             let (min, preferred) = match column.sizing {
@@ -285,7 +322,7 @@ impl Table {
         let placed = slots.into_iter().map(|slot| {
             let x = next;
             next += slot.room.width + gap;
-            Placed { slot, x, gap }
+            Placed { slot, mark: mark_of(slot.idx), x, gap }
         });
         placed.collect()
     }
@@ -294,4 +331,26 @@ impl Table {
 /// The number of data rows that fit in `area`.
 fn height(area: Rect) -> usize {
     usize::from(area.height.saturating_sub(HEADER_ROWS))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::source::session::Precision;
+
+    #[test]
+    fn shared_marks_move_into_the_headings_rather_than_hide_a_column() {
+        let column =
+            TableColumn { title: "p50", short_title: "p50", sizing: Sizing::Number, hide_rank: 1 };
+        let cell = |precision| TableCell::number("9.097 ms", 9).marked(precision);
+        let marks =
+            |table: &Table, width| Vec::from_iter(table.layout(width).iter().map(|it| it.mark));
+        let mut table = Table::new(&[]);
+        table.set_columns(&[column; 2]);
+        table.measure(&[cell(Precision::Approximate), cell(Precision::Approximate)]);
+        assert_eq!(marks(&table, 19), ["", ""]);
+        assert_eq!(marks(&table, 17), ["~", "~"]);
+        table.measure(&[cell(Precision::Exact), cell(Precision::Approximate)]);
+        assert_eq!(marks(&table, 18), ["", "~"]);
+    }
 }

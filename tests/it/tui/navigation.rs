@@ -156,7 +156,7 @@ fn views_summarise_the_capture_and_link_to_exchanges() {
         ("C", &["32 connections", "127.0.0.1:47020"]),
         ("P", &["unexpected-response"]),
         ("U", &["ai-group", "rebalances"]),
-        ("N", &["capture notes"]),
+        ("N", &["remarks about the capture"]),
         ("A", &["DeleteTopics", "Appends record batches"]),
     ] {
         tui.press(key);

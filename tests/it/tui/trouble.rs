@@ -12,6 +12,7 @@ use serde_json::{Value as Json, json};
 
 use crate::support::{
     capture_builder::Traffic,
+    program::kafscope,
     recording::{DIRECTORY, findings_of, recordings_of_every_kind},
     timed_capture,
     tui_shop::{fetch_request, fetch_response},
@@ -251,4 +252,17 @@ fn a_safe_restart_flags_no_error_and_heads_the_findings() {
     let mut tui = Tui::on(source("tests/data/network/rolling-restart.pcap.zst"), 120, 40);
     tui.press("3").find("broker 2 restarted: stopped at");
     assert!(number_before("flagged", &tui) <= 3, "{}", tui.text());
+}
+
+#[test]
+fn a_wide_list_tells_both_ends_of_an_exchange() {
+    let tui = Tui::on(source(SAMPLE), 200, 50);
+    tui.find("…214:9092");
+    tui.find("from 10.142.246.172:48880");
+}
+
+#[test]
+fn the_start_of_an_address_matches_only_there() {
+    let lists = |word| !kafscope(&["list", SAMPLE, "--filter", word], "").stdout.is_empty();
+    assert!(lists("*@10.142.*") && !lists("*@142.*"));
 }

@@ -63,7 +63,7 @@ fn the_summary_alarms_only_with_warnings_or_errors() {
 
     let broken = open(MALFORMED);
     let alarmed = tui(&broken, 80);
-    let expected = " flagged, 8 malformed <e>  3 errors <3>";
+    let expected = " 9 flagged, 8 malformed <e>  3 errors <3>";
     assert_has(&row(&alarmed, 80, 1), expected);
     assert!(is_red(&alarmed, 1));
 }

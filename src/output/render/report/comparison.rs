@@ -238,7 +238,7 @@ impl DifferenceText {
         };
         let [was, mut is] = [was, is].map(|it| it.map(|(_, text)| value(text.value)));
         if was == is && difference.to.is_some_and(|id| to.deferred(id).is_some()) {
-            is = is.map(|identity| format!("{identity}, with other bytes"));
+            is = Some("other bytes".to_owned());
         }
         let key = enclosing_keys([from, to], difference, truncation);
         DifferenceText { path, key, was, is, range }

@@ -189,6 +189,10 @@ impl ListColumn {
         self.is(ExchangeField::Topics) || self.is(ExchangeField::Errors)
     }
 
+    pub(crate) fn is_broker(&self) -> bool {
+        self.source == CellSource::Broker
+    }
+
     pub(crate) fn is_computed(&self) -> bool {
         matches!(self.source, CellSource::Computed { .. })
     }

@@ -32,6 +32,10 @@ const MAX_SHORT_TOPIC_WIDTH: usize = 28;
 /// Beside the broker's id, the server's address is hidden before the client's.
 const SERVER_PRIORITY_BESIDE_BROKER: u8 = 11;
 
+/// From this width, the cell of an unknown broker has room for the end of its address, `…214:9092`.
+const MIN_WIDTH_FOR_SERVER_ENDS: usize = 160;
+const SERVER_END_WIDTH: usize = 10;
+
 /// The width up to which other columns grow before `info` exceeds its preferred width.
 const SHORT_CELL_WIDTH: usize = 22;
 
@@ -59,6 +63,8 @@ pub(crate) struct ColumnLayout {
     pub has_more_right: bool,
     /// Whether a client id that hosts share has the end of its host.
     pub shows_hosts: bool,
+    /// Whether the end of a server's address stands in for an unknown broker id.
+    pub shows_server_ends: bool,
 }
 
 impl ColumnLayout {
@@ -147,6 +153,11 @@ fn fitted(
             let limit = column.content.name_width(available, 0).max(CLIENT_ID_BESIDE_INFO);
             width.preferred = width.preferred.min(limit);
         }
+        let has_some_brokers = column.source == CellSource::Broker && column.content.widest > 0;
+        if has_some_brokers && column.width.is_none() && available >= MIN_WIDTH_FOR_SERVER_ENDS {
+            width.min = width.min.max(SERVER_END_WIDTH);
+            width.full = width.full.max(width.min);
+        }
         if column.is(ExchangeField::ClientId) && column.width.is_none() {
             width.min = width.min.max(widest_shared_id.min(CLIENT_ID_WITH_HOST));
             let with_host = widest_shared_id.min(available / 6).min(SHORT_CELL_WIDTH);
@@ -174,10 +185,13 @@ fn fitted(
     let gap = GAP - usize::from(is_narrow);
     let shown = fit_columns(&widths, gap, available);
     let columns = assign_offsets(shown.into_iter(), gap);
+    let is_server =
+        |it: &VisibleColumn| all.get(it.idx).is_some_and(|it| it.is(ExchangeField::Server));
     let end = columns.last().map_or(0, |last| last.x + last.width);
     ColumnLayout {
         gap,
         shows_hosts: widest_shared_id > 0,
+        shows_server_ends: available >= MIN_WIDTH_FOR_SERVER_ENDS && !columns.iter().any(is_server),
         has_more_left: false,
         has_more_right: columns.len() < all.len() || end > available,
         columns,
@@ -225,6 +239,7 @@ fn scrolled(all: &[ListColumn], skipped: usize, available: usize) -> ColumnLayou
         columns,
         gap: GAP,
         shows_hosts: false,
+        shows_server_ends: false,
         has_more_left: true,
         has_more_right: is_clipped,
     }

@@ -21,6 +21,9 @@ use crate::source::session::{Connection, NameId, StallCause};
 /// Enough to tell clients apart, as in `consumer-1@…176.238`. The id grows only into spare width.
 const LABEL_WIDTH: usize = 19;
 
+/// The same if no hosts share a client id.
+const UNSHARED_LABEL_WIDTH: usize = 14;
+
 /// The label of a longer client id leaves room for a column of bytes.
 const LONG_ID: usize = LABEL_WIDTH + " sent B".len();
 
@@ -69,12 +72,13 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
     // The bytes get the width that long client ids give up, and otherwise come last.
     let mut client_ids = traffic.iter().flat_map(|it| &it.client_ids);
     let bytes_rank = if client_ids.any(|&id| index.name(id).len() > LONG_ID) { 9 } else { 12 };
-    let has_main_server = has_main_server(&connections);
+    let has_main_server = has_main_server(&connections, &traffic);
+    let label_width = if shared.is_empty() { UNSHARED_LABEL_WIDTH } else { LABEL_WIDTH };
     TableData {
         title: title.into(),
         columns: vec![
             number_column("conn", "conn", 0),
-            text_column("client id", LABEL_WIDTH, 1),
+            text_column("client id", label_width, 1),
             address_column("client", if has_main_server { 5 } else { 6 }),
             address_column("server", if has_main_server { 10 } else { 5 }),
             number_column("exchanges", "exch.", 2),
@@ -95,11 +99,19 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
     }
 }
 
-/// Whether nine in ten connections go to one server, so that its address says little.
-fn has_main_server(connections: &[TcpConnection<'_>]) -> bool {
+/// Whether nine in ten connections go to one server, so that its address says little. The address
+/// matters if that server answers nothing, or if a connection to another gets no answer.
+fn has_main_server(connections: &[TcpConnection<'_>], traffic: &[Traffic]) -> bool {
     let mut servers = Vec::from_iter(connections.iter().map(|it| it.info.server));
     servers.sort_unstable();
-    servers.chunk_by(PartialEq::eq).any(|same| 10 * same.len() >= 9 * servers.len())
+    let main = servers.chunk_by(PartialEq::eq).find(|same| 10 * same.len() >= 9 * servers.len());
+    let Some(&[main, ..]) = main else {
+        return false;
+    };
+    let all = connections.iter().zip(traffic);
+    let (own, others): (Vec<_>, Vec<_>) = all.partition(|(it, _)| it.info.server == main);
+    let is_served = |(_, it): &(_, &Traffic)| it.n_exchanges > it.n_unanswered;
+    others.is_empty() || own.iter().any(is_served) && others.iter().all(is_served)
 }
 
 fn row(connection: &TcpConnection<'_>, traffic: &Traffic, shared: &SharedIds) -> TableRow {

@@ -68,7 +68,6 @@ pub(crate) struct Citation {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct FindingTitle {
     pub row_id: String,
-    pub is_notable: bool,
     pub severity: Severity,
     pub kind: &'static str,
     pub headline: Text,
@@ -91,19 +90,22 @@ pub(super) fn summary(entries: &[Entry]) -> FindingsSummary {
 fn title(entry: &Entry) -> FindingTitle {
     FindingTitle {
         row_id: if entry.is_routine() { ROUTINE.to_owned() } else { identity(entry) },
-        is_notable: entry.is_notable(),
         severity: entry.severity(),
         kind: entry.kind(),
         headline: entry.headline().escaped(escape_unquoted),
     }
 }
 
-/// Within a severity, a finding's own evidence outranks that of another's symptoms.
+/// Within a severity, a finding's own evidence outranks that of another's symptoms. An incident that is
+/// only a note flags nothing, so it cites nothing here.
 fn citations(entries: &[Entry]) -> HashMap<u32, Citation> {
     let mut citations = HashMap::new();
     for equals in entries.chunk_by(|a, b| a.severity() == b.severity()) {
         for is_symptom in [false, true] {
             for entry in equals {
+                if entry.is_notable() && entry.severity() == Severity::Note {
+                    continue;
+                }
                 let citation = Citation { finding: Arc::new(title(entry)), is_symptom };
                 let evidence = if is_symptom {
                     entry.listed_evidence(Extent::All)

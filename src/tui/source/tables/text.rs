@@ -30,7 +30,7 @@ pub(super) fn view_of(id: &TableId) -> Option<View> {
     VIEWS.into_iter().find(|it| it.1 == *id).map(|it| it.0)
 }
 
-/// The aligned rows of a table, each followed by its details.
+/// The aligned rows of a table, each followed by its details, which link to the same target.
 pub(crate) fn to_text(data: &TableData) -> ViewText {
     let columns = data.columns.iter().enumerate();
     let widths = columns.map(|(idx, column)| {
@@ -43,20 +43,21 @@ pub(crate) fn to_text(data: &TableData) -> ViewText {
         let cells = cells.map(|(text, width)| text.to_owned() + &" ".repeat(width - text.width()));
         cells.collect::<Vec<_>>().join("  ").trim_end().to_owned()
     };
-    let mut lines: Vec<TextLine> = data.note.iter().map(|note| TextLine::of(note)).collect();
-    lines.push(TextLine::of(&if data.rows.is_empty() {
+    let mut lines: Vec<TextLine> = data.note.iter().map(TextLine::plain).collect();
+    lines.push(TextLine::plain(if data.rows.is_empty() {
         data.placeholder.clone()
     } else {
         aligned(&mut data.columns.iter().map(|column| column.title))
     }));
     for row in &data.rows {
+        let link = row.target.as_ref().and_then(link);
         lines.push(TextLine {
             text: aligned(&mut row.cells.iter().map(|cell| cell.text.as_str())),
-            link: row.target.as_ref().and_then(link),
+            link: link.clone(),
         });
         lines.extend(row.details.iter().map(|detail| {
             let text = format!("{} {}", detail.label, detail.text);
-            TextLine::of(&format!("    {}", text.trim()))
+            TextLine { text: format!("    {}", text.trim()), link: link.clone() }
         }));
     }
     ViewText { title: data.title.to_string(), lines }

@@ -37,6 +37,8 @@ pub(crate) struct TableCell {
     pub key: SortKey,
     /// Whether it is a marked zero, which says too little to add a column for it.
     pub is_unknown: bool,
+    /// The mark with which `text` starts, if any.
+    pub mark: &'static str,
 }
 
 /// The emphasis of a cell, which the theme maps to a style.
@@ -116,6 +118,7 @@ impl TableCell {
             text: format!("{}{figure}", precision.mark()).into(),
             tone: if is_unknown { Tone::Dim } else { self.tone },
             is_unknown,
+            mark: precision.mark(),
             ..self
         }
     }
