@@ -230,7 +230,7 @@ pub(crate) fn routine_summary(entries: &[Entry]) -> Option<String> {
         let n: u64 = counts.filter_map(|counts| counts.get(routine as usize).copied()).sum();
         (n > 0).then(|| match routine {
             Routine::CaptureEdge => {
-                format!("{} cut by the capture's start or end", counted(n, "exchange"))
+                format!("{} partly outside the capture", counted(n, "exchange"))
             }
             Routine::CaptureLoss => format!("{} missing in whole or part", counted(n, "message")),
             Routine::StartUp => counted(n, "start-up error"),

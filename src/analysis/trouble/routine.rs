@@ -4,7 +4,7 @@
 use std::cell::LazyCell;
 
 use crate::analysis::history::{fields::fields, waits::allowed_wait};
-use crate::protocol::event::{Code, Problem, ProblemSink, SECOND, Scope, Value};
+use crate::protocol::event::{Code, Meaning, Names, Problem, ProblemSink, SECOND, Scope, Value};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Index, Kind, Session, Status};
 
@@ -135,10 +135,17 @@ fn has_news(session: &Session, exchange: &Exchange, is_follower: impl FnOnce() -
             })
         }
         ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE => {
-            any_field(Direction::Request, |_, value| {
-                // No other field of these requests is an int8 with such a value.
-                matches!(value, Value::Int8(RELEASE | REJECT))
-            })
+            let mut is_refused = false;
+            session.visit_fields(
+                exchange,
+                Direction::Request,
+                Scope::BODY,
+                &mut |node, value, _| {
+                    is_refused |= node.meaning == Meaning::Choice(Names::ShareAcknowledge)
+                        && matches!(value, Value::Int8(RELEASE | REJECT));
+                },
+            );
+            is_refused
         }
         ApiKey::BROKER_HEARTBEAT => any_of_both(|name, value| {
             matches!(

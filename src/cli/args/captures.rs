@@ -164,7 +164,8 @@ pub(in crate::cli) struct ShowArgs {
     #[arg(long, conflicts_with = "json")]
     pub strict: bool,
 
-    /// Use this reading of each message that has so many. A certain diagnosis is reading 1
+    /// If a malformed message has several possible diagnoses, use number N. A certain diagnosis is
+    /// number 1
     #[arg(long, value_name = "N", conflicts_with = "strict")]
     #[arg(value_parser = clap::value_parser!(u8).range(1..=4))]
     pub reading: Option<u8>,

@@ -229,7 +229,7 @@ pub(super) enum Command {
     Records(RecordsArgs),
     /// Count exchanges, or trace groups, transactions and incidents
     Stats(StatsArgs),
-    /// Name the incidents and defects; status 1 on a warning or error
+    /// Report what went wrong in a capture; status 1 on a warning or error
     Check(CheckArgs),
     /// Decode pasted hex or raw bytes
     Decode(DecodeArgs),

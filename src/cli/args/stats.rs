@@ -49,7 +49,7 @@ pub(in crate::cli) struct StatsArgs {
     #[arg(long, hide = true, group = "account", conflicts_with_all = NOT_WITH_ACCOUNTS)]
     pub endings: bool,
 
-    /// Print brokers and groups over time instead, then what changed
+    /// Print a timeline of broker latency, group lag and cluster changes
     #[arg(long, group = "account", conflicts_with_all = ["groups", "transactions", "by", "sort"])]
     pub timeline: bool,
 

@@ -107,7 +107,7 @@ fn routine_notes_are_one_line_unless_all_are_asked_for() {
     traffic.exchange(1, "app", ("Heartbeat", 3), &json!({}), &json!({"ErrorCode": 22}));
     traffic.ask(1, "app", ("Heartbeat", 3), &json!({}));
     let text = traffic.run(&["check"]).stdout;
-    let folded = "note [routine] 1 exchange cut by the capture's start or end, 1 start-up error";
+    let folded = "note [routine] 1 exchange partly outside the capture, 1 start-up error";
     assert!(text.contains(folded) && text.contains("ILLEGAL_GENERATION"), "{text}");
     assert!(!text.contains("MEMBER_ID_REQUIRED"), "{text}");
     let all = traffic.run(&["check", "--all"]).stdout;

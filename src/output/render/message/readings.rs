@@ -44,7 +44,8 @@ pub(crate) fn reading_lines(tree: &Tree, advice: &str) -> Vec<ReadingLine> {
         let is_cut = !first.tree.nodes().any(is_size)
             && errors.peek().is_some()
             && errors.all(|error| error.code == Code::Short);
-        let what = if is_cut { "which may be valid, but cut" } else { "as a receiver reads it" };
+        let what =
+            if is_cut { "which may be valid, but truncated" } else { "as a receiver reads it" };
         lines.push(entry(None, &format!("the strict tree, {what}")));
     }
     lines

@@ -71,7 +71,7 @@ impl fmt::Display for Note {
                 write!(f, "{len} bytes from {from} were not captured")
             }
             Subject::Gap { from, len, lost: GapCause::SnapLength } => {
-                write!(f, "{len} bytes from {from} were cut off by the snap length")
+                write!(f, "{len} bytes from {from} were truncated by the snap length")
             }
             Subject::Conflict { from, packet } => write!(
                 f,

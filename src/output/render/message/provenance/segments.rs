@@ -163,7 +163,7 @@ fn wording(flag: AnalysisFlag) -> [&'static str; 3] {
             "probes an idle connection or a zero window, without new data",
         ],
         AnalysisFlag::Truncated(_) => {
-            ["truncated", "truncated", "the snap length cut off the end of the payload"]
+            ["truncated", "truncated", "the snap length truncated the payload"]
         }
         AnalysisFlag::Lost => ["lost", "lost", "no captured packet has these bytes"],
     }
