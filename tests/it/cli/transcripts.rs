@@ -1,4 +1,4 @@
-//! Runs the commands in `tests/cli/*.trycmd`, the README and the guide, and compares their output.
+//! Runs the commands in `tests/cli/*.trycmd`, the README and the manual, and compares their output.
 
 use std::{fs, path::Path};
 
@@ -15,7 +15,7 @@ fn commands_match_their_transcripts() {
 /// needs: the status of a `check` that warns, and an empty line after the output.
 fn transcript(example: &str) -> String {
     let (command, output) = example.split_once('\n').unwrap();
-    let fails = command.starts_with("$ kafscope check ") && !output.starts_with("note ");
+    let fails = command.starts_with("$ kafscope check ") && !output.contains("note [");
     let status = if fails { "? 1\n" } else { "" };
     format!("```console\n{command}\n{status}{output}\n```\n")
 }
@@ -23,7 +23,8 @@ fn transcript(example: &str) -> String {
 #[test]
 fn the_examples_in_the_manual_show_real_output() {
     let dir = tempfile::tempdir().unwrap();
-    for page in ["README.md", "docs/GUIDE.md"].map(Path::new) {
+    for page in ["README.md", "docs/GUIDE.md", "docs/FINDINGS.md", "docs/HEXTEXT.md"].map(Path::new)
+    {
         let text = fs::read_to_string(page).unwrap();
         assert!(!text.contains("[..]") && !text.contains("\n? "), "{page:?}");
         let blocks = text.split("```console\n").skip(1);
