@@ -136,6 +136,7 @@ fn a_row_that_cannot_be_read_stops_the_repair() {
         "suffix | see below",
         "rest | 2e 65 7",
         "cont. 2e 78",
+        "00 06 expected",
         r#"rest | 00 02 "eu""#,
     ] {
         let text = format!("{}\n{row}\n{}", rows[..6].join("\n"), rows[6..].join("\n"));
@@ -163,7 +164,7 @@ fn numbers_and_names_beside_a_message_are_neither_bytes_nor_a_doubt() {
         noted(&format!("{:63}01", "")),
         noted("^^^^^ 01"),
         noted("^^^^^ 06"),
-        noted("00 06 expected"),
+        noted("expected 00 06"),
         noted("should be 00 06"),
         noted("0x01"),
         format!("{}\n... | ...", rows(&wrong_size).join("\n")),
@@ -275,7 +276,7 @@ fn an_omission_in_a_table_is_a_gap() {
 fn a_row_whose_note_sounds_like_a_correction_keeps_its_bytes() {
     for fields in requests(&mut Random(3)) {
         let bytes = Vec::from_iter(fields.iter().flat_map(|it| &it.1).copied());
-        for note in ["here", "expected 00 00", "should be 00 06", "missing"] {
+        for note in ["here", "expected 00 00", "should be 00 06", "expected"] {
             for noted in 1..fields.len() {
                 let mut rows = Vec::from_iter(fields.iter().map(|it| pairs(&it.1)));
                 rows[noted] += &format!(" {note}");
@@ -298,6 +299,7 @@ fn values_sections_quoted_names_and_times_change_no_repair() {
             rows(&|(name, bytes, value)| format!("{name} | {}\n    {value}", pairs(bytes)));
         let texts = [
             values.join("\n"),
+            format!("{}\n{}", table.join("\n"), bytes.len()),
             format!("20261103\n{}", rows(&|it| format!("{},{}", it.0, hex(&it.1))).join("\n")),
             format!("{}\n| body | ... | |\n{}", table[..5].join("\n"), table[5..].join("\n")),
             rows(&|(name, bytes, _)| format!("{} \"{name}\"", pairs(bytes))).join("\n"),

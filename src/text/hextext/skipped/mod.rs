@@ -124,7 +124,7 @@ impl<'a, 't> PartText<'a, 't> {
                     let is_first = above.is_none() && !run.before.iter().any(Word::is_read);
                     let kind = if is_first { SkippedKind::Line } else { SkippedKind::Cell };
                     skipped.push((run.first.place, kind));
-                } else if !has_quoted_names && let Some(word) = self.quoted_data(line) {
+                } else if let Some(word) = self.quoted_data(line, has_quoted_names) {
                     skipped.push((word.place, SkippedKind::Cell));
                 }
             } else if let Some(run) = runs.find(|run| self.is_skipped_line(run, around)) {
@@ -269,8 +269,9 @@ impl<'a, 't> PartText<'a, 't> {
             && restates(run.words, &self.values(first.bytes.start..last.bytes.end))
     }
 
-    /// The text in quotes after the hex of `row`, unless it restates those bytes: `00 02 "eu"`.
-    fn quoted_data(&self, row: Line<'a, 't>) -> Option<&Word<'t>> {
+    /// The text in quotes after the hex of `row`, unless it restates those bytes: `00 02 "eu"`. Among
+    /// quoted names, it must also have the length that the row ends with.
+    fn quoted_data(&self, row: Line<'a, 't>, has_quoted_names: bool) -> Option<&Word<'t>> {
         let word = quoted(row)?;
         if !self.style.is_hex() {
             return None;
@@ -280,6 +281,11 @@ impl<'a, 't> PartText<'a, 't> {
         let around =
             start.saturating_sub(word.text.len())..self.bytes.len().min(end + word.text.len());
         let [own, around] = [start..end, around].map(|range| self.values(range));
+        let follows_length = row.last().is_some_and(|last| last.place == word.place)
+            && own.last().is_some_and(|&len| usize::from(len) == word.text.len());
+        if has_quoted_names && !follows_length {
+            return None;
+        }
         // An ASCII column has dots for unprintable bytes.
         let mut pieces = word.text.split(|&byte| byte == b'.');
         let is_restated = pieces.all(|piece| memmem::find(&around, piece).is_some())

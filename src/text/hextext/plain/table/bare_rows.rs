@@ -38,21 +38,48 @@ pub(super) fn with_bare_rows<'r>(
     Some(without_numbers(code, all))
 }
 
-/// `cells` without the lines of one decimal number, such as a total or the value of the row above. Such
-/// a line stays if it may be the end of a wrapped field.
-fn without_numbers<'r>(code: &[u8], mut cells: Vec<Cell<'r>>) -> Vec<Cell<'r>> {
-    let widest = cells.iter().map(|cell| cell.part.bytes.len()).max().unwrap_or(0);
-    let n_widest = cells.iter().filter(|cell| cell.part.bytes.len() == widest).count();
-    let may_wrap = widest.is_power_of_two() || n_widest > 1;
-    let mut follows_full_row = false;
-    cells.retain(|cell| {
-        let text = slice(code, cell.range.clone()).trim_ascii();
-        let is_number = cell.row.is_bare && text.len() <= MAX_OFFSET_DIGITS && is_decimal(text);
-        let stays = !is_number || follows_full_row;
-        follows_full_row = may_wrap && cell.part.bytes.len() == widest;
-        stays
-    });
-    cells
+/// `cells` without the lines of one decimal number that are no bytes: a number above the table, the
+/// value of the row above, or the total of the bytes below the table.
+fn without_numbers<'r>(code: &[u8], cells: Vec<Cell<'r>>) -> Vec<Cell<'r>> {
+    let mut kept: Vec<Cell<'r>> = Vec::new();
+    let mut cells = cells.into_iter().peekable();
+    while let Some(cell) = cells.next() {
+        let is_note = lone_number(code, &cell).is_some_and(|number| {
+            let Some(above) = kept.last() else {
+                return true;
+            };
+            let is_total = cells.peek().is_none() && {
+                let total = kept.iter().map(|it| it.part.bytes.len() as u64).sum();
+                // With or without a size prefix.
+                matches!(number.abs_diff(total), 0 | 4)
+            };
+            !may_continue(above, &cell) && (is_total || value(&above.part.bytes) == Some(number))
+        });
+        if !is_note {
+            kept.push(cell);
+        }
+    }
+    kept
+}
+
+fn lone_number(code: &[u8], cell: &Cell<'_>) -> Option<u64> {
+    let text = slice(code, cell.range.clone()).trim_ascii();
+    if !cell.row.is_bare || text.len() > MAX_OFFSET_DIGITS || !is_decimal(text) {
+        return None;
+    }
+    str::from_utf8(text).ok()?.parse().ok()
+}
+
+/// Whether `cell` follows a wrapped line, or completes the string that `above` starts.
+fn may_continue(above: &Cell<'_>, cell: &Cell<'_>) -> bool {
+    let Some((len, text)) = above.part.bytes.split_first_chunk() else {
+        return above.row.is_bare;
+    };
+    above.row.is_bare || usize::from(u16::from_be_bytes(*len)) == text.len() + cell.part.bytes.len()
+}
+
+fn value(bytes: &[u8]) -> Option<u64> {
+    bytes.iter().try_fold(0_u64, |sum, &byte| sum.checked_mul(256)?.checked_add(byte.into()))
 }
 
 /// What a line without a separator must be like to continue a column, and not a note.
