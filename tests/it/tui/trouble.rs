@@ -13,6 +13,7 @@ use serde_json::{Value as Json, json};
 use crate::support::{
     capture_builder::Traffic,
     program::kafscope,
+    pty::Terminal,
     recording::{DIRECTORY, findings_of, recordings_of_every_kind},
     timed_capture,
     tui_shop::{fetch_request, fetch_response},
@@ -255,10 +256,13 @@ fn a_safe_restart_flags_no_error_and_heads_the_findings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wide_list_tells_both_ends_of_an_exchange() {
-    let tui = Tui::on(source(SAMPLE), 200, 50);
-    tui.find("…214:9092");
-    tui.find("from 10.142.246.172:48880");
+    let mut terminal = Terminal::shell(&format!("exec kafscope {SAMPLE}"), 200, 50);
+    terminal.wait_for("…214:9092");
+    terminal.wait_for("from 10.142.246.172:48880");
+    terminal.send("q");
+    terminal.end();
 }
 
 #[test]

@@ -44,9 +44,8 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
         IncidentKind::SaslSessionExpiry => Explanation::new(
             "The client does not renew its session before it ends. The broker closes the \
              connection at its next request.",
-            None,
-            "Compare the ages of the closed connections with the broker's \
-             connections.max.reauth.ms.",
+            Some("stats --by endings"),
+            "The reason column says that the SASL session expired.",
         ),
         IncidentKind::RequestTooLarge => Explanation::new(
             "The broker closes the connection on reading a request's size. No error code is \
@@ -148,7 +147,7 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
         IncidentKind::ProducerFenced => Explanation::new(
             "Another instance took over a transactional id. The first can no longer write.",
             Some("stats --transactions"),
-            "Two producers use the transactional id.",
+            "One transaction is fenced, and the next has a higher epoch.",
         ),
         IncidentKind::TransactionTimeout => Explanation::new(
             "A transaction outlasted its timeout and was aborted, or the timeout itself was \
@@ -201,7 +200,7 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
         IncidentKind::NoCommits => Explanation::new(
             "A group reads without committing. It loses its position when it restarts.",
             Some("stats --by offsets"),
-            "The group has no committed offsets.",
+            "The group's committed cells are empty, or the column is absent.",
         ),
         IncidentKind::PollTimeout => Explanation::new(
             "A member took longer than its poll interval to process records. It dropped out, \

@@ -14,7 +14,7 @@ use super::targets::Target;
 use crate::analysis::history::retries::is_transient;
 use crate::analysis::history::{
     History,
-    defaults::{DELIVERY_TIMEOUT, RETRY_BACKOFF_MAX},
+    defaults::{DELIVERY_TIMEOUT, REQUEST_TIMEOUT, RETRY_BACKOFF_MAX},
     offsets::{RepeatedAck, visit_records},
     retries::Resolution,
 };
@@ -54,6 +54,8 @@ pub(crate) struct WriteLedger {
     watched: HashMap<(Topic, Option<i32>), usize>,
     /// When the last of them was sent.
     last_attempt: i64,
+    /// Until when a producer with a long backoff may wait before it retries the last refusal.
+    backoff_end: i64,
     /// The attempts whose retry is no longer expected.
     abandoned: Vec<Attempt>,
     /// The errors of requests whose records cannot be read.
@@ -122,7 +124,7 @@ impl WriteLedger {
             self.untraced.extend(history.index.errors(exchange));
             self.incomparable.insert(exchange.n);
         }
-        if exchange.time().saturating_sub(self.last_attempt) <= 2 * RETRY_BACKOFF_MAX {
+        if exchange.time() <= self.backoff_end {
             return;
         }
         for partition in partitions {
@@ -172,6 +174,9 @@ impl WriteLedger {
         self.open.entry(content).or_default().push_back(attempt);
         self.watched.insert((topic, record.provenance.partition), MAX_DISTANCE);
         self.last_attempt = exchange.time();
+        if error.is_some() {
+            self.backoff_end = exchange.time().saturating_add(REQUEST_TIMEOUT);
+        }
     }
 
     /// Removes the attempt that `retry` repeats. A retry follows the error or, if the client gave

@@ -180,11 +180,10 @@ fn no_cause_is_named_if_the_packets_show_none() {
 #[test]
 fn a_broker_that_serves_other_hosts_is_not_named_for_a_slow_link() {
     let mut transfer = Transfer::start(65_535);
-    let mut other = transfer.net.socket(2, 9092);
+    let mut other = transfer.net.connect_from(2, 1, 9092);
     while transfer.send(2).is_some() {
         transfer.acknowledge_after(ROUND_TRIP_MS);
-        let response = transfer.net.ask(&mut other, METADATA, &metadata(&[1], 1));
-        transfer.net.packet(&mut other, SERVER, ".", &response);
+        transfer.net.exchange(&mut other, METADATA, &metadata(&[1], 1));
     }
     let (text, _) = transfer.finding();
     assert!(text.starts_with("connections from 10.0.0.1 to broker 1"), "{text}");

@@ -31,7 +31,7 @@ pub(super) struct Streak<'a> {
     pub(super) target: Target,
     /// The rejected requests in time order; never empty.
     pub(super) failures: Vec<Failure>,
-    /// The broker's message about the first failure, or else about the last with the same code.
+    /// The broker's message first message about the error code of the first failure.
     pub(super) message: Option<String>,
     /// The exchange in which the operation next had another result.
     pub(super) recovery: Option<Exchange>,
@@ -120,9 +120,14 @@ pub(super) fn streaks_in<'a>(
             };
             let mut later_message = |target| {
                 let (first, rest) = failures.split_first()?;
-                let last = rest.iter().rfind(|it| it.code == first.code)?.exchange(traffic)?;
-                let messages = later_messages.entry(last.n).or_insert_with(|| messages_in(&last));
-                messages.get(target)?.clone()
+                rest.iter().filter(|it| it.code == first.code).find_map(|failure| {
+                    let messages = later_messages.entry(failure.n).or_insert_with(|| {
+                        let all =
+                            failure.exchange(traffic).into_iter().flat_map(|it| messages_in(&it));
+                        BTreeMap::from_iter(all.filter(|(_, message)| message.is_some()))
+                    });
+                    messages.get(target)?.clone()
+                })
             };
             streaks.extend(found.map(|(target, message)| Streak {
                 client: traffic.client(&exchange),

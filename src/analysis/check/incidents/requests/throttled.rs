@@ -136,25 +136,23 @@ fn report(
     })
 }
 
-/// The senders by their bytes. If one producer has four fifths of them, and no fewer requests than any
-/// other, the others are only counted. A throttled Fetch response is empty, so it shows no usage.
+/// The senders by their bytes. If all are producers, and one has four fifths of the bytes and no fewer
+/// requests than any other, the others are only counted. A throttled Fetch response is empty, so it shows
+/// no usage.
 fn senders(traffic: &Traffic<'_>, throttles: &[Throttle]) -> (Who, usize) {
     let mut bytes: BTreeMap<ClientKey<'_>, u64> = BTreeMap::new();
     let mut requests: BTreeMap<ClientKey<'_>, usize> = BTreeMap::new();
-    let mut written = 0;
     for Throttle { exchange, .. } in throttles {
         let sizes = exchange.request.iter().chain(&exchange.response).map(|it| u64::from(it.size));
         let (client, size) = (traffic.client(exchange), sizes.sum::<u64>());
         *bytes.entry(client).or_default() += size;
         *requests.entry(client).or_default() += 1;
-        if exchange.api_key() == ApiKey::PRODUCE {
-            written += size;
-        }
     }
     let total: u64 = bytes.values().sum();
+    let are_writes = throttles.iter().all(|it| it.exchange.api_key() == ApiKey::PRODUCE);
     let most_requests = requests.values().max();
     let dominant = bytes.iter().find(|&(client, &own)| {
-        5 * own.min(written) >= 4 * total && requests.get(client) == most_requests
+        are_writes && 5 * own >= 4 * total && requests.get(client) == most_requests
     });
     match dominant {
         Some((&dominant, _)) => (Who::of([dominant]), bytes.len() - 1),
