@@ -107,6 +107,6 @@ fn a_comparison_names_the_batches_that_it_does_not_open() {
     add_full_fetch(&mut traffic, "needle", 1_800_000_000_000);
     let mut tui = Tui::open(&traffic, 200, 50);
     tui.press("r X j X G");
-    tui.find("base_offset 1800, with other bytes");
+    tui.find("base_offset 1800                          other bytes");
     tui.find("each later batch counts as one difference");
 }
