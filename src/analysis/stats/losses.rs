@@ -11,7 +11,7 @@ use super::is_unanswered;
 use crate::analysis::history::ExchangeFilter;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{
-    Connection, End, Endpoint, Exchange, Index, Precision,
+    Connection, End, Endpoint, Exchange, Index, Message, Precision,
     Precision::{Approximate, AtLeast},
     Protocol,
 };
@@ -50,6 +50,7 @@ struct ConnectionLoss {
     unknown: Precisions,
     /// Whether the response to an unanswered request may have been lost.
     lacks_responses: bool,
+    has_gaps: bool,
 }
 
 /// What a filter's exchanges lack that may belong to any row of a table.
@@ -72,9 +73,8 @@ impl<'a> Losses<'a> {
         };
         for (connection, n) in index.numbered_connections() {
             let loss = ConnectionLoss::of(index, connection, n);
-            let has_gaps = connection.counts.a.lost + connection.counts.b.lost > 0;
             if connection.n_exchanges > 0
-                && (has_gaps || loss.lacks_responses || loss.unknown.is_partial())
+                && (loss.has_gaps || loss.lacks_responses || loss.unknown.is_partial())
             {
                 losses.by_connection.insert(n, loss);
             }
@@ -178,6 +178,12 @@ impl<'a> Losses<'a> {
         }
         selected.iter().filter_map(|n| hidden.get(n)).for_each(|&it| unplaced.fields.add(it));
         unplaced.fields.add(unplaced.messages);
+        // The missing bytes may have said that a topic id is one of the named topics.
+        if unplaced.fields.is_partial()
+            && self.index.unresolved_topic_ids().any(|id| self.index.inferred_name(id).is_none())
+        {
+            unplaced.fields.add(Precisions::REQUESTS);
+        }
         unplaced
     }
 }
@@ -212,15 +218,19 @@ impl ConnectionLoss {
         } else {
             Precisions::default()
         };
-        ConnectionLoss { unknown, lacks_responses: lacks_messages(End::B) }
+        let has_gaps = connection.counts.a.lost + connection.counts.b.lost > 0;
+        ConnectionLoss { unknown, lacks_responses: lacks_messages(End::B), has_gaps }
     }
 
     /// The effect of the fields and the response that one exchange lacks.
     fn within(&self, exchange: &Exchange) -> Precisions {
         let is_response_lost = self.lacks_responses && is_unanswered(exchange);
-        let hides_request = exchange.request.is_some_and(|it| it.hides_fields);
-        let hides_response =
-            is_response_lost || exchange.response.is_some_and(|it| it.hides_fields);
+        // Of an unfinished message, only the batches without a gap are counted.
+        let hides = |message: Option<Message>| {
+            message.is_some_and(|it| it.hides_fields || it.is_unfinished && self.has_gaps)
+        };
+        let hides_request = hides(exchange.request);
+        let hides_response = is_response_lost || hides(exchange.response);
         let carrier = exchange.api_key().records_direction();
         Precisions {
             exchanges: Precision::Exact,

@@ -113,27 +113,30 @@ fn damaged(mut recording: Recording, damage: Damage, random: &mut Random) -> Rec
 #[test]
 fn each_count_is_exact_or_a_marked_bound() {
     let mut random = Random(1);
-    let mut n_marked = 0;
+    let (mut n_marked, mut failures) = (0, Vec::new());
     for name in sweep::sample(recordings(), 10, &mut random) {
         let recording = Recording::read(&name);
         let complete = figures(&recording);
         assert!(complete.values().all(|&(_, is_marked)| !is_marked), "{name}");
         let snap_length = Damage::SnapLength(96 << random.below(3));
         for damage in [snap_length, Damage::Truncation, Damage::Drops] {
-            for (key, (value, is_marked)) in
-                figures(&damaged(recording.clone(), damage, &mut random))
-            {
+            let partial = damaged(recording.clone(), damage, &mut random);
+            for (key, (value, is_marked)) in figures(&partial) {
                 // A row of an unresolved topic id or of an unknown client has no counterpart.
                 let Some(&(truth, _)) = complete.get(&key) else { continue };
                 // The loss of a whole request may split the next exchange, whose count then has a `~`.
                 let is_bound =
                     value <= truth || matches!((damage, key.1), (Damage::Drops, "exchanges"));
                 let is_honest = value == truth || is_marked && is_bound;
-                assert!(is_honest, "{name} with {damage:?}: {key:?} is {value}, not {truth}");
+                if !is_honest {
+                    failures
+                        .push(format!("{name} with {damage:?}: {key:?} is {value}, not {truth}"));
+                }
                 n_marked += usize::from(is_marked);
             }
         }
     }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
     assert!(n_marked > 100, "{n_marked}");
 }
 
@@ -146,7 +149,9 @@ fn a_capture_that_only_starts_and_ends_in_the_traffic_has_no_mark() {
         recording.packets.truncate(n_packets - random.below(n_packets / 3));
         recording.packets.drain(..random.below(n_packets / 3));
         let marked = figures(&recording).into_iter().find(|(_, (_, is_marked))| *is_marked);
-        assert_eq!(marked, None, "{name}");
+        // A start within a large message skips the rest of it, which is marked.
+        let skips = || kafscope(&["check", "-"], recording.to_pcap()).stdout.contains("% skipped");
+        assert!(marked.is_none() || skips(), "{name}: {marked:?}");
     }
 }
 

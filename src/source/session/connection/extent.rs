@@ -19,7 +19,11 @@ pub(super) fn in_backlog(backlog: &Backlog, frame: &Frame) -> Extent {
         Some(segment) => in_segment(&segment, frame),
         None => across_parts(backlog, stream_range(frame), frame.len),
     };
-    Extent { is_end_lost: backlog.is_dropped(frame.end().saturating_sub(1)), ..extent }
+    Extent {
+        is_end_lost: backlog.is_dropped(frame.end().saturating_sub(1)),
+        is_unfinished: frame.had < frame.len,
+        ..extent
+    }
 }
 
 /// The extent of a frame that lies within one segment.
@@ -36,6 +40,7 @@ pub(super) fn in_segment(segment: &SegmentAt<'_>, frame: &Frame) -> Extent {
         packet: piece.packet,
         seq: segment.seq.wrapping_add((frame.at - segment.at) as u32),
         is_end_lost: false,
+        is_unfinished: frame.had < frame.len,
     }
 }
 

@@ -208,6 +208,7 @@ pub struct Message {
     pub(crate) last: FileOffset,
     pub(crate) seq: u32,
     pub(crate) is_end_lost: bool,
+    pub(crate) is_unfinished: bool,
     /// Whether a gap hides fields or batch headers, and not just records whose number is known.
     pub(crate) hides_fields: bool,
     /// Whether it is an unmatched response that arrived while a request for a secret was pending.
@@ -246,6 +247,7 @@ impl Message {
             last: extent.last,
             seq: extent.seq,
             is_end_lost: extent.is_end_lost,
+            is_unfinished: extent.is_unfinished,
             hides_fields,
             may_be_secret: false,
             likely_apis: ApiSet::EMPTY,

@@ -27,6 +27,8 @@ pub(crate) struct Extent {
     pub(crate) seq: u32,
     /// Whether the packet with the last byte was dropped, so that `last_time` is too early.
     pub(crate) is_end_lost: bool,
+    /// Whether the stream ended within the message, so that the rest may never have been sent.
+    pub(crate) is_unfinished: bool,
 }
 
 impl Extent {

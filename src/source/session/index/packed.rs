@@ -32,7 +32,8 @@ const _: () = assert!(size_of::<PackedExtent>() == 32);
 ///   distance from the packet record to its first byte.
 /// - [`EndCode::NUMBERED`]: the same, but the record is identified by packet number.
 /// - With [`EndCode::OVERFLOW`] set: the low bits index the overflow table. If [`EndCode::FAR`] is
-///   also set, the message has two entries there. [`EndCode::LOST`] is [`Extent::is_end_lost`].
+///   also set, the message has two entries there. [`EndCode::LOST`] is [`Extent::is_end_lost`],
+///   and [`EndCode::UNFINISHED`] is [`Extent::is_unfinished`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Pod, Zeroable)]
 #[repr(transparent)]
 struct EndCode(u32);
@@ -41,7 +42,8 @@ impl EndCode {
     const OVERFLOW: u32 = 1 << 31;
     const FAR: u32 = 1 << 30;
     const LOST: u32 = 1 << 29;
-    const INDEX: u32 = EndCode::LOST - 1;
+    const UNFINISHED: u32 = 1 << 28;
+    const INDEX: u32 = EndCode::UNFINISHED - 1;
     const NUMBERED: u32 = EndCode::OVERFLOW - 1;
 }
 
@@ -103,7 +105,9 @@ impl ExtentPacker {
     #[inline(always)]
     fn add_overflow(&mut self, extent: &Extent) -> EndCode {
         let lost = if extent.is_end_lost { EndCode::LOST } else { 0 };
-        let code = EndCode::OVERFLOW | lost | self.overflows.len() as u32 & EndCode::INDEX;
+        let unfinished = if extent.is_unfinished { EndCode::UNFINISHED } else { 0 };
+        let code =
+            EndCode::OVERFLOW | lost | unfinished | self.overflows.len() as u32 & EndCode::INDEX;
         let distance = distance(extent.place, extent.last);
         let [low, high] = split_halves(extent.last_time.wrapping_sub(extent.time) as u64);
         self.push([distance.unwrap_or_default(), low, high, extent.captured]);
@@ -143,6 +147,8 @@ impl ExtentPacker {
             packet,
             seq: packed.seq,
             is_end_lost: is_lost,
+            is_unfinished: packed.end.0 >= EndCode::OVERFLOW
+                && packed.end.0 & EndCode::UNFINISHED != 0,
         }
     }
 
@@ -233,6 +239,7 @@ mod tests {
                 packet: n.2.into(),
                 seq: n.3,
                 is_end_lost: n.3 > 6,
+                is_unfinished: n.3 == 5 && n.0 != n.1,
             }
         })
     }

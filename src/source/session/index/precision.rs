@@ -80,7 +80,9 @@ impl Index {
             })
         };
         let message = exchange.message(direction);
-        message.is_some_and(|it| !it.is_fully_captured() && (it.ended.is_some() || !has_gaps()))
+        message.is_some_and(|it| {
+            !it.is_fully_captured() && (it.is_unfinished || it.ended.is_some() || !has_gaps())
+        })
     }
 }
 
