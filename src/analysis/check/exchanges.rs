@@ -51,8 +51,7 @@ pub(super) fn check(
         if let Some(due) = due
             && let Some(connection) = endings.connection(exchange.connection)
         {
-            let watched_until = || history.capture_gaps().watched_until(connection);
-            report_unanswered(connection, &activity, &exchange, due, watched_until, findings);
+            report_unanswered(history, connection, &activity, &exchange, due, findings);
         }
         let anomaly = match exchange.status {
             Status::Duplicate => Some("duplicate response to a request that was already answered"),
@@ -212,11 +211,11 @@ fn api(exchange: &Exchange) -> String {
 }
 
 fn report_unanswered(
+    history: &History<'_>,
     connection: &TcpConnection<'_>,
     activity: &Activity,
     exchange: &Exchange,
     due: i64,
-    watched_until: impl FnOnce() -> i64,
     findings: &mut Findings,
 ) {
     let sent = exchange.request.map_or(0, |request| request.last_time);
@@ -269,6 +268,10 @@ fn report_unanswered(
     } else if is_interrupted_poll(connection, exchange, due) {
         let detail = "no response: the broker closed the connection during a long poll";
         (Severity::Note, detail)
+    } else if is_closed_as_broker_leaves(history, connection, exchange) {
+        let detail = "no response: the connection was closed at its first use in the capture, just as \
+                      a broker left the cluster";
+        (Severity::Note, detail)
     } else if matches!(ending.outcome, Outcome::Server(_)) {
         let detail = if is_api_versions && !activity.has_modern_broker {
             "no response: the broker closed the connection, as brokers before 0.10 do on an \
@@ -293,7 +296,7 @@ fn report_unanswered(
         (Severity::Note, detail)
     } else if activity.end.saturating_sub(due) < MIN_OVERDUE {
         (Severity::Note, "no response yet: the capture ends before any timeout of the request")
-    } else if watched_until().saturating_sub(due) < MIN_OVERDUE {
+    } else if history.capture_gaps().watched_until(connection).saturating_sub(due) < MIN_OVERDUE {
         let detail = "no response in the capture, which may have missed the rest of the connection";
         (Severity::Note, detail)
     } else {
@@ -312,6 +315,22 @@ fn report_unanswered(
         evidence = evidence.shown_by(SegmentRef::close(connection.n));
     }
     findings.add_with_cause(severity, Kind::Unanswered, api(exchange), evidence, detail);
+}
+
+/// Whether the capture may start in the last moments of a controlled shutdown, after its handover.
+fn is_closed_as_broker_leaves(
+    history: &History<'_>,
+    connection: &TcpConnection<'_>,
+    exchange: &Exchange,
+) -> bool {
+    let Some((closed, _)) = connection.server_close() else {
+        return false;
+    };
+    let is_first_use = !connection.info.from_start
+        && connection.exchanges().next().is_some_and(|first| first.n == exchange.n);
+    let mut departures = history.brokers().events.iter().map(|event| event.absence().start);
+    is_first_use
+        && departures.any(|left| left.saturating_sub(closed).saturating_abs() <= GRACE_NANOS)
 }
 
 /// Whether the broker closed the connection with a FIN during a long poll, after answering earlier
