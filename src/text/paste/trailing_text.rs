@@ -60,17 +60,14 @@ fn merge(
         let role = decoder.visitor().role;
         let has_more_words = long.notes.iter().any(|note| note.place > place);
         let doubt = match role {
-            TextRole::LastString if !has_more_words => None,
-            TextRole::LastString | TextRole::LastTopicName => {
-                Some(TextDoubt::CompletesString(place))
-            }
+            TextRole::LastString => has_more_words.then_some(TextDoubt::CompletesString(place)),
             TextRole::Possible => Some(TextDoubt::Skipped(place)),
             TextRole::Unrelated => None,
         };
         if short.holes.is_empty() {
             shorter.doubts.extend(doubt);
         }
-        if matches!(role, TextRole::LastString | TextRole::LastTopicName) {
+        if role == TextRole::LastString {
             *short = Part { label: short.label.take(), ..long.clone() };
         }
     }
@@ -84,8 +81,6 @@ enum TextRole {
     Possible,
     /// It is the rest of the last string of a message that has no problem.
     LastString,
-    /// The same for a topic name, in which Kafka allows no spaces.
-    LastTopicName,
 }
 
 /// Finds the role of the bytes at the places of `text`.
@@ -103,15 +98,16 @@ impl PasteVisitor for Judge<'_> {
         let Some((at, leaf)) = at.and_then(|at| Some((at, tree.at(BufferId::FRAME, at)?))) else {
             return Ok(());
         };
-        // A length of 32 is a space, so the span has the length too.
-        let is_in_string = tree.span(leaf).at < at && tree.text_or_bytes(leaf).is_some();
-        let is_topic = tree.node(leaf).is_some_and(|node| node.role == Role::TopicName);
+        // A topic name has no spaces. A length of 32 is a space, so the span has the length too.
+        let is_in_string = tree.span(leaf).at < at
+            && tree.text_or_bytes(leaf).is_some()
+            && tree.node(leaf).is_some_and(|node| node.role != Role::TopicName);
         let is_flawless = item_fit(&item).0 == Fit::Sound
             && tree.span(NodeId::ROOT).end() == places.len()
             && tree.problems().iter().all(|found| found.problem.severity == Severity::Note);
         if is_in_string && is_flawless && tree.span(leaf).end() == places.len() {
-            self.role = if is_topic { TextRole::LastTopicName } else { TextRole::LastString };
-        } else if is_in_string && !is_topic || is_flawless {
+            self.role = TextRole::LastString;
+        } else if is_in_string || is_flawless {
             self.role = TextRole::Possible;
         }
         Ok(())

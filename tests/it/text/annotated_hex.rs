@@ -232,10 +232,14 @@ fn a_port_does_not_complete_a_cut_name() {
 }
 
 #[test]
-fn a_word_that_completes_a_topic_name_is_read_with_doubt() {
+fn a_word_that_would_complete_a_topic_name_is_only_pointed_out() {
     let text = r"\x00\x00\x00\x1b\x00\x03\x00\x01\x00\x00\x00\x07\x00\x03app\x00\x00\x00\x01\x00\x08my topic";
-    let found = lines(&kafscope(&["decode", "--json", "-"], text));
-    assert!(found.iter().any(|line| line["value"]["Topics"][0]["Name"] == "my topic"), "{found:?}");
+    let run = kafscope(&["decode", "--json", "-"], text);
+    assert!(
+        !run.stdout.contains("my topic") && run.stderr.contains("may be data"),
+        "{}",
+        run.stderr
+    );
     assert_eq!(repaired(text).0, 1);
 }
 
