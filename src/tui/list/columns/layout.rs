@@ -133,6 +133,13 @@ fn fitted(
     widest_shared_id: usize,
 ) -> ColumnLayout {
     let mut widths = Vec::from_iter(all.iter().map(ListColumn::widths));
+    for (column, width) in all.iter().zip(&mut widths) {
+        let has_some_brokers = column.source == CellSource::Broker && column.content.widest > 0;
+        if has_some_brokers && column.width.is_none() && available >= MIN_WIDTH_FOR_SERVER_ENDS {
+            width.min = width.min.max(SERVER_END_WIDTH);
+            width.full = width.full.max(width.min);
+        }
+    }
     let has_info = all.iter().any(|column| column.name == INFO);
     let wanted = all.iter().zip(&widths).map(|(it, width)| {
         if it.name == INFO { width.full.min(AMPLE_INFO_WIDTH) } else { width.full }
@@ -152,11 +159,6 @@ fn fitted(
         if has_info && column.is(ExchangeField::ClientId) && column.width.is_none() {
             let limit = column.content.name_width(available, 0).max(CLIENT_ID_BESIDE_INFO);
             width.preferred = width.preferred.min(limit);
-        }
-        let has_some_brokers = column.source == CellSource::Broker && column.content.widest > 0;
-        if has_some_brokers && column.width.is_none() && available >= MIN_WIDTH_FOR_SERVER_ENDS {
-            width.min = width.min.max(SERVER_END_WIDTH);
-            width.full = width.full.max(width.min);
         }
         if column.is(ExchangeField::ClientId) && column.width.is_none() {
             width.min = width.min.max(widest_shared_id.min(CLIENT_ID_WITH_HOST));
