@@ -8,6 +8,7 @@ use serde_json::json;
 
 use crate::support::{
     capture_builder::Traffic,
+    network_scene::{CLIENT, METADATA, Network},
     program::kafscope,
     pty::Terminal,
     timed_capture,
@@ -234,6 +235,39 @@ fn the_bytes_of_a_connection_displace_only_a_long_client_id() {
             assert!(has_bytes || width < 120, "{heading}");
         }
     }
+}
+
+/// The heading of tab 7 with room for one address, after `add` has extended a busy broker's traffic.
+fn heading_of_connections(add: fn(&mut Network)) -> String {
+    let mut net = Network::new();
+    for broker in [1; 30].into_iter().chain([2]) {
+        net.bootstrap(broker, 9092);
+    }
+    add(&mut net);
+    let file = tempfile::NamedTempFile::new().unwrap();
+    fs::write(&file, net.file).unwrap();
+    let session = Box::leak(Box::new(timed_capture::session(file.path())));
+    let mut tui = Tui::on(SessionSource::new(session, Catalogue::current()), 120, 24);
+    tui.press("7");
+    let mut headings =
+        (40..120).rev().map(|width| tui.resize(width, 24).line("conn ").replace("client id", ""));
+    headings.find(|it| it.contains("client") != it.contains("server")).unwrap()
+}
+
+#[test]
+fn the_server_displaces_the_client_only_if_it_tells_a_failure_apart() {
+    let probe = heading_of_connections(|net| {
+        let mut socket = net.connect(2, 9092);
+        net.close(&mut socket, CLIENT);
+    });
+    assert!(probe.contains("client"), "{probe}");
+    let refused = heading_of_connections(|net| net.refuse(2, 9092, 1));
+    assert!(refused.contains("server"), "{refused}");
+    let wrong_port = heading_of_connections(|net| {
+        let mut socket = net.connect(1, 8082);
+        net.ask(&mut socket, METADATA, &json!({}));
+    });
+    assert!(wrong_port.contains("server"), "{wrong_port}");
 }
 
 #[test]

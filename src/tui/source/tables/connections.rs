@@ -100,7 +100,8 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
 }
 
 /// Whether nine in ten connections go to one server, so that its address says little. The address
-/// matters if that server answers nothing, or if a connection to another gets no answer.
+/// matters if any server answers nothing, or if a connection to another gets no answer. A TCP health
+/// probe sends no data, so it expects none.
 fn has_main_server(connections: &[TcpConnection<'_>], traffic: &[Traffic]) -> bool {
     let mut servers = Vec::from_iter(connections.iter().map(|it| it.info.server));
     servers.sort_unstable();
@@ -108,10 +109,17 @@ fn has_main_server(connections: &[TcpConnection<'_>], traffic: &[Traffic]) -> bo
     let Some(&[main, ..]) = main else {
         return false;
     };
+    if servers.iter().all(|&server| server == main) {
+        return true;
+    }
     let all = connections.iter().zip(traffic);
-    let (own, others): (Vec<_>, Vec<_>) = all.partition(|(it, _)| it.info.server == main);
-    let is_served = |(_, it): &(_, &Traffic)| it.n_exchanges > it.n_unanswered;
-    others.is_empty() || own.iter().any(is_served) && others.iter().all(is_served)
+    let (served, unserved): (Vec<_>, Vec<_>) =
+        all.partition(|(_, it)| it.n_exchanges > it.n_unanswered);
+    let serving: HashSet<_> = served.iter().map(|(it, _)| it.info.server).collect();
+    unserved.iter().all(|(it, _)| {
+        let is_probe = it.info.counts.a.bytes == 0 && !it.never_connected();
+        serving.contains(&it.info.server) && (it.info.server == main || is_probe)
+    })
 }
 
 fn row(connection: &TcpConnection<'_>, traffic: &Traffic, shared: &SharedIds) -> TableRow {
