@@ -7,7 +7,7 @@ use kafscope::{
     tui::{EmptySource, Exchanges, SessionSource},
 };
 
-use crate::support::{filter, timed_capture, tui_session::Session};
+use crate::support::{filter, recording::Recording, timed_capture, tui_session::Session};
 
 type Tui = Session<SessionSource<'static>>;
 
@@ -193,6 +193,21 @@ fn a_group_shows_the_lag_and_commits_of_stats_offsets() {
     assert_line(&tui, &[" consumer-lag "]);
     assert_line(&tui, &["↑", " to "]);
     assert_line(&tui, &["traffic", "exchanges", "p50"]);
+}
+
+#[test]
+fn a_lag_is_approximate_if_packets_were_truncated() {
+    let complete = Recording::read("librdkafka-3.9.2-rebalance-loop.pcap.zst");
+    let mut truncated = complete.clone();
+    truncated.packets.iter_mut().step_by(20).for_each(|packet| packet.frame.truncate(96));
+    for (recording, is_marked) in [(complete, false), (truncated, true)] {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, recording.to_pcap()).unwrap();
+        let mut tui = open(file.path().to_str().unwrap());
+        tui.press("5");
+        let lines = lines(&tui);
+        assert_eq!(lines.iter().any(|it| it.starts_with("billing-3 ~")), is_marked, "{lines:#?}");
+    }
 }
 
 #[test]

@@ -24,22 +24,25 @@ const COLUMNS: [TableColumn; 6] = [
     text_column("lag at commits", 12, 3),
 ];
 
-/// A group's total lag, shown as a lower bound if the lag of any partition is unknown.
-pub(super) fn lag_cell(offsets: Option<&GroupOffsets>) -> TableCell {
+/// A group's total lag, shown as a lower bound if the lag of any partition is unknown. `precision`
+/// is that of the known lags.
+pub(super) fn lag_cell(offsets: Option<&GroupOffsets>, precision: Precision) -> TableCell {
     match offsets.and_then(GroupOffsets::lag) {
         Some((lag, is_whole)) => {
-            TableCell::number(format!("{}{lag}", Precision::AtLeast.when(!is_whole).mark()), lag)
+            let mark = precision.and(Precision::AtLeast.when(!is_whole)).mark();
+            TableCell::number(format!("{mark}{lag}"), lag)
         }
         None => TableCell::placeholder(UNKNOWN),
     }
 }
 
 /// A table with the owner and offsets of each of a group's partitions.
-pub(super) fn partition_lines(offsets: &GroupOffsets) -> Vec<Detail> {
+pub(super) fn partition_lines(offsets: &GroupOffsets, precision: Precision) -> Vec<Detail> {
     if offsets.partitions.is_empty() {
         return Vec::new();
     }
-    let (rows, tones): (Vec<_>, Vec<_>) = offsets.partitions.iter().map(cells).unzip();
+    let (rows, tones): (Vec<_>, Vec<_>) =
+        offsets.partitions.iter().map(|row| cells(row, precision)).unzip();
     let table = Arc::new(TextTable::measured(&COLUMNS, &rows));
     let uncut = table.layout(None);
     let lines = [(table.titles(), Tone::Dim)].into_iter().chain(rows.into_iter().zip(tones));
@@ -52,7 +55,7 @@ pub(super) fn partition_lines(offsets: &GroupOffsets) -> Vec<Detail> {
     lines.collect()
 }
 
-fn cells(row: &PartitionOffsets) -> (Vec<TableCell>, Tone) {
+fn cells(row: &PartitionOffsets, precision: Precision) -> (Vec<TableCell>, Tone) {
     let figure = |n: Option<i64>| n.map_or(UNKNOWN.to_owned(), |n| n.to_string());
     let progress = row.progress;
     let (member, tone) = member(&row.owner);
@@ -64,7 +67,8 @@ fn cells(row: &PartitionOffsets) -> (Vec<TableCell>, Tone) {
         None if committed.is_none() && progress.lag().is_some() => "(lag of fetches)".to_owned(),
         None => UNKNOWN.to_owned(),
     };
-    let figures = [committed, progress.log_end, progress.lag()].map(figure);
+    let lag = progress.lag().map_or(UNKNOWN.to_owned(), |lag| format!("{}{lag}", precision.mark()));
+    let figures = [figure(committed), figure(progress.log_end), lag];
     let names = [&row.label, &member].map(|name| TableCell::text(name.escaped(escape_unquoted)));
     let others = figures.into_iter().chain([trend]).map(TableCell::text);
     (names.into_iter().chain(others).collect(), tone)

@@ -19,11 +19,11 @@ use crate::analysis::history::{
 };
 use crate::analysis::model::{escape_str, escape_unquoted};
 use crate::analysis::query::text_literal;
-use crate::analysis::stats::{self, GroupOffsets};
+use crate::analysis::stats::{self, GroupOffsets, Losses};
 use crate::output::render::wording::{self, Trouble};
 use crate::protocol::event::{Text, counted};
 use crate::protocol::schema::error_codes::REBALANCE_IN_PROGRESS;
-use crate::source::session::Entity;
+use crate::source::session::{Entity, Precision};
 
 /// The columns that follow the group's id.
 const STATE_COLUMNS: [TableColumn; 3] =
@@ -45,6 +45,8 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
             index_by_group(incident, rank, &mut worst_by_id);
         }
     }
+    // Any missing commit or response may have had a later position.
+    let lag_precision = Losses::of(index).unplaced(&|_| true).fields.exchanges.derived();
     let mut rows: Vec<_> = wording::by_trouble(&groups)
         .into_iter()
         .map(|(trouble, analysis)| {
@@ -52,8 +54,13 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
             let mut with_same_id = offsets_by_id.get(&*group.id).into_iter().flatten().copied();
             let offsets = with_same_id.find(|offsets| offsets.is_of(group));
             let worst = worst_by_id.get(&*group.id).copied();
-            let mut row =
-                group_row(trouble, &analysis, offsets, worst.map(|(_, incident)| incident));
+            let mut row = group_row(
+                trouble,
+                &analysis,
+                offsets,
+                lag_precision,
+                worst.map(|(_, incident)| incident),
+            );
             row.details.extend(traffic.get(&*group.id).cloned());
             (worst.map_or(usize::MAX, |(rank, _)| rank), row)
         })
@@ -111,6 +118,7 @@ fn group_row(
     trouble: Trouble,
     analysis: &GroupAnalysis<'_>,
     offsets: Option<&GroupOffsets>,
+    lag_precision: Precision,
     worst: Option<&Incident>,
 ) -> TableRow {
     let group = analysis.group;
@@ -136,11 +144,11 @@ fn group_row(
     let topics = offsets.into_iter().flat_map(|offsets| &offsets.topics);
     let topics = list(topics.cloned());
     let mut cells = trouble.cells(group);
-    cells.splice(1..1, [lag_cell(offsets), finding, text(topics)]);
+    cells.splice(1..1, [lag_cell(offsets, lag_precision), finding, text(topics)]);
     cells.push(text(main_cause.unwrap_or_default()));
     let summary = worst.map(|incident| escape_unquoted(&incident.summary));
     let about = format!("{}: {}", escape_str(&id), wording::group_summary(group));
-    let mut lines = offsets.map(partition_lines).unwrap_or_default();
+    let mut lines = offsets.map(|it| partition_lines(it, lag_precision)).unwrap_or_default();
     lines.extend(details([
         ("finding", summary.unwrap_or_default()),
         ("causes", list(causes).into()),
