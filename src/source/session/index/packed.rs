@@ -32,8 +32,7 @@ const _: () = assert!(size_of::<PackedExtent>() == 32);
 ///   distance from the packet record to its first byte.
 /// - [`EndCode::NUMBERED`]: the same, but the record is identified by packet number.
 /// - With [`EndCode::OVERFLOW`] set: the low bits index the overflow table. If [`EndCode::FAR`] is
-///   also set, the message has two entries there. [`EndCode::LOST`] is [`Extent::is_end_lost`],
-///   and [`EndCode::UNFINISHED`] is [`Extent::is_unfinished`].
+///   also set, the message has two entries there.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Pod, Zeroable)]
 #[repr(transparent)]
 struct EndCode(u32);
@@ -41,9 +40,7 @@ struct EndCode(u32);
 impl EndCode {
     const OVERFLOW: u32 = 1 << 31;
     const FAR: u32 = 1 << 30;
-    const LOST: u32 = 1 << 29;
-    const UNFINISHED: u32 = 1 << 28;
-    const INDEX: u32 = EndCode::UNFINISHED - 1;
+    const INDEX: u32 = EndCode::FAR - 1;
     const NUMBERED: u32 = EndCode::OVERFLOW - 1;
 }
 
@@ -58,7 +55,8 @@ pub(super) struct ExtentPacker {
 }
 
 /// The distance from `place` to `last`, the two halves of `last_time - time`, and `captured`. If
-/// the distance does not fit in 32 bits, the next entry holds `last` itself.
+/// the distance does not fit in 32 bits, or the end is lost or unfinished, the next entry holds `last`
+/// itself and those two flags.
 type OverflowEntry = [u32; 4];
 
 impl PackedExtent {
@@ -104,21 +102,16 @@ impl ExtentPacker {
 
     #[inline(always)]
     fn add_overflow(&mut self, extent: &Extent) -> EndCode {
-        let lost = if extent.is_end_lost { EndCode::LOST } else { 0 };
-        let unfinished = if extent.is_unfinished { EndCode::UNFINISHED } else { 0 };
-        let code =
-            EndCode::OVERFLOW | lost | unfinished | self.overflows.len() as u32 & EndCode::INDEX;
+        let code = EndCode::OVERFLOW | self.overflows.len() as u32 & EndCode::INDEX;
         let distance = distance(extent.place, extent.last);
         let [low, high] = split_halves(extent.last_time.wrapping_sub(extent.time) as u64);
         self.push([distance.unwrap_or_default(), low, high, extent.captured]);
-        match distance {
-            Some(_) => EndCode(code),
-            None => {
-                let [low, high] = split_halves(extent.last.to_bits());
-                self.push([low, high, 0, 0]);
-                EndCode(code | EndCode::FAR)
-            }
+        if distance.is_some() && !extent.is_end_lost && !extent.is_unfinished {
+            return EndCode(code);
         }
+        let [low, high] = split_halves(extent.last.to_bits());
+        self.push([low, high, extent.is_end_lost.into(), extent.is_unfinished.into()]);
+        EndCode(code | EndCode::FAR)
     }
 
     #[cold]
@@ -130,7 +123,7 @@ impl ExtentPacker {
     pub(super) fn unpack(&self, packed: &PackedExtent) -> Extent {
         let ahead = packed.packet.wrapping_sub(self.first_packet as u32);
         let packet = self.first_packet + u64::from(ahead);
-        let ExtentEnd { last, last_time, captured, is_lost } = match packed.end.0 {
+        let ExtentEnd { last, last_time, captured, is_lost, is_unfinished } = match packed.end.0 {
             EndCode::NUMBERED => ExtentEnd::in_one_packet(packed, FileOffset::numbered(packet)),
             back @ 0..EndCode::NUMBERED => {
                 ExtentEnd::in_one_packet(packed, packed.place.minus(back.into()))
@@ -147,8 +140,7 @@ impl ExtentPacker {
             packet,
             seq: packed.seq,
             is_end_lost: is_lost,
-            is_unfinished: packed.end.0 >= EndCode::OVERFLOW
-                && packed.end.0 & EndCode::UNFINISHED != 0,
+            is_unfinished,
         }
     }
 
@@ -157,16 +149,18 @@ impl ExtentPacker {
         let idx = self.first_overflow + ahead as usize;
         let entry = |idx: usize| self.overflows.get(idx).copied().unwrap_or_default();
         let [distance, low, high, captured] = entry(idx);
+        let (last, is_lost, is_unfinished) = if end & EndCode::FAR == 0 {
+            (packed.place.plus(distance.into()), false, false)
+        } else {
+            let [low, high, lost, unfinished] = entry(idx + 1);
+            (FileOffset::from_bits(join_halves([low, high])), lost != 0, unfinished != 0)
+        };
         ExtentEnd {
             captured,
-            is_lost: end & EndCode::LOST != 0,
+            is_lost,
+            is_unfinished,
             last_time: packed.time.wrapping_add(join_halves([low, high]) as i64),
-            last: if end & EndCode::FAR == 0 {
-                packed.place.plus(distance.into())
-            } else {
-                let [low, high, ..] = entry(idx + 1);
-                FileOffset::from_bits(join_halves([low, high]))
-            },
+            last,
         }
     }
 }
@@ -177,11 +171,18 @@ struct ExtentEnd {
     last_time: i64,
     captured: u32,
     is_lost: bool,
+    is_unfinished: bool,
 }
 
 impl ExtentEnd {
     fn in_one_packet(packed: &PackedExtent, last: FileOffset) -> ExtentEnd {
-        ExtentEnd { last, last_time: packed.time, captured: packed.size, is_lost: false }
+        ExtentEnd {
+            last,
+            last_time: packed.time,
+            captured: packed.size,
+            is_lost: false,
+            is_unfinished: false,
+        }
     }
 }
 
