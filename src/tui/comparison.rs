@@ -7,7 +7,7 @@ use super::{
     message::{Highlights, MessageId, MessagePanes, OpenMessage},
     reference::LayoutId,
     source::tables::{
-        differences::{MAX_DIFFERENCES, differences_table},
+        differences::{MAX_DIFFERENCES, differences_table, is_whole_batch},
         model::TableData,
     },
     tables::OpenTable,
@@ -44,6 +44,8 @@ pub(super) struct Comparison {
     requested: Option<MessageId>,
     /// The row that the trees were last moved to.
     linked_row: Option<usize>,
+    /// For each row, whether it stands for all differences of a deferred batch.
+    is_batch_row: Vec<bool>,
 }
 
 impl Operand {
@@ -85,7 +87,7 @@ impl Comparison {
     /// Compares exchanges on the side that was shown when the first of them was chosen.
     pub(super) fn new(operands: [Operand; 2]) -> Comparison {
         let (_, side) = operands.iter().find_map(|operand| operand.captured).unwrap_or_default();
-        Comparison { operands, side, requested: None, linked_row: None }
+        Comparison { operands, side, requested: None, linked_row: None, is_batch_row: Vec::new() }
     }
 
     /// The comparison of the other sides, if both messages are from exchanges.
@@ -128,7 +130,6 @@ impl Comparison {
 
     /// Opens both messages in `panes` and returns their differences; `None` until both are decoded.
     pub(super) fn show(&mut self, panes: &mut MessagePanes) -> Option<TableData> {
-        let labels = self.operands.each_ref().map(|operand| operand.label.as_str());
         let [first, second] = &self.operands;
         let [mut first, mut second] = match (&first.content, &second.content) {
             (Content::Pending, _) | (_, Content::Pending) => return None,
@@ -138,17 +139,49 @@ impl Comparison {
                 with_first_differences_open([first, second]).map(|message| panes.prepare(message))
             }
         };
+        let table = self.compare(&mut first, &mut second);
+        panes.open_pair(first, second);
+        Some(table)
+    }
+
+    /// Replaces the selected row of a deferred batch with the batch's differences. Returns `None` for
+    /// any other row.
+    pub(super) fn open_batch(
+        &mut self,
+        table: &mut OpenTable,
+        panes: &mut MessagePanes,
+    ) -> Option<()> {
+        let row =
+            table.selected_index().filter(|&row| self.is_batch_row.get(row) == Some(&true))?;
+        let [first, second] = panes.ordered_pair_mut()?;
+        let open = |message: &mut OpenMessage| {
+            let batch = (*message.highlights.linked.get(row)?)?;
+            Some(message.open_batch(batch))
+        };
+        let (batch, _) = (open(first)?, open(second)?);
+        table.set_data(self.compare(first, second));
+        // Earlier batches may have been closed to make room, which moves the rows.
+        let is_inside = |id: NodeId| first.tree.batch_around(id).is_some_and(|it| it.node == batch);
+        let moved = first.highlights.linked.iter().position(|id| id.is_some_and(is_inside));
+        table.select_index(moved.unwrap_or(row));
+        Some(())
+    }
+
+    /// Marks the differences in both messages, and returns their table.
+    fn compare(&mut self, first: &mut OpenMessage, second: &mut OpenMessage) -> TableData {
+        let labels = self.operands.each_ref().map(|operand| operand.label.as_str());
         let differences = differences(&first.tree, &second.tree);
         let pairs = differences.iter().map(|it| (it.from, it.to));
         first.highlights = highlights(&first.tree, &second.tree, pairs.clone());
         second.highlights = highlights(&second.tree, &first.tree, pairs.map(|(a, b)| (b, a)));
-        let table = differences_table(labels, [&first.tree, &second.tree], &differences);
+        let trees = [&*first.tree, &*second.tree];
+        let table = differences_table(labels, trees, &differences);
+        self.is_batch_row = differences.iter().map(|it| is_whole_batch(trees, it)).collect();
         [first.label, second.label] = labels.map(|label| Some(label.to_owned()));
         let listed = differences.iter().take(MAX_DIFFERENCES).map(|it| (it.from, it.to));
         (first.highlights.linked, second.highlights.linked) = listed.unzip();
         self.linked_row = None;
-        panes.open_pair(first, second);
-        Some(table)
+        table
     }
 
     fn nothing_to_compare(&self, missing: &Operand) -> TableData {
@@ -200,7 +233,7 @@ impl Comparison {
 }
 
 /// Copies of two messages in which the first batches that differ are open. A later one that differs
-/// is one difference.
+/// is one difference until it is opened.
 fn with_first_differences_open([first, second]: [&DecodedMessage; 2]) -> [DecodedMessage; 2] {
     let mut copies = [first.clone(), second.clone()];
     let [from, to] = [first, second].map(|message| message.tree.shown());

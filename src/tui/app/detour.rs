@@ -440,16 +440,25 @@ impl App {
         match self.subject() {
             Some(Subject::Segments(_)) => {}
             Some(Subject::Evidence(_)) => return self.open_piece(),
-            _ => {
-                self.layout.focus = Pane::Tree;
-                return;
-            }
+            _ => return self.open_difference(),
         }
         let has_bytes = self.selected_table_row().is_some_and(|row| !row.carried.is_empty());
         let Some(id) = self.wanted_message().filter(|_| has_bytes) else {
             return self.notify("this segment carries no part of a message");
         };
         self.list_message(id);
+    }
+
+    /// Lists the differences within the selected batch, or else goes to the selected field.
+    fn open_difference(&mut self) {
+        let subject = self.detour.as_mut().map(|it| &mut it.subject);
+        let opened = match (subject, self.tables.top_mut()) {
+            (Some(Subject::Comparison(it)), Some(table)) => it.open_batch(table, &mut self.panes),
+            _ => None,
+        };
+        if opened.is_none() {
+            self.layout.focus = Pane::Tree;
+        }
     }
 
     /// Ends the detour and shows message `id` in the exchange list, with the same bytes selected.

@@ -36,6 +36,13 @@ impl MessagePanes {
         }
     }
 
+    /// The messages of [`Self::open_pair`], in that order.
+    pub(crate) fn ordered_pair_mut(&mut self) -> Option<[&mut OpenMessage; 2]> {
+        let is_swapped = self.choice.side == Side::Response;
+        let [active, other] = self.pair_mut();
+        Some(if is_swapped { [other?, active?] } else { [active?, other?] })
+    }
+
     /// The active message and the other.
     pub(crate) fn pair_mut(&mut self) -> [Option<&mut OpenMessage>; 2] {
         let other = self.other.as_mut().and_then(|(_, it)| it.as_mut());

@@ -108,5 +108,15 @@ fn a_comparison_names_the_batches_that_it_does_not_open() {
     let mut tui = Tui::open(&traffic, 200, 50);
     tui.press("r X j X G");
     tui.find("base_offset 1800                          other bytes");
-    tui.find("each later batch counts as one difference");
+    tui.find("a folded batch counts as one difference");
+}
+
+#[test]
+fn a_comparison_lists_the_fields_of_a_late_batch_when_it_is_opened() {
+    let mut traffic = full_fetch("needle");
+    add_full_fetch(&mut traffic, "thread", 1_800_000_000_000);
+    let mut tui = Tui::open(&traffic, 200, 50);
+    // The third X makes the second message the active one, which must not swap the columns.
+    tui.press("r X j X X G <enter>").find("Partitions[5].Records[9].");
+    tui.press("G").find(r#""needle" (varint len=6) -> "thread""#);
 }

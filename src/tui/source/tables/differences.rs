@@ -34,15 +34,11 @@ pub(crate) fn differences_table(
             ..TableRow::default()
         }
     });
-    let is_whole_batch = |it: &Difference| {
-        let [from, _] = trees;
-        it.to.and(it.from).is_some_and(|id| from.deferred(id).is_some())
-    };
     let note = if differences.len() > MAX_DIFFERENCES {
         Some(format!("only the first {MAX_DIFFERENCES} differences are listed"))
     } else {
-        let note = "each later batch counts as one difference; kafscope diff lists its fields";
-        differences.iter().any(is_whole_batch).then(|| note.to_owned())
+        let note = "a folded batch counts as one difference; Enter on its row lists its fields";
+        differences.iter().any(|it| is_whole_batch(trees, it)).then(|| note.to_owned())
     };
     TableData {
         title: format!("{first} -> {second}: {}", counted(differences.len(), "difference")).into(),
@@ -59,4 +55,10 @@ pub(crate) fn differences_table(
         placeholder: "all fields are equal".to_owned(),
         ..TableData::default()
     }
+}
+
+/// Whether `difference` is a pair of batches that were compared only by their bytes.
+pub(crate) fn is_whole_batch([from, to]: [&Tree; 2], difference: &Difference) -> bool {
+    let pair = difference.from.zip(difference.to);
+    pair.is_some_and(|(first, second)| from.deferred(first).or(to.deferred(second)).is_some())
 }
