@@ -138,9 +138,15 @@ impl<'p> Tried<'p> {
         let noted_lines = BTreeSet::from_iter(notes.map(|note| note.place.line));
         let bytes = self.parsed.parts.iter().flat_map(|part| part.places.iter().zip(&part.bytes));
         let added = Vec::from_iter(bytes.filter(|(place, _)| !read.contains(place)));
+        // The table has left out a number below its last row as the total, which only a size refutes.
+        let may_be_total = |place: &LineColumn| {
+            read.last().is_some_and(|last| last.line < place.line) && !self.parsed.are_frames()
+        };
         let is_number = |cell: &[(&LineColumn, &u8)]| {
             let is_note = cell.len() <= MAX_NUMBER_BYTES
-                && cell.iter().all(|(place, _)| noted_lines.contains(&place.line));
+                && cell
+                    .iter()
+                    .all(|(place, _)| noted_lines.contains(&place.line) || may_be_total(place));
             (is_note || self.trial.ends_in_warning)
                 && cell.first().is_some_and(|(_, first)| *first >> 4 > 0)
                 && cell.iter().all(|(_, byte)| *byte >> 4 < 10 && *byte & 0xf < 10)

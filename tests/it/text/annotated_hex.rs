@@ -280,7 +280,7 @@ fn an_omission_in_a_table_is_a_gap() {
 fn a_row_whose_note_sounds_like_a_correction_keeps_its_bytes() {
     for fields in requests(&mut Random(3)) {
         let bytes = Vec::from_iter(fields.iter().flat_map(|it| &it.1).copied());
-        for note in ["here", "expected 00 00", "should be 00 06", "expected"] {
+        for note in ["here", "expected 00 00", "should be 00 06", "expected", "missing"] {
             for noted in 1..fields.len() {
                 let mut rows = Vec::from_iter(fields.iter().map(|it| pairs(&it.1)));
                 rows[noted] += &format!(" {note}");
@@ -311,6 +311,57 @@ fn values_sections_quoted_names_and_times_change_no_repair() {
         ];
         for text in texts {
             assert_eq!(repaired(&text), repaired(&hex(&bytes)), "{text}");
+        }
+    }
+}
+
+/// A Metadata v4 request whose size prefix is `excess` too large.
+fn metadata_request(topic: &str, excess: i64) -> Vec<Field> {
+    vec![
+        number("size", 4, 20 + topic.len() as i64 + excess),
+        number("api", 2, 3),
+        number("version", 2, 4),
+        number("correlation id", 4, 14),
+        string("client id", "app"),
+        number("topics", 4, 1),
+        string("topic", topic),
+        number("auto-create", 1, 0),
+    ]
+}
+
+#[test]
+fn a_note_that_fits_by_chance_changes_no_repair() {
+    for excess in [-1, 0, 1, 4] {
+        let fields = metadata_request("orders", excess);
+        let rows = |row: &dyn Fn(&Field) -> String| Vec::from_iter(fields.iter().map(row));
+        let plain = rows(&|it| pairs(&it.1)).join("\n");
+        let table = rows(&|it| format!("{} | {}", it.0, pairs(&it.1)));
+        for text in [
+            format!("{plain} missing"),
+            format!("{plain} missing here"),
+            format!("{}\n14\n{}", table[..4].join("\n"), table[4..].join("\n")),
+            // The API key and the correlation id equal the lengths of their names.
+            rows(&|it| format!("{} \"{}\"", pairs(&it.1), it.0)).join("\n"),
+        ] {
+            assert_eq!(repaired(&text), repaired(&plain), "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_last_line_that_may_be_the_total_or_the_end_of_a_name_is_not_guessed() {
+    // The totals from 30 to 39 are the hex of a digit.
+    for total in 30..40 {
+        for first_row in [0, 1] {
+            let topic = &"invoices.retry.eu.west"[..total - 23 + 4 * first_row];
+            let mut fields = metadata_request(topic, 3);
+            fields.pop();
+            fields[2] = number("version", 2, 1);
+            fields[6].1[1] += 1;
+            let rows =
+                fields[first_row..].iter().map(|it| format!("{} | {}\n", it.0, pairs(&it.1)));
+            let text = format!("{}{total}", String::from_iter(rows));
+            assert_eq!(repaired(&text), (1, String::new()), "{text}");
         }
     }
 }

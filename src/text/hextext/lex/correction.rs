@@ -2,10 +2,10 @@
 //! comment without a marker.
 
 /// The words that may introduce the bytes. After bytes, they are usually the note of a row.
-const WORDS: [&[u8]; 4] = [b"expected", b"should", b"instead", b"missing"];
+const WORDS: [&[u8]; 3] = [b"expected", b"should", b"instead"];
 
 /// The notes which say that the bytes before them are not in the message.
-const ABSENCES: [&[u8]; 3] = [b" missing", b" missing here", b" should be here"];
+const ABSENCES: [&[u8]; 2] = [b" missing here", b" should be here"];
 
 /// The digits of an int32 and of `be`, which is hex as well. More bytes may be a whole message.
 const MAX_DIGITS: usize = 10;
@@ -20,10 +20,15 @@ pub(super) fn is_correction(above: &[u8], line: &[u8]) -> bool {
         // `cat -v` writes bytes with carets.
         return !above.contains(&b'^');
     }
+    // Among plain lines of hex, a line that starts with bytes is a row, whatever its note says.
+    let follows_table_row =
+        above.iter().any(|byte| b"|\t".contains(byte)) && !line.contains(&b'\t');
     let bytes = if WORDS.iter().any(|known| first.eq_ignore_ascii_case(known)) {
         line.get(first.len()..)
-    } else {
+    } else if follows_table_row {
         ABSENCES.iter().find_map(|note| line.strip_suffix(*note))
+    } else {
+        None
     };
     let digits = bytes.unwrap_or_default().iter().filter(|byte| !byte.is_ascii_whitespace());
     (1..=MAX_DIGITS).contains(&digits.clone().count())

@@ -281,7 +281,10 @@ impl<'a, 't> PartText<'a, 't> {
         let around =
             start.saturating_sub(word.text.len())..self.bytes.len().min(end + word.text.len());
         let [own, around] = [start..end, around].map(|range| self.values(range));
-        let follows_length = row.last().is_some_and(|last| last.place == word.place)
+        // The API key, the version and the correlation id end at these offsets, and are no lengths.
+        let is_in_header = matches!(end.saturating_sub(self.own_bytes.start), 0..=8 | 12);
+        let follows_length = !is_in_header
+            && row.last().is_some_and(|last| last.place == word.place)
             && own.last().is_some_and(|&len| usize::from(len) == word.text.len());
         if has_quoted_names && !follows_length {
             return None;

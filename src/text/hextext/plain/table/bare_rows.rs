@@ -32,34 +32,39 @@ pub(super) fn with_bare_rows<'r>(
         all.extend(shape.adjacent_cells(code, after.iter(), last));
         all.sort_by_key(|cell| cell.row.line_idx);
     }
+    all.dedup_by(|cell, above| is_value_of(code, cell, above));
     if are_framed(&all) {
         return Some(all);
     }
     Some(without_numbers(code, all))
 }
 
-/// `cells` without the lines of one decimal number that are no bytes: a number above the table, the
-/// value of the row above, or the total of the bytes below the table.
+/// Whether `cell` is a line that has the value of the row `above` in decimal.
+fn is_value_of(code: &[u8], cell: &Cell<'_>, above: &Cell<'_>) -> bool {
+    lone_number(code, cell).is_some_and(|number| value(&above.part.bytes) == Some(number))
+}
+
+/// `cells` without the lines of one decimal number that are no bytes: a number above the table, or the
+/// total of the bytes below its first or last row. A size prefix that counts itself and such a line
+/// shows that the line is no total.
 fn without_numbers<'r>(code: &[u8], cells: Vec<Cell<'r>>) -> Vec<Cell<'r>> {
-    let mut kept: Vec<Cell<'r>> = Vec::new();
-    let mut cells = cells.into_iter().peekable();
-    while let Some(cell) = cells.next() {
-        let is_note = lone_number(code, &cell).is_some_and(|number| {
-            let Some(above) = kept.last() else {
-                return true;
-            };
-            let is_total = cells.peek().is_none() && {
-                let total = kept.iter().map(|it| it.part.bytes.len() as u64).sum();
-                // With or without a size prefix.
-                matches!(number.abs_diff(total), 0 | 4)
-            };
-            !may_continue(above, &cell) && (is_total || value(&above.part.bytes) == Some(number))
-        });
-        if !is_note {
-            kept.push(cell);
-        }
+    let mut cells =
+        Vec::from_iter(cells.into_iter().skip_while(|it| lone_number(code, it).is_some()));
+    let bytes = Vec::from_iter(cells.iter().flat_map(|cell| &cell.part.bytes).copied());
+    if bytes.get(..4).and_then(value) == Some(bytes.len() as u64) {
+        return cells;
     }
-    kept
+    let is_total = |cell: &Cell<'_>| {
+        let total = (bytes.len() - cell.part.bytes.len()) as u64;
+        // With or without a size prefix.
+        lone_number(code, cell).is_some_and(|number| matches!(number.abs_diff(total), 0 | 4))
+    };
+    if cells.last().is_some_and(is_total) {
+        cells.pop();
+    } else if cells.get(1).is_some_and(is_total) {
+        cells.remove(1);
+    }
+    cells
 }
 
 fn lone_number(code: &[u8], cell: &Cell<'_>) -> Option<u64> {
@@ -68,14 +73,6 @@ fn lone_number(code: &[u8], cell: &Cell<'_>) -> Option<u64> {
         return None;
     }
     str::from_utf8(text).ok()?.parse().ok()
-}
-
-/// Whether `cell` follows a wrapped line, or completes the string that `above` starts.
-fn may_continue(above: &Cell<'_>, cell: &Cell<'_>) -> bool {
-    let Some((len, text)) = above.part.bytes.split_first_chunk() else {
-        return above.row.is_bare;
-    };
-    above.row.is_bare || usize::from(u16::from_be_bytes(*len)) == text.len() + cell.part.bytes.len()
 }
 
 fn value(bytes: &[u8]) -> Option<u64> {
