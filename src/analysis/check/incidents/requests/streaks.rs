@@ -31,7 +31,7 @@ pub(super) struct Streak<'a> {
     pub(super) target: Target,
     /// The rejected requests in time order; never empty.
     pub(super) failures: Vec<Failure>,
-    /// The broker's message first message about the error code of the first failure.
+    /// The broker's first message about the error code of the first failure.
     pub(super) message: Option<String>,
     /// The exchange in which the operation next had another result.
     pub(super) recovery: Option<Exchange>,
@@ -104,12 +104,12 @@ pub(super) fn streaks_in<'a>(
         let outcomes = outcomes(traffic, &cluster, exchange).into_iter();
         BTreeMap::from_iter(outcomes.map(|Outcome { target, message, .. }| (target, message)))
     };
+    let mut later_messages = BTreeMap::new();
     let mut streaks = Vec::new();
     for ((_, n), parts) in by_start {
         let Some(exchange) = traffic.index.exchange(n as usize) else { continue };
         // Thousands of partitions can fail in one response, which is decoded once.
         let messages = messages_in(&exchange);
-        let mut later_messages = BTreeMap::new();
         for (run, failures, next) in parts {
             let found = match Layout::of_response(&exchange) {
                 Some(_) => messages.get_key_value(&Target {
