@@ -17,6 +17,7 @@ use super::{
 };
 use crate::analysis::history::{
     ExchangeFilter, History,
+    brokers::{Broker, BrokerEvent, may_be_same_cluster},
     endings::{Outcome, Reason, TcpConnection},
     fields::fields,
     usable::usable_exchange,
@@ -328,7 +329,17 @@ fn is_closed_as_broker_leaves(
     };
     let is_first_use = !connection.info.from_start
         && connection.exchanges().next().is_some_and(|first| first.n == exchange.n);
-    let mut departures = history.brokers().events.iter().map(|event| event.absence().start);
+    let topology = &history.topology;
+    let node = topology.broker_of(connection.n, connection.server(), closed);
+    let may_be_own = |event: &&BrokerEvent| match (event.broker, node) {
+        (Broker::At(server), _) => server == connection.server(),
+        (Broker::Node(other), Some(node)) => other == node,
+        (Broker::Node(_), None) => {
+            event.has_left && may_be_same_cluster(event.cluster, topology.cluster_of(exchange))
+        }
+    };
+    let events = history.brokers().events.iter();
+    let mut departures = events.filter(may_be_own).map(|event| event.absence().start);
     is_first_use
         && departures.any(|left| left.saturating_sub(closed).saturating_abs() <= GRACE_NANOS)
 }

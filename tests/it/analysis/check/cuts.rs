@@ -3,6 +3,7 @@
 use std::{collections::BTreeSet, fs, ops::Range};
 
 use crate::support::{
+    network_scene::{METADATA, SERVER, cluster, metadata},
     program::kafscope,
     raised::raised,
     random::Random,
@@ -138,5 +139,23 @@ fn no_cut_of_a_rolling_restart_claims_a_crash_or_blames_a_client() {
         ] {
             assert!(!text.contains(claim), "{start}..{end}: {text}");
         }
+    }
+}
+
+#[test]
+fn only_its_own_brokers_departure_excuses_the_close_of_an_old_connection() {
+    for (remaining, warns) in [([1, 3], false), ([1, 2], true)] {
+        let (mut net, mut sockets) = cluster(3);
+        let mut old = net.socket(2, 9092);
+        net.wait(4_000);
+        net.ask(&mut old, METADATA, &metadata(&[1, 2, 3], 1));
+        net.wait(100);
+        net.close(&mut old, SERVER);
+        for _ in 0..20 {
+            net.wait(200);
+            net.exchange(&mut sockets[0], METADATA, &metadata(&remaining, 1));
+        }
+        let findings = net.findings();
+        assert_eq!(findings.iter().any(|it| it["kind"] == "unanswered"), warns, "{findings:?}");
     }
 }
