@@ -7,7 +7,7 @@ use super::{
     message::{Highlights, MessageId, MessagePanes, OpenMessage},
     reference::LayoutId,
     source::tables::{
-        differences::{MAX_DIFFERENCES, differences_table, is_whole_batch},
+        differences::{MAX_DIFFERENCES, differences_table},
         model::TableData,
     },
     tables::OpenTable,
@@ -176,7 +176,7 @@ impl Comparison {
         second.highlights = highlights(&second.tree, &first.tree, pairs.map(|(a, b)| (b, a)));
         let trees = [&*first.tree, &*second.tree];
         let table = differences_table(labels, trees, &differences);
-        self.is_batch_row = differences.iter().map(|it| is_whole_batch(trees, it)).collect();
+        self.is_batch_row = differences.iter().map(|it| it.is_whole_batch(trees)).collect();
         [first.label, second.label] = labels.map(|label| Some(label.to_owned()));
         let listed = differences.iter().take(MAX_DIFFERENCES).map(|it| (it.from, it.to));
         (first.highlights.linked, second.highlights.linked) = listed.unzip();

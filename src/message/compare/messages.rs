@@ -18,6 +18,14 @@ pub struct Difference {
     pub to: Option<NodeId>,
 }
 
+impl Difference {
+    /// Whether it is a pair of batches that were compared only by their bytes.
+    pub(crate) fn is_whole_batch(self, [from, to]: [&Tree; 2]) -> bool {
+        let pair = self.from.zip(self.to);
+        pair.is_some_and(|(first, second)| from.deferred(first).or(to.deferred(second)).is_some())
+    }
+}
+
 /// The fields that differ, in wire order.
 pub fn differences(from: &Tree, to: &Tree) -> Vec<Difference> {
     let mut pair = Comparison { from, to, list: Vec::new() };

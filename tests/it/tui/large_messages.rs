@@ -108,7 +108,8 @@ fn a_comparison_names_the_batches_that_it_does_not_open() {
     let mut tui = Tui::open(&traffic, 200, 50);
     tui.press("r X j X G");
     tui.find("base_offset 1800                          other bytes");
-    tui.find("a folded batch counts as one difference");
+    tui.find("exchange 2: ≥");
+    tui.find("Enter lists the differences in this batch");
 }
 
 #[test]

@@ -237,7 +237,7 @@ impl DifferenceText {
             (None, None) => Default::default(),
         };
         let [was, mut is] = [was, is].map(|it| it.map(|(_, text)| value(text.value)));
-        if was == is && difference.to.is_some_and(|id| to.deferred(id).is_some()) {
+        if was == is && difference.is_whole_batch([from, to]) {
             is = Some("other bytes".to_owned());
         }
         let key = enclosing_keys([from, to], difference, truncation);

@@ -9,6 +9,7 @@ use crate::message::compare::Difference;
 use crate::message::tree::Tree;
 use crate::output::render::DifferenceText;
 use crate::protocol::event::{Text, counted};
+use crate::source::session::Precision;
 
 /// Maximum number of rows. The trees mark all differences.
 pub(crate) const MAX_DIFFERENCES: usize = 10_000;
@@ -27,21 +28,25 @@ pub(crate) fn differences_table(
         let (parent, name) = it.path.rsplit_once('.').unwrap_or(("", &it.path));
         let key = it.key.as_deref().unwrap_or_default();
         let cells = [name.into(), first, second, key.into(), parent.into(), (&it.range).into()];
+        let change = if difference.is_whole_batch(trees) {
+            "Enter lists the differences in this batch".to_owned()
+        } else {
+            values.join(" -> ")
+        };
         TableRow {
             cells: cells.map(text).into(),
-            details: details([("", it.path.as_str()), ("", &values.join(" -> ")), ("for", key)]),
+            details: details([("", it.path.as_str()), ("", &change), ("for", key)]),
             id: it.path.clone(),
             ..TableRow::default()
         }
     });
-    let note = if differences.len() > MAX_DIFFERENCES {
-        Some(format!("only the first {MAX_DIFFERENCES} differences are listed"))
-    } else {
-        let note = "a folded batch counts as one difference; Enter on its row lists its fields";
-        differences.iter().any(|it| is_whole_batch(trees, it)).then(|| note.to_owned())
-    };
+    let note = (differences.len() > MAX_DIFFERENCES)
+        .then(|| format!("only the first {MAX_DIFFERENCES} differences are listed"));
+    let mark =
+        Precision::AtLeast.when(differences.iter().any(|it| it.is_whole_batch(trees))).mark();
+    let count = counted(differences.len(), "difference");
     TableData {
-        title: format!("{first} -> {second}: {}", counted(differences.len(), "difference")).into(),
+        title: format!("{first} -> {second}: {mark}{count}").into(),
         columns: vec![
             text_column("field", 20, 0),
             text_column("first", 12, 0),
@@ -55,10 +60,4 @@ pub(crate) fn differences_table(
         placeholder: "all fields are equal".to_owned(),
         ..TableData::default()
     }
-}
-
-/// Whether `difference` is a pair of batches that were compared only by their bytes.
-pub(crate) fn is_whole_batch([from, to]: [&Tree; 2], difference: &Difference) -> bool {
-    let pair = difference.from.zip(difference.to);
-    pair.is_some_and(|(first, second)| from.deferred(first).or(to.deferred(second)).is_some())
 }
