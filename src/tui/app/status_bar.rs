@@ -66,7 +66,8 @@ pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
         let problems = row_problems(app, areas);
         // The reason for a flag displaces the row's dim facts, and only then the hints.
         let usual = row_parts(app, &info, &problems, areas, usual_area);
-        let essential = Vec::from_iter(usual.iter().filter(|it| it.1 != app.theme.dim()).cloned());
+        let (facts, essential): (Vec<_>, Vec<_>) =
+            usual.iter().cloned().partition(|it| it.1 == app.theme.dim());
         let is_enough =
             |area| fits(&problems, area) && (area == usual_area || fits(&essential, area));
         let area = make_room(&is_enough);
@@ -75,7 +76,11 @@ pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
                 row_parts(app, &info, &problems, areas, area)
             }
             area if area.height == usual_area.height || fits(&usual, area) => usual,
-            _ => essential,
+            _ => {
+                let mut parts = essential;
+                add_fitting(&mut parts, &facts, area);
+                parts
+            }
         };
         add_fitting(&mut parts, &row_extras(app, areas), area);
         parts

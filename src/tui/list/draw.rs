@@ -337,9 +337,22 @@ fn aligned(text: &str, width: usize, right: bool) -> String {
     if right { format!("{pad}{text}") } else { format!("{text}{pad}") }
 }
 
-/// The last group of digits of an address and its port, such as `…214:9092`, if they fit.
+/// The last group of digits of an address and its port, such as `…214:9092`, as far as they fit.
 fn server_end(server: &str, width: usize) -> String {
     let mut separators = server.rmatch_indices(['.', ':']).skip(1);
     let end = separators.next().and_then(|(at, _)| server.get(at + 1..));
-    end.filter(|end| end.len() < width).map(|end| format!("…{end}")).unwrap_or_default()
+    let text = end.map(|end| format!("…{}", end.replace(']', ""))).unwrap_or_default();
+    truncate_start(&text, width).into_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::server_end;
+
+    #[test]
+    fn any_address_has_an_end_that_fits() {
+        assert_eq!(server_end("10.0.1.214:9092", 10), "…214:9092");
+        assert_eq!(server_end("[2001:db8::3a1a]:9091", 10), "…3a1a:9091");
+        assert_eq!(server_end("[2001:db8::3a1a]:19091", 10), "…a1a:19091");
+    }
 }

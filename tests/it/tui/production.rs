@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::support::{
     capture_builder::Traffic,
-    network_scene::{CLIENT, METADATA, Network},
+    network_scene::{CLIENT, METADATA, Network, SERVER},
     program::kafscope,
     pty::Terminal,
     timed_capture,
@@ -263,6 +263,11 @@ fn the_server_displaces_the_client_only_if_it_tells_a_failure_apart() {
     assert!(probe.contains("client"), "{probe}");
     let refused = heading_of_connections(|net| net.refuse(2, 9092, 1));
     assert!(refused.contains("server"), "{refused}");
+    let dropped = heading_of_connections(|net| {
+        let mut socket = net.connect(2, 9092);
+        net.packet(&mut socket, SERVER, "R.", &[]);
+    });
+    assert!(dropped.contains("server"), "{dropped}");
     let wrong_port = heading_of_connections(|net| {
         let mut socket = net.connect(1, 8082);
         net.ask(&mut socket, METADATA, &json!({}));

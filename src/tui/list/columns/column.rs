@@ -99,6 +99,8 @@ pub(crate) struct ListColumn {
     pub is_pinned: bool,
     /// The cells that have been measured.
     pub content: ColumnContent,
+    /// Whether any of them was empty.
+    pub has_empty_cell: bool,
     /// The width of the longest name of a topic in the rows that have been measured.
     pub longest_topic: usize,
     /// A floor for the user's width, because a truncated exchange number would be misleading.
@@ -113,6 +115,7 @@ impl ListColumn {
             width: None,
             is_pinned: false,
             content: ColumnContent::default(),
+            has_empty_cell: false,
             longest_topic: 0,
             width_floor: 0,
         }
@@ -299,6 +302,7 @@ impl ListColumn {
     }
 
     pub(crate) fn observe_cell(&mut self, text: &Text) {
+        self.has_empty_cell |= text.is_empty();
         self.content.add(text);
         self.content.widest = self.content.widest.min(MAX_WIDTH);
     }

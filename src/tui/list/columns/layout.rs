@@ -134,8 +134,9 @@ fn fitted(
 ) -> ColumnLayout {
     let mut widths = Vec::from_iter(all.iter().map(ListColumn::widths));
     for (column, width) in all.iter().zip(&mut widths) {
-        let has_some_brokers = column.source == CellSource::Broker && column.content.widest > 0;
-        if has_some_brokers && column.width.is_none() && available >= MIN_WIDTH_FOR_SERVER_ENDS {
+        let lacks_some_ids =
+            column.is_broker() && column.content.widest > 0 && column.has_empty_cell;
+        if lacks_some_ids && column.width.is_none() && available >= MIN_WIDTH_FOR_SERVER_ENDS {
             width.min = width.min.max(SERVER_END_WIDTH);
             width.full = width.full.max(width.min);
         }

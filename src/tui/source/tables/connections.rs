@@ -114,10 +114,10 @@ fn has_main_server(connections: &[TcpConnection<'_>], traffic: &[Traffic]) -> bo
     }
     let all = connections.iter().zip(traffic);
     let (served, unserved): (Vec<_>, Vec<_>) =
-        all.partition(|(_, it)| it.n_exchanges > it.n_unanswered);
+        all.partition(|(it, selected)| u64::from(it.info.n_exchanges) > selected.n_unanswered);
     let serving: HashSet<_> = served.iter().map(|(it, _)| it.info.server).collect();
     unserved.iter().all(|(it, _)| {
-        let is_probe = it.info.counts.a.bytes == 0 && !it.never_connected();
+        let is_probe = it.info.counts.a.bytes == 0 && !it.never_connected() && !it.is_dropped();
         serving.contains(&it.info.server) && (it.info.server == main || is_probe)
     })
 }

@@ -29,8 +29,8 @@ const COLUMNS: [TableColumn; 6] = [
 pub(super) fn lag_cell(offsets: Option<&GroupOffsets>, precision: Precision) -> TableCell {
     match offsets.and_then(GroupOffsets::lag) {
         Some((lag, is_whole)) => {
-            let mark = precision.and(Precision::AtLeast.when(!is_whole)).mark();
-            TableCell::number(format!("{mark}{lag}"), lag)
+            let bound = Precision::AtLeast.when(!is_whole).mark();
+            TableCell::number(format!("{bound}{}{lag}", precision.mark()), lag)
         }
         None => TableCell::placeholder(UNKNOWN),
     }
