@@ -85,7 +85,7 @@ fn omits_nothing(catalogue: &'static Catalogue, options: PasteOptions, part: &Pa
     };
     let mut notes = part.notes.iter().filter(|note| note.place.line == place.line);
     let is_described = notes.any(|note| note.text.contains(char::is_alphanumeric));
-    let counts_itself = u32::from_be_bytes(*size) as usize == part.bytes.len();
+    let counts_itself = size_counts_itself(part);
     if is_described || !counts_itself && at == part.bytes.len() {
         return false;
     }
@@ -94,6 +94,12 @@ fn omits_nothing(catalogue: &'static Catalogue, options: PasteOptions, part: &Pa
     let trials =
         try_parts(catalogue, options, &[Part { bytes, holes: Vec::new(), ..part.clone() }]);
     trials.iter().all(|trial| trial.fit == Fit::Sound && trial.n_faults == 0 && !trial.has_inferred)
+}
+
+fn size_counts_itself(part: &Part) -> bool {
+    part.bytes
+        .first_chunk()
+        .is_some_and(|size| u32::from_be_bytes(*size) as usize == part.bytes.len())
 }
 
 /// A reading, and how all its parts decode.
@@ -138,10 +144,11 @@ impl<'p> Tried<'p> {
         let noted_lines = BTreeSet::from_iter(notes.map(|note| note.place.line));
         let bytes = self.parsed.parts.iter().flat_map(|part| part.places.iter().zip(&part.bytes));
         let added = Vec::from_iter(bytes.filter(|(place, _)| !read.contains(place)));
-        // The table has left out a number below its last row as the total, which only a size refutes.
-        let may_be_total = |place: &LineColumn| {
-            read.last().is_some_and(|last| last.line < place.line) && !self.parsed.are_frames()
-        };
+        // A size that counts itself shows that the message ends with the table.
+        let is_whole =
+            table.parsed.parts.iter().all(size_counts_itself) && !self.parsed.are_frames();
+        let may_be_total =
+            |place: &LineColumn| is_whole && read.last().is_some_and(|last| last.line < place.line);
         let is_number = |cell: &[(&LineColumn, &u8)]| {
             let is_note = cell.len() <= MAX_NUMBER_BYTES
                 && cell

@@ -349,19 +349,25 @@ fn a_note_that_fits_by_chance_changes_no_repair() {
 }
 
 #[test]
-fn a_last_line_that_may_be_the_total_or_the_end_of_a_name_is_not_guessed() {
+fn a_last_line_that_may_be_the_total_or_the_end_of_a_name_changes_no_name() {
     // The totals from 30 to 39 are the hex of a digit.
     for total in 30..40 {
-        for first_row in [0, 1] {
-            let topic = &"invoices.retry.eu.west"[..total - 23 + 4 * first_row];
-            let mut fields = metadata_request(topic, 3);
+        let sizes = [0, total - 5, total - 4, total - 3, total - 2, total, total + 1];
+        for size in sizes.map(Some).into_iter().chain([None]) {
+            let len = total - if size.is_some() { 23 } else { 19 };
+            let topic = format!("{}{}", &"invoices.retry.eu.west"[..len], total % 10);
+            let mut fields = metadata_request(&topic, 0);
             fields.pop();
             fields[2] = number("version", 2, 1);
-            fields[6].1[1] += 1;
-            let rows =
-                fields[first_row..].iter().map(|it| format!("{} | {}\n", it.0, pairs(&it.1)));
+            fields.splice(..1, size.map(|size| number("size", 4, size as i64)));
+            let plain = String::from_iter(fields.iter().map(|it| hex(&it.1)));
+            fields.last_mut().unwrap().1.pop();
+            let rows = fields.iter().map(|it| format!("{} | {}\n", it.0, pairs(&it.1)));
             let text = format!("{}{total}", String::from_iter(rows));
-            assert_eq!(repaired(&text), (1, String::new()), "{text}");
+            // The size then says that the line is a total, and the length that it is a character.
+            let is_contradictory = size == Some(total) || size == Some(total - 4);
+            let expected = if is_contradictory { (1, String::new()) } else { repaired(&plain) };
+            assert_eq!(repaired(&text), expected, "{text}");
         }
     }
 }

@@ -54,6 +54,8 @@ pub(crate) enum SkippedKind {
     Line,
     /// Bytes beside those that were read, or words where a row of a table should have bytes.
     Cell,
+    /// A number below the last row that equals the total of the bytes, but may end their last string.
+    Total,
 }
 
 /// The text of `input` that could be further bytes of `parts`, in order.
@@ -131,9 +133,23 @@ impl<'a, 't> PartText<'a, 't> {
                 skipped.push((run.first.place, SkippedKind::Line));
             } else if let Some(word) = self.words_for_bytes(line, around) {
                 skipped.push((word.place, SkippedKind::Cell));
+            } else if let [word] = line
+                && around.below.is_none()
+                && self.is_total_or_character(word)
+            {
+                skipped.push((word.place, SkippedKind::Total));
             }
         }
         skipped
+    }
+
+    /// Whether `word` has two meanings, as `31` has after 31 bytes that end in `orders-v`.
+    fn is_total_or_character(&self, word: &Word<'_>) -> bool {
+        let end = self.own_bytes.end;
+        self.style.is_hex()
+            && word.text.len() == 2
+            && word.text == self.own_bytes.len().to_string().as_bytes()
+            && self.values(end.saturating_sub(1)..end).iter().all(u8::is_ascii_graphic)
     }
 
     /// The runs of unread words in `line` that the notation allows.

@@ -39,6 +39,8 @@ pub(super) fn doubt_skipped_text(
             SkippedKind::Line => trial.n_faults > 0 || !is_framed,
             // A right size shows that a table was read from the right column.
             SkippedKind::Cell => trial.n_faults > 0 && !is_framed,
+            // If only the size is wrong, the last string is whole.
+            SkippedKind::Total => trial.n_faults > usize::from(!is_framed),
         };
         if may_lack_bytes(part)
             && let Some(text) = of_part.iter().find(matters)

@@ -45,24 +45,22 @@ fn is_value_of(code: &[u8], cell: &Cell<'_>, above: &Cell<'_>) -> bool {
 }
 
 /// `cells` without the lines of one decimal number that are no bytes: a number above the table, or the
-/// total of the bytes below its first or last row. A size prefix that counts itself and such a line
-/// shows that the line is no total.
+/// total of the bytes below it. A size prefix that counts itself shows whether it counts the last line.
 fn without_numbers<'r>(code: &[u8], cells: Vec<Cell<'r>>) -> Vec<Cell<'r>> {
     let mut cells =
         Vec::from_iter(cells.into_iter().skip_while(|it| lone_number(code, it).is_some()));
     let bytes = Vec::from_iter(cells.iter().flat_map(|cell| &cell.part.bytes).copied());
-    if bytes.get(..4).and_then(value) == Some(bytes.len() as u64) {
-        return cells;
-    }
-    let is_total = |cell: &Cell<'_>| {
-        let total = (bytes.len() - cell.part.bytes.len()) as u64;
+    let size = bytes.get(..4).and_then(value);
+    if let [.., above, last] = cells.as_slice()
+        && let Some(number) = lone_number(code, last)
+    {
+        let total = (bytes.len() - last.part.bytes.len()) as u64;
+        let is_data =
+            size == Some(bytes.len() as u64) || size != Some(total) && may_continue(above, last);
         // With or without a size prefix.
-        lone_number(code, cell).is_some_and(|number| matches!(number.abs_diff(total), 0 | 4))
-    };
-    if cells.last().is_some_and(is_total) {
-        cells.pop();
-    } else if cells.get(1).is_some_and(is_total) {
-        cells.remove(1);
+        if !is_data && matches!(number.abs_diff(total), 0 | 4) {
+            cells.pop();
+        }
     }
     cells
 }
@@ -73,6 +71,14 @@ fn lone_number(code: &[u8], cell: &Cell<'_>) -> Option<u64> {
         return None;
     }
     str::from_utf8(text).ok()?.parse().ok()
+}
+
+/// Whether `cell` follows a wrapped line, or completes the string that `above` starts.
+fn may_continue(above: &Cell<'_>, cell: &Cell<'_>) -> bool {
+    let Some((len, text)) = above.part.bytes.split_first_chunk() else {
+        return above.row.is_bare;
+    };
+    above.row.is_bare || usize::from(u16::from_be_bytes(*len)) == text.len() + cell.part.bytes.len()
 }
 
 fn value(bytes: &[u8]) -> Option<u64> {
