@@ -11,6 +11,11 @@ pub(crate) fn are_frames(bytes: &[u8]) -> bool {
     frame_starts(bytes).first() == Some(&true)
 }
 
+/// Whether `number` is the total of `n_bytes`, with or without a size prefix.
+pub(super) fn is_total(number: u64, n_bytes: u64) -> bool {
+    matches!(number.abs_diff(n_bytes), 0 | 4)
+}
+
 /// For each index, whether the bytes from there to the end are a sequence of complete frames.
 pub(super) fn frame_starts(bytes: &[u8]) -> Vec<bool> {
     let mut starts = vec![false; bytes.len() + 1];

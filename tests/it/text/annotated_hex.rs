@@ -371,3 +371,36 @@ fn a_last_line_that_may_be_the_total_or_the_end_of_a_name_changes_no_name() {
         }
     }
 }
+
+fn table_rows(fields: &[Field]) -> Vec<String> {
+    Vec::from_iter(fields.iter().map(|it| format!("{} | {}", it.0, pairs(&it.1))))
+}
+
+#[test]
+fn a_number_after_the_end_that_the_size_states_completes_no_name() {
+    let mut fields = metadata_request("orders", 3);
+    fields.pop();
+    fields[2] = number("version", 2, 1);
+    fields[6].1[1] += 1;
+    for stray in 30..80 {
+        let text = format!("{}\n{stray}", table_rows(&fields).join("\n"));
+        assert_eq!(repaired(&text), (1, String::new()), "{text}");
+    }
+}
+
+#[test]
+fn a_total_below_the_size_or_the_table_changes_no_repair() {
+    let mut random = Random(5);
+    for excess in [-3, -1, 2, 4, 9] {
+        let fields = metadata_request(&"t".repeat(3 + random.below(60)), excess);
+        let rows = table_rows(&fields);
+        let total: usize = fields.iter().map(|it| it.1.len()).sum();
+        let expected = repaired(&rows.join("\n"));
+        for (at, stated) in
+            [1, rows.len()].into_iter().flat_map(|at| [(at, total), (at, total - 4)])
+        {
+            let text = [&rows[..at], &[stated.to_string()], &rows[at..]].concat().join("\n");
+            assert_eq!(repaired(&text), expected, "{text}");
+        }
+    }
+}

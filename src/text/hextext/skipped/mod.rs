@@ -15,6 +15,7 @@ use memchr::memmem;
 use super::{
     normalise::NormalisedText,
     outcome::{LineColumn, Part},
+    size_prefix::is_total,
 };
 use style::{Style, is_decimal, is_time_of_day, number};
 use words::{PlacedByte, Word};
@@ -54,7 +55,7 @@ pub(crate) enum SkippedKind {
     Line,
     /// Bytes beside those that were read, or words where a row of a table should have bytes.
     Cell,
-    /// A number below the last row that equals the total of the bytes, but may end their last string.
+    /// A number below the last row that equals the total of the bytes, but may be more of them.
     Total,
 }
 
@@ -130,7 +131,7 @@ impl<'a, 't> PartText<'a, 't> {
                     skipped.push((word.place, SkippedKind::Cell));
                 }
             } else if let Some(run) = runs.find(|run| self.is_skipped_line(run, around)) {
-                skipped.push((run.first.place, SkippedKind::Line));
+                skipped.extend(self.line_kind(line, around).map(|kind| (run.first.place, kind)));
             } else if let Some(word) = self.words_for_bytes(line, around) {
                 skipped.push((word.place, SkippedKind::Cell));
             } else if let [word] = line
@@ -141,6 +142,24 @@ impl<'a, 't> PartText<'a, 't> {
             }
         }
         skipped
+    }
+
+    /// What a skipped `line` may be, unless it is the right size below the size prefix.
+    fn line_kind(&self, line: Line<'_, '_>, around: Neighbours<'_, '_>) -> Option<SkippedKind> {
+        if let [word] = line
+            && self.style.is_hex()
+            && is_decimal(word.text)
+            && let Some(stated) = number(word.text, 10).and_then(|it| u64::try_from(it).ok())
+            && is_total(stated, self.own_bytes.len() as u64)
+        {
+            if around.below.is_none() {
+                return Some(SkippedKind::Total);
+            }
+            if word.bytes.start == self.own_bytes.start + 4 {
+                return None;
+            }
+        }
+        Some(SkippedKind::Line)
     }
 
     /// Whether `word` has two meanings, as `31` has after 31 bytes that end in `orders-v`.

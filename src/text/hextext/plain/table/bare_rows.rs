@@ -5,7 +5,7 @@ use super::{
     Cell, MAX_OFFSET_DIGITS, MIN_MESSAGE_BYTES, Row, are_framed, cell_bytes, is_decimal, is_time,
     is_word,
 };
-use crate::text::hextext::{findings::RawPart, lex::bytes::slice};
+use crate::text::hextext::{findings::RawPart, lex::bytes::slice, size_prefix::is_total};
 
 /// A wrapped field may be indented past its length prefix. Digits further right are a note.
 const MAX_EXTRA_INDENT: usize = 16;
@@ -44,25 +44,37 @@ fn is_value_of(code: &[u8], cell: &Cell<'_>, above: &Cell<'_>) -> bool {
     lone_number(code, cell).is_some_and(|number| value(&above.part.bytes) == Some(number))
 }
 
-/// `cells` without the lines of one decimal number that are no bytes: a number above the table, or the
-/// total of the bytes below it. A size prefix that counts itself shows whether it counts the last line.
+/// `cells` without the lines of one decimal number that are no bytes: those above the table, a size below
+/// the size prefix, and the total below the table. A size prefix that counts itself shows whether it
+/// counts the last line.
 fn without_numbers<'r>(code: &[u8], cells: Vec<Cell<'r>>) -> Vec<Cell<'r>> {
-    let mut cells =
-        Vec::from_iter(cells.into_iter().skip_while(|it| lone_number(code, it).is_some()));
-    let bytes = Vec::from_iter(cells.iter().flat_map(|cell| &cell.part.bytes).copied());
-    let size = bytes.get(..4).and_then(value);
+    let is_number = |cell: &Cell<'_>| lone_number(code, cell).is_some();
+    let mut cells = Vec::from_iter(cells.into_iter().skip_while(is_number));
+    let prefix = Vec::from_iter(cells.iter().flat_map(|cell| &cell.part.bytes).take(4).copied());
+    let size = value(&prefix).unwrap_or(0);
+    if let [first, second, rest @ ..] = cells.as_slice()
+        && first.part.bytes.len() == 4
+        && let Some(number) = lone_number(code, second)
+        && number.abs_diff(4 + n_bytes(rest)) <= 4
+    {
+        cells.remove(1);
+    }
+    if size == n_bytes(&cells) {
+        return cells;
+    }
     if let [.., above, last] = cells.as_slice()
         && let Some(number) = lone_number(code, last)
     {
-        let total = (bytes.len() - last.part.bytes.len()) as u64;
-        let is_data =
-            size == Some(bytes.len() as u64) || size != Some(total) && may_continue(above, last);
-        // With or without a size prefix.
-        if !is_data && matches!(number.abs_diff(total), 0 | 4) {
+        let total = n_bytes(&cells) - n_bytes([last]);
+        if size == total || is_total(number, total) && !may_continue(above, last) {
             cells.pop();
         }
     }
     cells
+}
+
+fn n_bytes<'c>(cells: impl IntoIterator<Item = &'c Cell<'c>>) -> u64 {
+    cells.into_iter().map(|cell| cell.part.bytes.len() as u64).sum()
 }
 
 fn lone_number(code: &[u8], cell: &Cell<'_>) -> Option<u64> {
