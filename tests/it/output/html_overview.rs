@@ -81,3 +81,30 @@ fn the_charts_have_a_time_axis_the_findings_and_a_lane_for_each_broker_and_group
     let ticks = all.iter().filter(|element| element.name == "text");
     assert!(ticks.filter(|tick| tick.text.ends_with('0')).count() >= 3);
 }
+
+#[test]
+fn a_page_keeps_the_cited_rows_of_its_first_findings_and_stays_bounded() {
+    // The healthy topics alone have more rows than a page shows of a message.
+    let (n_healthy, n_offline) = (700, 1_500);
+    let mut traffic = Traffic::new();
+    for round in 0..3 {
+        let topics = (0..n_healthy + n_offline).map(|idx| {
+            let (leader, error) = if round == 0 || idx < n_healthy { (1, 0) } else { (-1, 5) };
+            json!({"Name": format!("topic-{idx}"), "Partitions": [
+                {"ErrorCode": error, "LeaderId": leader, "ReplicaNodes": [1], "IsrNodes": [1]}]})
+        });
+        let brokers = json!([{"NodeId": 1, "Host": "10.1.0.1", "Port": 9092}]);
+        let response = json!({"Brokers": brokers, "Topics": Vec::from_iter(topics)});
+        traffic.exchange(1, "app", ("Metadata", 4), &json!({"Topics": null}), &response);
+        traffic.wait(10_000_000);
+    }
+    let all = elements(&traffic.run(&["export", "--format", "html"]).stdout);
+    let links = all.windows(2).filter(|pair| has_class(&pair[0], "evidence")).map(|pair| &pair[1]);
+    let links = Vec::from_iter(links);
+    assert_eq!(links.len(), 2 * n_offline);
+    for (idx, link) in links.into_iter().enumerate() {
+        assert!(link.text.ends_with("LeaderId"), "{}", link.text);
+        assert_eq!(link.attributes["href"].contains("-n"), idx < 1_000, "link {idx}");
+    }
+    assert!(all.iter().filter(|it| it.name == "tr").count() < 45_000);
+}

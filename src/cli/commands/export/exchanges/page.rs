@@ -20,7 +20,7 @@ use crate::output::render::{
     ColumnCells, Fact, MessageSection, exchange_facts, exchange_title,
     html::{
         CitedFields, Demand, EvidenceLinks, Fold, Limit, ListRow, Overview, cited_fields,
-        listed_exchanges, message_anchor, open_cited,
+        listed_exchanges, message_anchor,
     },
     message_facts,
 };
@@ -86,7 +86,7 @@ impl SelectedExchanges<'_> {
                     let demands = self.demands(&index, &contents, &cited);
                     let budget = document.budget(self.args.truncation(), demands);
                     if let Some(overview) = &overview {
-                        self.overview(out, &index, overview, &contents)?;
+                        self.overview(out, &index, overview, &contents, budget.limit(true))?;
                     }
                     cut_note = budget.note();
                     cut_note.iter().try_for_each(|note| document.paragraph(out, note))?;
@@ -171,8 +171,10 @@ impl SelectedExchanges<'_> {
         index: &Index,
         overview: &Overview,
         contents: &Contents,
+        limit: Limit,
     ) -> std::fmt::Result {
         let links = EvidenceLinks {
+            limit,
             anchor: &|n| contents.anchor(n as usize),
             tree: &|n, side| {
                 let n = n as usize;
@@ -239,10 +241,8 @@ impl SelectedExchanges<'_> {
                 document.paragraph(out, &none)?;
                 continue;
             };
-            let pieces = fields.get(&(exchange.n, direction));
-            let cited =
-                pieces.map(|pieces| open_cited(&mut opened.tree, pieces)).unwrap_or_default();
-            let cited = Vec::from_iter(cited.into_iter().flatten());
+            let citations = fields.get(&(exchange.n, direction));
+            let cited = citations.map(|it| it.open(&mut opened.tree)).unwrap_or_default();
             let mut sheet =
                 MessageSection::new(&opened.tree, &head(&opened), self.args.truncation());
             let title = match direction {

@@ -30,6 +30,10 @@ const LINK_COST: usize = 140;
 /// field.
 const EVIDENCE_FACTOR: usize = 10;
 
+/// The cited fields of a page that get rows beyond the budget, about ten each. An outage of a large
+/// cluster has tens of thousands.
+pub(super) const MAX_KEPT_FIELDS: usize = 1_000;
+
 /// How much of one message a page shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Limit {

@@ -8,12 +8,15 @@ use std::{
 
 use foldhash::HashMap;
 
-use super::{budget::MAX_ROWS, node_anchor};
+use super::{
+    budget::{Limit, MAX_KEPT_FIELDS, MAX_ROWS},
+    node_anchor,
+};
 use crate::analysis::check::{Entry, Evidence, Place, Pointer};
 use crate::analysis::model::escape_unquoted;
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{
-    message::opened_for_rows,
+    message::{Rows, opened_for_rows},
     text::{Markup, time_of_day},
 };
 use crate::protocol::schema::Direction;
@@ -27,6 +30,8 @@ pub(crate) struct EvidenceLinks<'a> {
     pub(crate) anchor: &'a dyn Fn(u32) -> Option<String>,
     /// The tree of a message, if the page shows it.
     pub(crate) tree: &'a dyn Fn(u32, Direction) -> Option<Tree>,
+    /// How much of that message it shows.
+    pub(crate) limit: Limit,
     /// The packet numbers of the evidence that cites TCP segments, if they are known.
     pub(crate) segments: Vec<(&'a Evidence, Place)>,
 }
@@ -56,27 +61,50 @@ pub(crate) fn listed_exchanges(entries: &[Entry]) -> impl Iterator<Item = u32> {
 }
 
 /// The listed evidence that cites fields, by exchange and side.
-pub(crate) type CitedFields<'e> = BTreeMap<(u32, Direction), Vec<&'e Evidence>>;
+pub(crate) type CitedFields<'e> = BTreeMap<(u32, Direction), Citations<'e>>;
 
 pub(crate) fn cited_fields(entries: &[Entry]) -> CitedFields<'_> {
     let mut by_message = CitedFields::new();
+    let mut n_pieces = 0;
     for piece in entries.iter().flat_map(listed_evidence) {
         if let (Pointer::Field(field), Some(n)) = (&piece.pointer, piece.n) {
-            by_message.entry((n, field.side())).or_default().push(piece);
+            let citations = by_message.entry((n, field.side())).or_default();
+            citations.pieces.push(piece);
+            citations.n_kept += usize::from(n_pieces < MAX_KEPT_FIELDS);
+            n_pieces += 1;
         }
     }
     by_message
 }
 
-/// Finds the field of each of `pieces`. An outline first gets all batches opened that a page can show,
-/// so that its nodes keep their ids.
-pub(crate) fn open_cited(tree: &mut Tree, pieces: &[&Evidence]) -> Vec<Option<NodeId>> {
-    if tree.shown().is_outline() {
-        let shown = tree.shown();
-        let cited = Vec::from_iter(pieces.iter().filter_map(|piece| piece.batch(shown)));
-        *tree = opened_for_rows(&shown.opening(&cited), MAX_ROWS).into_owned();
+/// The evidence that cites the fields of one message, in the order of the findings.
+#[derive(Default)]
+pub(crate) struct Citations<'e> {
+    pieces: Vec<&'e Evidence>,
+    /// How many of the first pieces have a row however much the tree is cut.
+    n_kept: usize,
+}
+
+impl Citations<'_> {
+    /// The fields that must have a row. An outline first gets all batches opened that a page can show,
+    /// so that its nodes keep their ids.
+    pub(crate) fn open(&self, tree: &mut Tree) -> Vec<NodeId> {
+        self.kept(&self.find(tree))
     }
-    Evidence::find_fields(pieces, tree)
+
+    /// The field of each piece.
+    fn find(&self, tree: &mut Tree) -> Vec<Option<NodeId>> {
+        if tree.shown().is_outline() {
+            let shown = tree.shown();
+            let cited = Vec::from_iter(self.pieces.iter().filter_map(|piece| piece.batch(shown)));
+            *tree = opened_for_rows(&shown.opening(&cited), MAX_ROWS).into_owned();
+        }
+        Evidence::find_fields(&self.pieces, tree)
+    }
+
+    fn kept(&self, fields: &[Option<NodeId>]) -> Vec<NodeId> {
+        fields.iter().take(self.n_kept).flatten().copied().collect()
+    }
 }
 
 /// The listed evidence of all findings on a page, resolved to fields and packet numbers.
@@ -88,7 +116,7 @@ pub(super) struct ResolvedLinks<'a> {
 
 struct FieldLink {
     path: String,
-    /// The HTML id of the field's row.
+    /// The HTML id of the field's row, or of its message if the page omits that row.
     fragment: String,
 }
 
@@ -97,15 +125,18 @@ impl EvidenceLinks<'_> {
     /// of findings can cite the same Metadata response.
     pub(super) fn resolve<'e>(&'e self, entries: &'e [Entry]) -> ResolvedLinks<'e> {
         let mut fields = HashMap::default();
-        for ((n, side), pieces) in cited_fields(entries) {
+        for ((n, side), citations) in cited_fields(entries) {
             let Some(mut tree) = (self.tree)(n, side) else {
                 continue;
             };
-            for (&piece, node) in pieces.iter().zip(open_cited(&mut tree, &pieces)) {
+            let nodes = citations.find(&mut tree);
+            let rows = Rows::select(tree.shown(), self.limit.rows, &citations.kept(&nodes));
+            for (&piece, node) in citations.pieces.iter().zip(nodes) {
                 let Some(node) = node else {
                     continue;
                 };
-                let fragment = node_anchor(&message_anchor(n, side), node);
+                let message = message_anchor(n, side);
+                let fragment = if rows.has(node) { node_anchor(&message, node) } else { message };
                 fields.insert(piece, FieldLink { path: tree.path(node), fragment });
             }
         }

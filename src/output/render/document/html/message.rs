@@ -21,7 +21,7 @@ pub fn message(
 }
 
 /// Like [`message`], for one that shares the budget of its page. The `cited` nodes have a row in any
-/// case, so the tree must come from [`open_cited`](super::open_cited) if there are some.
+/// case, so the tree must come from `Citations::open` if there are some.
 pub(crate) fn limited_message(
     out: &mut dyn fmt::Write,
     message_section: &MessageSection<'_>,

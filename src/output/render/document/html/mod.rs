@@ -27,7 +27,7 @@ pub use code::code;
 pub use compat::*;
 pub(crate) use evidence::{
     CitedFields, EvidenceLinks, LISTED_EVIDENCE, cited_fields, listed_evidence, listed_exchanges,
-    message_anchor, open_cited,
+    message_anchor,
 };
 pub(crate) use exchanges::{Fold, ListRow, exchange_table, row_anchor};
 pub use exchanges::{exchange_list, exchange_open};
