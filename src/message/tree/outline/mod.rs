@@ -174,15 +174,16 @@ impl Tree {
             .is_some()
     }
 
-    /// The number of records at or below node `id`. A compressed message only wraps others.
+    /// The number of records at or below node `id`. A compressed message only wraps others, and a
+    /// partial one is not decoded as far as its key.
     pub(crate) fn n_records(&self, id: NodeId) -> usize {
         let count = |id| match (self.deferred(id), self.node(id).map(|node| node.role)) {
             (Some(batch), _) => batch.n_records as usize,
             (None, Some(Role::Record)) => 1,
             (None, Some(Role::Message)) => {
-                let is_compressed =
-                    |it| self.node(it).is_some_and(|it| it.role == Role::Compressed);
-                usize::from(!self.children(id).any(is_compressed))
+                let fields = || self.children(id).filter_map(|field| self.node(field));
+                let has_key = fields().any(|field| field.name == "key");
+                usize::from(has_key && fields().all(|field| field.role != Role::Compressed))
             }
             (None, _) => 0,
         };

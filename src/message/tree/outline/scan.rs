@@ -81,6 +81,7 @@ impl Tree {
                 start: self.span(place.node).at,
                 is_unusual: field.is_some_and(|it| it.is_metadata_log),
                 damage,
+                awaits_key: false,
             };
             self.replay(&batch, &mut DynSink(&mut counter));
             totals.n_decompressed += counter.batch.own.n_decompressed;
@@ -131,12 +132,18 @@ struct Counter {
     /// Whether the batch may have a problem, a secret, a gap or cluster metadata.
     is_unusual: bool,
     damage: Damage,
+    /// Whether a message has begun that counts as a record only if it has a key field.
+    awaits_key: bool,
 }
 
 impl Counter {
     #[inline]
     fn count(&mut self, node: &Node, buffer: BufferId, at: usize) {
         self.batch.n_nodes = self.batch.n_nodes.saturating_add(1);
+        if self.awaits_key && node.name == "key" {
+            self.awaits_key = false;
+            self.batch.n_records += 1;
+        }
         if self.batch.header_len.is_none()
             && node.section == Section::Record
             && buffer == BufferId::FRAME
@@ -151,7 +158,8 @@ impl Sink for Counter {
         self.count(node, buffer, at);
         match (node.role, node.shape) {
             (Role::Record | Role::Message, _) => {
-                self.batch.n_records += 1;
+                self.awaits_key = node.role == Role::Message;
+                self.batch.n_records += u32::from(!self.awaits_key);
                 self.batch.own.n_ordinals += 1;
             }
             // The compressed value of a message, which is then no record itself.
