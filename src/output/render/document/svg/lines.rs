@@ -57,14 +57,10 @@ pub(super) fn problems(image: &mut SvgImage, message_section: &MessageSection<'_
 /// Adds the grids of all buffers, with at most `max_rows` rows in total.
 pub(super) fn grids(image: &mut SvgImage, tree: &Tree, max_rows: usize) {
     let mut left = max_rows;
-    for (n_shown, (id, buffer)) in tree.open_buffers().enumerate() {
+    let max_buffers = if max_rows == usize::MAX { usize::MAX } else { MAX_BUFFERS };
+    for (id, buffer) in tree.open_buffers().take(max_buffers) {
         let number = tree.buffer_number(id);
         image.lines.push(Vec::new());
-        if n_shown >= MAX_BUFFERS && max_rows != usize::MAX {
-            let more = tree.n_buffers() - MAX_BUFFERS;
-            image.wrapped("soft", &format!("{more} more buffers"));
-            break;
-        }
         if let Some(source) = buffer.source {
             let (len, source) = (buffer.bytes.len(), range_in(tree, source));
             image.wrapped(
@@ -87,6 +83,9 @@ pub(super) fn grids(image: &mut SvgImage, tree: &Tree, max_rows: usize) {
         if more > 0 {
             image.wrapped("soft", &format!("{more} more bytes"));
         }
+    }
+    if let more @ 1.. = tree.n_buffers() - tree.open_buffers().take(max_buffers).count() {
+        image.note(&format!("{more} more buffers"));
     }
 }
 

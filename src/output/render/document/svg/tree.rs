@@ -51,7 +51,10 @@ pub(super) fn tree(image: &mut SvgImage, message_section: &MessageSection<'_>, m
     }
     let more = message_section.tree.n_whole_nodes() - message_section.tree.len().min(max_rows);
     if more > 0 {
-        image.wrapped("soft", &format!("{more} more nodes"));
+        // The fields within the keys and values of a deferred batch are not counted.
+        let is_exact = message_section.tree.deferred_batches().next().is_none();
+        let bound = if is_exact { "" } else { "at least " };
+        image.wrapped("soft", &format!("{bound}{more} more nodes"));
     }
 }
 
