@@ -154,3 +154,39 @@ fn a_limit_causes_no_other_problem() {
         assert_eq!(Vec::from_iter(problems.map(|problem| problem.code)), [Code::Bound]);
     }
 }
+
+#[test]
+fn an_image_says_what_it_omits_of_a_large_fetch() {
+    let image = full_fetch("k").run(&["export", "--filter=true", "--format", "svg"]).stdout;
+    let n_omitted = 5 * N_PARTITIONS - image.matches("decompressed from").count();
+    assert!(image.contains(&format!(">{n_omitted} more buffers<")));
+    assert!(image.lines().any(|line| line.contains(">at least ") && line.contains("more nodes")));
+}
+
+/// The HTML page of a Fetch response in which each of `n_partitions` has `records`.
+fn page_of_partitions(n_partitions: usize, records: &[u8]) -> String {
+    let partitions =
+        (0..n_partitions).map(|idx| json!({"PartitionIndex": idx, "Records": hex(records)}));
+    let response =
+        json!({"Responses": [{"Topic": "logs", "Partitions": Vec::from_iter(partitions)}]});
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, "backfill", ("Fetch", 11), &json!({"ReplicaId": -1}), &response);
+    traffic.run(&["export", "--format", "html"]).stdout
+}
+
+#[test]
+fn a_tree_has_a_record_even_if_its_partitions_do_not_fit() {
+    let page = page_of_partitions(1_500, &batch(1, b"shipped").bytes());
+    assert!(page.lines().any(|line| line.starts_with("<tr id") && line.contains("shipped")));
+}
+
+#[test]
+fn a_partial_message_is_not_counted_as_a_record() {
+    // A whole tree, and an outline.
+    for n_messages in [1_500, 8_000] {
+        let messages = (0..=n_messages).map(|offset| message(offset, 0, None, None, Some(b"ok")));
+        let mut set = Vec::from_iter(messages.flatten());
+        set.pop();
+        assert!(page_of_partitions(2, &set).contains(&format!("{n_messages} more records")));
+    }
+}

@@ -1,5 +1,6 @@
-//! Chooses the nodes that get a row if a tree has too many: cited fields, then everything outside
-//! batches, then faulty and cited batches, and then the first records. Rows stay in wire order.
+//! Chooses the nodes that get a row if a tree has too many: cited fields, the start of the first batch,
+//! everything outside batches, faulty and cited batches, and then the first records. Rows stay in wire
+//! order.
 
 use std::{borrow::Cow, iter};
 
@@ -13,6 +14,9 @@ const OPEN_BYTES_PER_BYTE: usize = 8;
 
 /// The fields of each enclosing struct that are shown with a cited or faulty node.
 const MAX_CONTEXT_FIELDS: usize = 32;
+
+/// Enough for the header and the first record of a batch, so that the shortest tree has a key and a value.
+const FIRST_BATCH_ROWS: usize = 40;
 
 /// `tree` with the batches open that [`Rows::select`] would choose for `max_rows`.
 pub(crate) fn opened_for_rows(tree: &Tree, max_rows: usize) -> Cow<'_, Tree> {
@@ -65,6 +69,9 @@ impl<'t> Rows<'t> {
         let cited = cited.iter().copied();
         rows.add(cited.clone().flat_map(|id| with_context(tree, id)), usize::MAX);
         let max_rows = max_rows.saturating_add(rows.n_shown);
+        if let Some(first) = tree.nodes().position(|id| tree.is_entry(id)) {
+            rows.add(tree.nodes().take(first + FIRST_BATCH_ROWS), max_rows);
+        }
         rows.add(outside_batches(tree), max_rows);
         let faulty = Vec::from_iter(faulty_nodes(tree).filter(|&id| batch_of(tree, id).is_some()));
         rows.add(faulty.iter().flat_map(|&id| with_context(tree, id)), max_rows);
