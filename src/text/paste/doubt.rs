@@ -27,7 +27,7 @@ impl TextDoubt {
         let text = match self {
             TextDoubt::Skipped(_) => "this text may be data too, but is not read as such",
             TextDoubt::CompletesString(_) => {
-                "this text completes the last string, but may not be data"
+                "this text completes the last field, but may not be data"
             }
             TextDoubt::RivalNotation => return None,
         };

@@ -10,7 +10,7 @@ use super::{
     doubt::TextDoubt,
     options::PasteOptions,
     rank::ParsedBytes,
-    trial::{Fit, Trial, try_parts},
+    trial::{Fit, Trial, is_valid, try_parts, with_right_size},
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{Family, Gap, LineColumn, Part};
@@ -51,7 +51,13 @@ pub(super) fn settle_table(
     };
     let (table_idx, mut doubt) = (*table_idx, None);
     let mut dropped = BTreeSet::<usize>::new();
+    let mut completions = Vec::new();
     for (idx, rival) in tried.iter().filter(|(idx, _)| *idx != table_idx) {
+        if let Some(place) = rival.completion_of(catalogue, options, table) {
+            completions.push((*idx, TextDoubt::CompletesString(place)));
+            dropped.insert(table_idx);
+            continue;
+        }
         if rival.misreads_numbers_of(table) {
             dropped.insert(*idx);
             continue;
@@ -66,8 +72,12 @@ pub(super) fn settle_table(
             dropped.insert(*idx);
         }
     }
-    if let Some(table) = candidates.get_mut(table_idx) {
-        table.doubts.extend(doubt);
+    for (idx, doubt) in completions.into_iter().chain(doubt.map(|doubt| (table_idx, doubt))) {
+        if let Some(parsed) = candidates.get_mut(idx) {
+            parsed.doubts.push(doubt);
+            // A completion has the table's rows, which must not pass for surrounding text.
+            parsed.is_table = true;
+        }
     }
     for idx in dropped.into_iter().rev() {
         candidates.remove(idx);
@@ -77,9 +87,6 @@ pub(super) fn settle_table(
 /// Whether the only gap of `part` is a row of dots in a message that is whole without it. The message
 /// must have a size that counts itself, or else rows after the dots.
 fn omits_nothing(catalogue: &'static Catalogue, options: PasteOptions, part: &Part) -> bool {
-    let Some((size, content)) = part.bytes.split_first_chunk() else {
-        return false;
-    };
     let [Gap { at, len: None, place }] = *part.holes else {
         return false;
     };
@@ -89,11 +96,8 @@ fn omits_nothing(catalogue: &'static Catalogue, options: PasteOptions, part: &Pa
     if is_described || !counts_itself && at == part.bytes.len() {
         return false;
     }
-    let size = if counts_itself { (content.len() as u32).to_be_bytes() } else { *size };
-    let bytes = [&size, content].concat();
-    let trials =
-        try_parts(catalogue, options, &[Part { bytes, holes: Vec::new(), ..part.clone() }]);
-    trials.iter().all(|trial| trial.fit == Fit::Sound && trial.n_faults == 0 && !trial.has_inferred)
+    let whole = Part { holes: Vec::new(), ..part.clone() };
+    is_valid(catalogue, options, if counts_itself { with_right_size(&whole) } else { whole })
 }
 
 fn size_counts_itself(part: &Part) -> bool {
@@ -134,6 +138,31 @@ impl<'p> Tried<'p> {
         let own = row_starts(self.parsed);
         self.parsed.extends(table.parsed)
             && row_starts(table.parsed).iter().all(|(line, start)| own.get(line) == Some(start))
+    }
+
+    /// The text below `table` that completes its last string, although the size prefix ends the message
+    /// before it. Either the size or the string's length is then wrong.
+    fn completion_of(
+        &self,
+        catalogue: &'static Catalogue,
+        options: PasteOptions,
+        table: &Tried<'_>,
+    ) -> Option<LineColumn> {
+        let ([own], [theirs]) = (&*self.parsed.parts, &*table.parsed.parts) else {
+            return None;
+        };
+        let added = own.bytes.strip_prefix(theirs.bytes.as_slice())?;
+        let place = *own.places.get(theirs.bytes.len())?;
+        let is_text_below = theirs.places.last()?.line < place.line
+            && theirs.bytes.last()?.is_ascii_graphic()
+            && added.iter().all(u8::is_ascii_graphic);
+        let is_after_end = size_counts_itself(theirs) || table.parsed.are_frames();
+        if !is_text_below || !is_after_end || self.parsed.are_frames() || self.trial.ends_in_warning
+        {
+            return None;
+        }
+        let is_whole = |part| is_valid(catalogue, options, with_right_size(part));
+        (!is_whole(theirs) && is_whole(own)).then_some(place)
     }
 
     /// Whether it only adds decimal numbers to the rows of `table`, such as ports, which are short and

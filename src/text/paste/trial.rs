@@ -114,6 +114,21 @@ pub(super) fn try_parts(
     trials.collect()
 }
 
+/// Whether `part` decodes without a fault, as a type that is not inferred.
+pub(super) fn is_valid(catalogue: &'static Catalogue, options: PasteOptions, part: Part) -> bool {
+    let trials = try_parts(catalogue, options, &[part]);
+    trials.iter().all(|trial| trial.fit == Fit::Sound && trial.n_faults == 0 && !trial.has_inferred)
+}
+
+/// `part` with the size of the rest in its first four bytes.
+pub(super) fn with_right_size(part: &Part) -> Part {
+    let mut part = part.clone();
+    if let Some((size, content)) = part.bytes.split_first_chunk_mut() {
+        *size = (content.len() as u32).to_be_bytes();
+    }
+    part
+}
+
 /// The requests in `parts`, after all responses have been matched with them.
 pub(super) fn try_pairing(
     catalogue: &'static Catalogue,

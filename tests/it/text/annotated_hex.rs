@@ -404,3 +404,53 @@ fn a_total_below_the_size_or_the_table_changes_no_repair() {
         }
     }
 }
+
+#[test]
+fn a_wrapped_end_that_the_size_excludes_is_read_with_a_doubt() {
+    let cases = [(3, 1), (2, 2), (-1, 1), (-2, 2)];
+    for ((excess, n_wrapped), space) in cases.into_iter().flat_map(|it| [(it, ""), (it, " ")]) {
+        let mut fields = metadata_request("payments", excess - 1);
+        fields.pop();
+        fields[2] = number("version", 2, 1);
+        let wrapped = fields[6].1.split_off(10 - n_wrapped);
+        let rows =
+            fields.iter().map(|it| format!("{} | {}\n", it.0, pairs(&it.1).replace(' ', space)));
+        let text = String::from_iter(rows) + &hex(&wrapped);
+        let run = kafscope(&["decode", "--repair", "-"], &text);
+        assert_eq!((run.status, run.stdout.as_str()), (1, ""), "{text}");
+        for part in [":8:1: this text completes the last field", "expected 27"] {
+            assert!(run.stderr.contains(part), "{text}\n{}", run.stderr);
+        }
+    }
+}
+
+#[test]
+fn a_size_below_the_first_row_leaves_the_message_readable() {
+    let rows = table_rows(&metadata_request("orders", 4));
+    for (rows, stated) in [(&rows[..], 21), (&rows[1..], 26), (&rows[1..], 30)] {
+        let text = format!("{}\n{stated}\n{}", rows[0], rows[1..].join("\n"));
+        let found = lines(&kafscope(&["decode", "--json", "-"], &text));
+        assert_eq!(found[0]["value"]["Topics"][0]["Name"], "orders", "{text}");
+    }
+}
+
+#[test]
+fn a_body_keeps_a_wrapped_digit_that_resembles_a_total_or_an_offset() {
+    for len in 12..24 {
+        let member = "consumer-abcdefghijklmnop-".as_bytes()[..len].to_vec();
+        let fields = [
+            string("group", "grp"),
+            number("generation", 4, 3),
+            number("length", 2, len as i64 + 1),
+            ("member", member, String::new()),
+        ];
+        let whole = String::from_iter(fields.iter().map(|it| hex(&it.1))) + "31\n";
+        let rows = fields.iter().zip([0, 5, 9, 11]);
+        let offsets = rows.clone().map(|(it, at)| format!("{at} | {} | {}\n", pairs(&it.1), it.0));
+        let values = rows.map(|(it, at)| format!("{} | {} | {}\n", it.0, pairs(&it.1), at + 10));
+        for text in [String::from_iter(offsets) + "31", String::from_iter(values) + "31"] {
+            let run = kafscope(&["decode", "--repair", "--as", "HeartbeatRequest:0", "-"], &text);
+            assert!(run.stdout == whole || run.status == 1 && run.stdout.is_empty(), "{text}");
+        }
+    }
+}

@@ -5,6 +5,7 @@
 //! explained if it is a marked comment, an offset that counts correctly, an ASCII column, a ruler, a
 //! value that restates its row, a number in a cell of its own, or a copy of the message.
 
+mod run;
 mod style;
 mod words;
 
@@ -17,6 +18,7 @@ use super::{
     outcome::{LineColumn, Part},
     size_prefix::is_total,
 };
+use run::{Line, Neighbours, Run, continues_offsets};
 use style::{Style, is_decimal, is_time_of_day, number};
 use words::{PlacedByte, Word};
 
@@ -82,9 +84,6 @@ pub(crate) fn skipped_text(input: &[u8], parts: &[Part]) -> Vec<SkippedText> {
     skipped
 }
 
-/// The words of one line.
-type Line<'a, 't> = &'a [Word<'t>];
-
 /// The lines of one part and those next to them, without the words of other parts.
 struct PartText<'a, 't> {
     lines: Vec<Line<'a, 't>>,
@@ -136,7 +135,7 @@ impl<'a, 't> PartText<'a, 't> {
                 skipped.push((word.place, SkippedKind::Cell));
             } else if let [word] = line
                 && around.below.is_none()
-                && self.is_total_or_character(word)
+                && self.runs(line).any(|run| self.is_offset_or_byte(&run, around))
             {
                 skipped.push((word.place, SkippedKind::Total));
             }
@@ -162,13 +161,17 @@ impl<'a, 't> PartText<'a, 't> {
         Some(SkippedKind::Line)
     }
 
-    /// Whether `word` has two meanings, as `31` has after 31 bytes that end in `orders-v`.
-    fn is_total_or_character(&self, word: &Word<'_>) -> bool {
-        let end = self.own_bytes.end;
-        self.style.is_hex()
-            && word.text.len() == 2
-            && word.text == self.own_bytes.len().to_string().as_bytes()
-            && self.values(end.saturating_sub(1)..end).iter().all(u8::is_ascii_graphic)
+    /// Whether `run` has two meanings, as `31` has after 31 bytes that end in `orders-v`. Two digits
+    /// that are the final offset only in another radix or by another count may be any byte.
+    fn is_offset_or_byte(&self, run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
+        if !self.style.is_hex() || run.first.text.len() != 2 {
+            return false;
+        }
+        if run.first.text == self.own_bytes.len().to_string().as_bytes() {
+            let end = self.own_bytes.end;
+            return self.values(end.saturating_sub(1)..end).iter().all(u8::is_ascii_graphic);
+        }
+        self.is_own_offset(run) || continues_offsets(run, around)
     }
 
     /// The runs of unread words in `line` that the notation allows.
@@ -235,8 +238,12 @@ impl<'a, 't> PartText<'a, 't> {
         }
         let mut others = run.before.iter().chain(run.after);
         if others.clone().next().is_none() {
-            // The number of a packet without a payload.
-            let is_packet_number = is_decimal(run.first.text) && self.has_numbered_rows();
+            // The number of a packet without a payload, or of an empty line.
+            let above = around.above.and_then(|row| number(row.first()?.text, 10));
+            let is_next = above.and_then(|it| it.checked_add(1)) == number(run.first.text, 10);
+            let is_packet_number = is_decimal(run.first.text)
+                && self.has_numbered_rows()
+                && (self.rows.len() == 1 || is_next);
             return is_distinctive || around.is_inside() || !is_packet_number;
         }
         if !run.words.iter().all(|word| style.resembles(word.text)) {
@@ -406,94 +413,6 @@ fn n_beside<'a, 't: 'a>(outwards: impl Iterator<Item = &'a Word<'t>>, edge: &Wor
         n_words += 1;
     }
     n_words
-}
-
-/// The nearest rows of the part above and below a line.
-#[derive(Clone, Copy)]
-struct Neighbours<'a, 't> {
-    above: Option<Line<'a, 't>>,
-    below: Option<Line<'a, 't>>,
-}
-
-impl<'a, 't> Neighbours<'a, 't> {
-    fn rows(self) -> impl Iterator<Item = Line<'a, 't>> {
-        self.above.into_iter().chain(self.below)
-    }
-
-    fn is_inside(self) -> bool {
-        self.above.is_some() && self.below.is_some()
-    }
-}
-
-/// Successive unread words that could be bytes, and the rest of their line.
-struct Run<'a, 't> {
-    before: &'a [Word<'t>],
-    first: &'a Word<'t>,
-    words: &'a [Word<'t>],
-    after: &'a [Word<'t>],
-}
-
-impl<'t> Run<'_, 't> {
-    fn line(&self) -> impl DoubleEndedIterator<Item = &Word<'t>> {
-        self.before.iter().chain(self.words).chain(self.after)
-    }
-
-    /// The number of bytes that were read before the line.
-    fn line_start(&self) -> usize {
-        self.before.first().unwrap_or(self.first).bytes.start
-    }
-
-    fn previous(&self) -> Option<&Word<'t>> {
-        self.before.last()
-    }
-
-    fn next(&self) -> Option<&Word<'t>> {
-        self.after.first()
-    }
-
-    fn ends_cell(&self) -> bool {
-        self.next().is_none_or(|next| next.starts_cell)
-    }
-
-    /// Whether only bytes share its cell.
-    fn fills_cell(&self) -> bool {
-        (self.first.starts_cell || self.previous().is_some_and(Word::is_read))
-            && (self.ends_cell() || self.next().is_some_and(Word::is_read))
-    }
-
-    fn touches_bytes(&self) -> bool {
-        self.previous().into_iter().chain(self.next()).any(Word::is_read)
-    }
-
-    /// Whether it starts in the column or in the cell in which the bytes of `row` start.
-    fn is_below_bytes_of(&self, row: Line<'_, '_>) -> bool {
-        let n_cells = |words: &[Word<'_>]| words.iter().filter(|word| word.starts_cell).count();
-        let Some(idx) = row.iter().position(Word::is_read) else {
-            return false;
-        };
-        let is_aligned = row.get(idx).is_some_and(|it| it.place.column == self.first.place.column);
-        let (left, right) = row.split_at(idx + 1);
-        let is_in_same_cell = self.first.starts_cell
-            && n_cells(left) == n_cells(self.before) + 1
-            && n_unread_cells(right) == n_unread_cells(self.after);
-        is_aligned || is_in_same_cell
-    }
-}
-
-fn n_unread_cells(words: &[Word<'_>]) -> usize {
-    words.iter().filter(|word| word.starts_cell && !word.is_read()).count()
-}
-
-/// Whether `run` is one number that counts the bytes since, or until, that of a neighbouring row.
-fn continues_offsets(run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
-    let counts = |row: Line<'_, '_>, radix| {
-        let n_bytes = run.line_start() as i128 - row.first()?.bytes.start as i128;
-        let other = row.get(run.before.len()).filter(|other| !other.is_read())?;
-        let expected = number(other.text, radix)?.checked_add(n_bytes);
-        Some(expected.is_some() && number(run.first.text, radix) == expected && n_bytes != 0)
-    };
-    run.words.len() == 1
-        && around.rows().any(|row| RADIXES.into_iter().any(|it| counts(row, it) == Some(true)))
 }
 
 /// Whether `words` are the value of the bytes `row`, their number, or those bytes again.

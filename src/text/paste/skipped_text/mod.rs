@@ -3,11 +3,14 @@
 //! Invariant: no message is diagnosed with confidence while unexplained text in or beside it could
 //! be more of its bytes.
 
-use std::collections::HashSet;
+use std::{cell::LazyCell, collections::HashSet};
 
 use super::{
-    doubt::TextDoubt, options::PasteOptions, rank::ParsedBytes, surroundings::MAX_INPUT_BYTES,
-    trial::try_parts,
+    doubt::TextDoubt,
+    options::PasteOptions,
+    rank::ParsedBytes,
+    surroundings::MAX_INPUT_BYTES,
+    trial::{try_parts, with_right_size},
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{LineColumn, Part, SkippedKind, SkippedText, are_frames, skipped_text};
@@ -31,6 +34,10 @@ pub(super) fn doubt_skipped_text(
         return;
     }
     let trials = try_parts(catalogue, options, parts);
+    let resized = LazyCell::new(|| {
+        try_parts(catalogue, options, &Vec::from_iter(parts.iter().map(with_right_size)))
+    });
+    let has_other_fault = |idx: usize| resized.get(idx).is_some_and(|trial| trial.n_faults > 0);
     for of_part in skipped.chunk_by(|one, next| one.part_idx == next.part_idx) {
         let idx = of_part.first().map_or(0, |text| text.part_idx);
         let Some((part, trial)) = parts.get(idx).zip(trials.get(idx)) else { continue };
@@ -40,7 +47,7 @@ pub(super) fn doubt_skipped_text(
             // A right size shows that a table was read from the right column.
             SkippedKind::Cell => trial.n_faults > 0 && !is_framed,
             // If only the size is wrong, the last string is whole.
-            SkippedKind::Total => trial.n_faults > usize::from(!is_framed),
+            SkippedKind::Total => trial.n_faults > 0 && has_other_fault(idx),
         };
         if may_lack_bytes(part)
             && let Some(text) = of_part.iter().find(matters)

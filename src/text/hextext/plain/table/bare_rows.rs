@@ -45,7 +45,7 @@ fn is_value_of(code: &[u8], cell: &Cell<'_>, above: &Cell<'_>) -> bool {
 }
 
 /// `cells` without the lines of one decimal number that are no bytes: those above the table, a size below
-/// the size prefix, and the total below the table. A size prefix that counts itself shows whether it
+/// its first row, and the total below the table. A size prefix that counts itself shows whether it
 /// counts the last line.
 fn without_numbers<'r>(code: &[u8], cells: Vec<Cell<'r>>) -> Vec<Cell<'r>> {
     let is_number = |cell: &Cell<'_>| lone_number(code, cell).is_some();
@@ -53,11 +53,14 @@ fn without_numbers<'r>(code: &[u8], cells: Vec<Cell<'r>>) -> Vec<Cell<'r>> {
     let prefix = Vec::from_iter(cells.iter().flat_map(|cell| &cell.part.bytes).take(4).copied());
     let size = value(&prefix).unwrap_or(0);
     if let [first, second, rest @ ..] = cells.as_slice()
-        && first.part.bytes.len() == 4
         && let Some(number) = lone_number(code, second)
-        && number.abs_diff(4 + n_bytes(rest)) <= 4
     {
-        cells.remove(1);
+        let total = n_bytes([first]) + n_bytes(rest);
+        let follows_integer = matches!(first.part.bytes.len(), 2 | 4 | 8);
+        let follows_size = first.part.bytes.len() == 4 && size == total;
+        if follows_size || follows_integer && number.abs_diff(total) <= 4 {
+            cells.remove(1);
+        }
     }
     if size == n_bytes(&cells) {
         return cells;
