@@ -26,7 +26,8 @@ pub(crate) use crate::tui::source::tables::model::{Sizing, TableCell, TableColum
 /// Rows above the first data row: the title bar and the column headers.
 pub(crate) const HEADER_ROWS: u16 = 2;
 
-/// From this width, columns are two cells apart instead of one, unless that would hide a column.
+/// From this width, columns are two cells apart instead of one, unless that would hide a column or take
+/// a quarter of the width of a text.
 const WIDE_GAP_FROM: usize = 120;
 
 impl Tone {
@@ -291,13 +292,13 @@ impl Table {
     /// `marks` are those that the headings have, by the index of their column.
     fn place(&self, available: usize, marks: &[(usize, &'static str)]) -> Vec<Placed> {
         let mark_of = |idx| marks.iter().find(|it| it.0 == idx).map_or("", |it| it.1);
-        let wanted = |idx: usize, column: TableColumn, widest: usize| {
+        let wanted = |gap: usize, idx: usize, column: TableColumn, widest: usize| {
             let widest = widest - mark_of(idx).width();
             let is_sorted = self.sorted.is_some_and(|(sorted, _)| sorted == idx);
             let full = widest.max(column.title.width());
             let (min, preferred) = match column.sizing {
-                // On a narrow screen, content needs the space more than the titles of numbers do.
-                Sizing::Number if available < WIDE_GAP_FROM => (widest, widest),
+                // In a crowded table, content needs the space more than the titles of numbers do.
+                Sizing::Number if gap == 1 => (widest, widest),
                 Sizing::Number | Sizing::Address => (widest, full),
                 Sizing::Text { min } => (widest.min(min), full),
             };
@@ -310,10 +311,16 @@ impl Table {
                 yields_to: Growth::Min,
             })
         };
-        let key_rank = self.columns.key_rank(1, available, &wanted);
+        let with_gap = |gap| move |idx, column, widest| wanted(gap, idx, column, widest);
+        let key_rank = self.columns.key_rank(1, available, &with_gap(1));
         let [tight, loose] =
-            [1, 2].map(|gap| self.columns.slots(key_rank, gap, available, &wanted));
-        let (slots, gap) = if available >= WIDE_GAP_FROM && loose.len() == tight.len() {
+            [1, 2].map(|gap| self.columns.slots(key_rank, gap, available, &with_gap(gap)));
+        let cuts_text = loose.iter().zip(&tight).any(|(loose, tight)| {
+            matches!(loose.column.sizing, Sizing::Text { .. })
+                && 4 * loose.room.width <= 3 * tight.room.width
+        });
+        let (slots, gap) = if available >= WIDE_GAP_FROM && loose.len() == tight.len() && !cuts_text
+        {
             (loose, 2)
         } else {
             (tight, 1)
@@ -337,6 +344,27 @@ fn height(area: Rect) -> usize {
 mod tests {
     use super::*;
     use crate::source::session::Precision;
+
+    #[test]
+    fn wide_gaps_give_way_to_a_name() {
+        let number = TableColumn {
+            title: "retransmits",
+            short_title: "retx",
+            sizing: Sizing::Number,
+            hide_rank: 1,
+        };
+        let mut columns = vec![TableColumn { sizing: Sizing::Text { min: 14 }, ..number }];
+        columns.extend([number; 10]);
+        let mut row = vec![TableCell::placeholder("payment-gateway-7d9f8b6c-m8trv")];
+        row.resize(columns.len(), TableCell::number("12345678", 1));
+        let mut table = Table::new(&[]);
+        table.set_columns(&columns);
+        table.measure(&row);
+        for (available, gap) in [(120, 1), (160, 2)] {
+            let layout = table.layout(available);
+            assert_eq!((layout[0].slot.room.width, layout[0].gap), (30, gap));
+        }
+    }
 
     #[test]
     fn shared_marks_move_into_the_headings_rather_than_hide_a_column() {
