@@ -40,7 +40,7 @@ pub use outcome::{
     Candidate, Family, Gap, LineColumn, LogNumber, NotText, Note, NumberRole, ParseError,
     ParseOutcome, ParseWarning, Part,
 };
-pub(crate) use size_prefix::are_frames;
+pub(crate) use size_prefix::{are_frames, is_total};
 pub(crate) use skipped::{SkippedKind, SkippedText, skipped_text};
 
 use dump::{od_chars, od_words};

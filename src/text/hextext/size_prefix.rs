@@ -12,7 +12,7 @@ pub(crate) fn are_frames(bytes: &[u8]) -> bool {
 }
 
 /// Whether `number` is the total of `n_bytes`, with or without a size prefix.
-pub(super) fn is_total(number: u64, n_bytes: u64) -> bool {
+pub(crate) fn is_total(number: u64, n_bytes: u64) -> bool {
     matches!(number.abs_diff(n_bytes), 0 | 4)
 }
 

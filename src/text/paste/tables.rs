@@ -13,7 +13,7 @@ use super::{
     trial::{Fit, Trial, is_valid, try_parts, with_right_size},
 };
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{Family, Gap, LineColumn, Part};
+use crate::text::hextext::{Family, Gap, LineColumn, Part, is_total};
 
 /// The digits of a port or a length, read as hex.
 const MAX_NUMBER_BYTES: usize = 2;
@@ -141,7 +141,7 @@ impl<'p> Tried<'p> {
     }
 
     /// The text below `table` that completes its last string, although the size prefix ends the message
-    /// before it. Either the size or the string's length is then wrong.
+    /// before it. Either the size or the string's length is then wrong. A total confirms the size.
     fn completion_of(
         &self,
         catalogue: &'static Catalogue,
@@ -159,6 +159,13 @@ impl<'p> Tried<'p> {
         let is_after_end = size_counts_itself(theirs) || table.parsed.are_frames();
         if !is_text_below || !is_after_end || self.parsed.are_frames() || self.trial.ends_in_warning
         {
+            return None;
+        }
+        let digits = added.iter().flat_map(|byte| [byte >> 4, byte & 0xf]);
+        let decimal = digits.map(u64::from).try_fold(0_u64, |sum, digit| {
+            if digit < 10 { sum.checked_mul(10)?.checked_add(digit) } else { None }
+        });
+        if decimal.is_some_and(|number| is_total(number, theirs.bytes.len() as u64)) {
             return None;
         }
         let is_whole = |part| is_valid(catalogue, options, with_right_size(part));

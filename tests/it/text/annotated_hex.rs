@@ -454,3 +454,25 @@ fn a_body_keeps_a_wrapped_digit_that_resembles_a_total_or_an_offset() {
         }
     }
 }
+
+#[test]
+fn a_final_offset_or_an_empty_packet_changes_no_repair() {
+    // The length of the client id or of the topic is one too high.
+    for (topic, wrong_idx) in [("orders", 6), ("orders", 4), ("payments.eu", 4)] {
+        let mut fields = metadata_request(topic, -1);
+        fields.pop();
+        fields[2] = number("version", 2, 1);
+        fields[wrong_idx].1[1] += 1;
+        let bytes = Vec::from_iter(fields.iter().flat_map(|it| &it.1).copied());
+        let dump = bytes.chunks(16).zip(0..).map(|(row, idx)| format!("{idx}0  {}\n", pairs(row)));
+        let expected = repaired(&hex(&bytes));
+        assert_eq!(expected.0, 0);
+        for text in [
+            format!("{}{:x}", String::from_iter(dump), bytes.len()),
+            format!("{}\n{}", table_rows(&fields).join("\n"), bytes.len()),
+            format!("14\t{}\n16\t{}\n18\t\n", hex(&bytes[..16]), hex(&bytes[16..])),
+        ] {
+            assert_eq!(repaired(&text), expected, "{text}");
+        }
+    }
+}

@@ -57,8 +57,9 @@ pub(crate) enum SkippedKind {
     Line,
     /// Bytes beside those that were read, or words where a row of a table should have bytes.
     Cell,
-    /// A number below the last row that equals the total of the bytes, but may be more of them.
-    Total,
+    /// A number below the last row that equals the total of the bytes, but may be more of them. It has
+    /// a `byte` if it has two digits.
+    Total { byte: Option<u8> },
 }
 
 /// The text of `input` that could be further bytes of `parts`, in order.
@@ -137,7 +138,7 @@ impl<'a, 't> PartText<'a, 't> {
                 && around.below.is_none()
                 && self.runs(line).any(|run| self.is_offset_or_byte(&run, around))
             {
-                skipped.push((word.place, SkippedKind::Total));
+                skipped.push((word.place, total(word)));
             }
         }
         skipped
@@ -152,7 +153,7 @@ impl<'a, 't> PartText<'a, 't> {
             && is_total(stated, self.own_bytes.len() as u64)
         {
             if around.below.is_none() {
-                return Some(SkippedKind::Total);
+                return Some(total(word));
             }
             if word.bytes.start == self.own_bytes.start + 4 {
                 return None;
@@ -243,7 +244,7 @@ impl<'a, 't> PartText<'a, 't> {
             let is_next = above.and_then(|it| it.checked_add(1)) == number(run.first.text, 10);
             let is_packet_number = is_decimal(run.first.text)
                 && self.has_numbered_rows()
-                && (self.rows.len() == 1 || is_next);
+                && (self.rows.len() == 1 || is_next || run.first.precedes_cell);
             return is_distinctive || around.is_inside() || !is_packet_number;
         }
         if !run.words.iter().all(|word| style.resembles(word.text)) {
@@ -389,6 +390,10 @@ impl<'a, 't> PartText<'a, 't> {
     fn values(&self, range: Range<usize>) -> Vec<u8> {
         self.bytes.get(range).unwrap_or_default().iter().map(|byte| byte.value).collect()
     }
+}
+
+fn total(word: &Word<'_>) -> SkippedKind {
+    SkippedKind::Total { byte: number(word.text, 16).and_then(|it| u8::try_from(it).ok()) }
 }
 
 /// The first word in quotes directly after the bytes of `row`.

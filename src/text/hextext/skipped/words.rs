@@ -31,6 +31,8 @@ pub(super) struct Word<'t> {
     pub follows_bracket: bool,
     /// Whether anything but a single space sets it off from the previous word.
     pub starts_cell: bool,
+    /// Whether a tab, a comma, a semicolon or a bar follows it, so that its row has another cell.
+    pub precedes_cell: bool,
     /// The part whose bytes it yields; `None` if it was not read.
     pub part_idx: Option<usize>,
     /// The indexes of those bytes among all bytes of the reading, in the order of the text.
@@ -83,6 +85,7 @@ pub(super) fn words<'t>(text: &'t NormalisedText, bytes: &[PlacedByte]) -> Vec<W
             slice(code, previous_end..range.start).iter().any(|it| b"[]{}()".contains(it));
         previous_end = range.end;
         words.push(Word {
+            precedes_cell: code.get(range.end).is_some_and(|next| b"\t,;|".contains(next)),
             text: slice(code, range),
             gap,
             place,

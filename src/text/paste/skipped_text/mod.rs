@@ -46,8 +46,12 @@ pub(super) fn doubt_skipped_text(
             SkippedKind::Line => trial.n_faults > 0 || !is_framed,
             // A right size shows that a table was read from the right column.
             SkippedKind::Cell => trial.n_faults > 0 && !is_framed,
+            SkippedKind::Total { byte } if is_framed => {
+                trial.n_faults > 0
+                    && byte.is_some_and(|byte| completes_name(catalogue, options, part, byte))
+            }
             // If only the size is wrong, the last string is whole.
-            SkippedKind::Total => trial.n_faults > 0 && has_other_fault(idx),
+            SkippedKind::Total { .. } => trial.n_faults > 0 && has_other_fault(idx),
         };
         if may_lack_bytes(part)
             && let Some(text) = of_part.iter().find(matters)
@@ -56,6 +60,23 @@ pub(super) fn doubt_skipped_text(
             parsed.doubts.push(TextDoubt::Skipped(text.place));
         }
     }
+}
+
+/// Whether `part` lacks only the letter or digit `byte` at its end. Otherwise a size prefix and a total
+/// that agree show where it ends.
+fn completes_name(
+    catalogue: &'static Catalogue,
+    options: PasteOptions,
+    part: &Part,
+    byte: u8,
+) -> bool {
+    let mut longer = part.clone();
+    longer.bytes.push(byte);
+    longer.places.extend(part.places.last());
+    byte.is_ascii_alphanumeric()
+        && try_parts(catalogue, options, &[with_right_size(&longer)])
+            .iter()
+            .all(|it| it.n_faults == 0)
 }
 
 /// Text that one notation has skipped may have been read as another message afterwards.
