@@ -30,7 +30,13 @@ fn screens(width: u16, height: u16) -> Vec<String> {
     // Labels arrive after the rows, so a step also waits for a shortened name.
     let steps: [(&str, &[&str]); 9] = [
         ("4\t\t", &["row 1 of 9", "captures.v2?", "…m8trv,"]),
-        ("\x1b[Z", &["row 1 of 12", "…fraud-scoring"]),
+        (
+            "\x1b[Z",
+            &[
+                "row 1 of 12",
+                if width < 120 { "…fraud-scoring" } else { "…payments.fraud-scoring" },
+            ],
+        ),
         ("5", &["5 groups", "lag at end", "…notification"]),
         ("6", &["3 transactions", "…v2? 0-6"]),
         ("7", &["56 connections", "…retry-scheduler"]),
