@@ -471,6 +471,8 @@ fn a_final_offset_or_an_empty_packet_changes_no_repair() {
             format!("{}{:x}", String::from_iter(dump), bytes.len()),
             format!("{}\n{}", table_rows(&fields).join("\n"), bytes.len()),
             format!("14\t{}\n16\t{}\n18\t\n", hex(&bytes[..16]), hex(&bytes[16..])),
+            format!("14\t{}\n15\t\n16\t{}\n", hex(&bytes[..16]), hex(&bytes[16..])),
+            format!("| 14 | {} |\n| 16 | {} |\n| 18 | |", hex(&bytes[..16]), hex(&bytes[16..])),
         ] {
             assert_eq!(repaired(&text), expected, "{text}");
         }

@@ -121,6 +121,9 @@ impl<'a, 't> PartText<'a, 't> {
             let above = n_rows.checked_sub(1).and_then(|idx| self.rows.get(idx)).copied();
             n_rows += usize::from(is_row);
             let around = Neighbours { above, below: self.rows.get(n_rows).copied() };
+            if !is_row && self.is_empty_packet(line, around) {
+                continue;
+            }
             let mut runs = self.runs(line).take(MAX_RUNS);
             if is_row {
                 if let Some(run) = runs.find(|run| self.is_skipped_cell(run, around)) {
@@ -142,6 +145,19 @@ impl<'a, 't> PartText<'a, 't> {
             }
         }
         skipped
+    }
+
+    /// Whether `line` has a number to the left of the bytes, as the rows have, and then an empty cell.
+    fn is_empty_packet(&self, line: Line<'_, '_>, around: Neighbours<'_, '_>) -> bool {
+        let [word] = line else {
+            return false;
+        };
+        let mut starts = around.rows().filter_map(|row| row.iter().find(|it| it.is_read()));
+        word.precedes_cell
+            && is_decimal(word.text)
+            && self.style.is_hex()
+            && self.has_numbered_rows()
+            && starts.all(|start| word.place.column < start.place.column)
     }
 
     /// What a skipped `line` may be, unless it is the right size below the size prefix.
@@ -244,7 +260,7 @@ impl<'a, 't> PartText<'a, 't> {
             let is_next = above.and_then(|it| it.checked_add(1)) == number(run.first.text, 10);
             let is_packet_number = is_decimal(run.first.text)
                 && self.has_numbered_rows()
-                && (self.rows.len() == 1 || is_next || run.first.precedes_cell);
+                && (self.rows.len() == 1 || is_next);
             return is_distinctive || around.is_inside() || !is_packet_number;
         }
         if !run.words.iter().all(|word| style.resembles(word.text)) {

@@ -84,8 +84,9 @@ pub(super) fn words<'t>(text: &'t NormalisedText, bytes: &[PlacedByte]) -> Vec<W
         let follows_bracket =
             slice(code, previous_end..range.start).iter().any(|it| b"[]{}()".contains(it));
         previous_end = range.end;
+        let next = slice(code, range.end..code.len()).iter().find(|&&byte| byte != b' ');
         words.push(Word {
-            precedes_cell: code.get(range.end).is_some_and(|next| b"\t,;|".contains(next)),
+            precedes_cell: next.is_some_and(|next| b"\t,;|".contains(next)),
             text: slice(code, range),
             gap,
             place,
