@@ -478,3 +478,17 @@ fn a_final_offset_or_an_empty_packet_changes_no_repair() {
         }
     }
 }
+
+#[test]
+fn a_wrapped_byte_in_a_numbered_table_is_no_empty_packet() {
+    let (head, tail) = ("00000018000300010000000700036170", "700000000100066f72646572");
+    for text in [
+        format!("| 0000 | {head} |\n| 0010 | {tail} |\n| | 73 |"),
+        format!("| 14 | {head} |\n| 16 | {tail} |\n| | 73 |"),
+        format!("| 14 | {head} |\n| 16 | {tail} |\n73 |"),
+        format!("0000  {head} ; header\n0010  {tail} ; topic\n73 ; continued"),
+    ] {
+        let (status, bytes) = repaired(&text);
+        assert!(status == 1 || bytes.ends_with("7273\n"), "{text}");
+    }
+}

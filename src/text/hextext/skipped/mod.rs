@@ -147,17 +147,19 @@ impl<'a, 't> PartText<'a, 't> {
         skipped
     }
 
-    /// Whether `line` has a number to the left of the bytes, as the rows have, and then an empty cell.
+    /// Whether `line` has a number where the rows have theirs, and then an empty cell.
     fn is_empty_packet(&self, line: Line<'_, '_>, around: Neighbours<'_, '_>) -> bool {
         let [word] = line else {
             return false;
         };
-        let mut starts = around.rows().filter_map(|row| row.iter().find(|it| it.is_read()));
+        // Packets count from 1, and offsets from 0.
+        let first = self.rows.first().and_then(|row| number(row.first()?.text, 10));
+        let mut starts = around.rows().filter_map(|row| row.first());
         word.precedes_cell
             && is_decimal(word.text)
             && self.style.is_hex()
-            && self.has_numbered_rows()
-            && starts.all(|start| word.place.column < start.place.column)
+            && first > Some(0)
+            && starts.all(|start| !start.is_read() && word.place.column == start.place.column)
     }
 
     /// What a skipped `line` may be, unless it is the right size below the size prefix.
