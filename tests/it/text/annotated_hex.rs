@@ -174,7 +174,6 @@ fn numbers_and_names_beside_a_message_are_neither_bytes_nor_a_doubt() {
         format!("4 {} 9092", hex(&broken)),
         format!("{} 9092", hex(&broken)),
         format!("13\t{}\n14\t", hex(&broken)),
-        format!("14\t{}\tPSH\n16\t{}\tPSH\n18\t\tACK", hex(&broken[..16]), hex(&broken[16..])),
         format!(
             "send(new byte[] {{{}}},\n    0, 30);",
             format!("{broken:?}").trim_matches(['[', ']'])

@@ -170,20 +170,13 @@ fn columns<'r>(code: &[u8], rows: &'r [Row], separator: Separator) -> Vec<Column
 impl<'r> Column<'r> {
     /// Reads cell `idx` of each row. A negative one counts from the right.
     fn read(code: &[u8], rows: &'r [Row], idx: isize, separator: Separator) -> Option<Column<'r>> {
-        let mut cells: Vec<Cell<'r>> = Vec::new();
+        let mut cells = Vec::new();
         let mut n_text_rows = 0;
         for row in rows.iter().filter(|row| !row.is_bare) {
             let cell_idx =
                 usize::try_from(idx).ok().or_else(|| row.cells.len().checked_add_signed(idx));
             let range = cell_idx.and_then(|idx| row.cells.get(idx)).cloned().unwrap_or_default();
-            // Counted from the right, a run of tabs puts the number of an empty packet in the column.
-            let is_empty_packet = range.start == row.start
-                && is_decimal(slice(code, range.clone()))
-                && slice(code, range.end..code.len()).starts_with(b"\t\t")
-                && cells.first().is_some_and(|first| {
-                    first.range.start > first.row.start && first.is_numbered_message(code)
-                });
-            if is_empty_packet || is_time(slice(code, range.clone())) {
+            if is_time(slice(code, range.clone())) {
                 continue;
             }
             match cell_bytes(code, range.clone()) {
@@ -288,12 +281,6 @@ impl Cell<'_> {
     /// The other cells of its row that are not empty.
     fn others(&self) -> impl Iterator<Item = &Range<usize>> {
         self.row.cells.iter().filter(|other| **other != self.range && !other.is_empty())
-    }
-
-    /// Whether it is as long as a message, and the first other cell of its row is a number.
-    fn is_numbered_message(&self, code: &[u8]) -> bool {
-        let first = self.others().next().map(|other| slice(code, other.clone()).trim_ascii());
-        first.is_some_and(is_decimal) && self.part.bytes.len() >= MIN_MESSAGE_BYTES
     }
 
     /// The text after the cell, which describes it.

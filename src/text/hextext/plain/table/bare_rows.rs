@@ -116,13 +116,17 @@ struct ColumnShape {
 
 impl ColumnShape {
     fn of(code: &[u8], cells: &[Cell<'_>]) -> ColumnShape {
+        let is_numbered_message = |cell: &Cell<'_>| {
+            let first = cell.others().next().map(|other| slice(code, other.clone()).trim_ascii());
+            first.is_some_and(is_decimal) && cell.part.bytes.len() >= MIN_MESSAGE_BYTES
+        };
         let group_lens = cells.iter().map(|cell| longest_group(&cell.part));
         let indents = cells.iter().map(|cell| cell.range.start - cell.row.start);
         ColumnShape {
             group_len: group_lens.max().unwrap_or(0),
             indent: indents.max().unwrap_or(0),
             has_prefix: cells.iter().any(|cell| slice(code, cell.range.clone()).contains(&b'x')),
-            is_numbered: cells.first().is_some_and(|cell| cell.is_numbered_message(code)),
+            is_numbered: cells.first().is_some_and(is_numbered_message),
             start: cells.iter().flat_map(|cell| &cell.part.bytes).take(4).copied().collect(),
         }
     }
