@@ -472,6 +472,7 @@ fn a_final_offset_or_an_empty_packet_changes_no_repair() {
             format!("{}\n{}", table_rows(&fields).join("\n"), bytes.len()),
             format!("14\t{}\n16\t{}\n18\t\n", hex(&bytes[..16]), hex(&bytes[16..])),
             format!("14\t{}\n15\t\n16\t{}\n", hex(&bytes[..16]), hex(&bytes[16..])),
+            format!("|  98 | {} |\n|  99 | |\n| 100 | {} |", hex(&bytes[..16]), hex(&bytes[16..])),
             format!("| 14 | {} |\n| 16 | {} |\n| 18 | |", hex(&bytes[..16]), hex(&bytes[16..])),
         ] {
             assert_eq!(repaired(&text), expected, "{text}");
@@ -486,6 +487,7 @@ fn a_wrapped_byte_in_a_numbered_table_is_no_empty_packet() {
         format!("| 0000 | {head} |\n| 0010 | {tail} |\n| | 73 |"),
         format!("| 14 | {head} |\n| 16 | {tail} |\n| | 73 |"),
         format!("| 14 | {head} |\n| 16 | {tail} |\n73 |"),
+        format!("1\theader\t{head}\n2\ttopic\t{tail}\n73\t"),
         format!("0000  {head} ; header\n0010  {tail} ; topic\n73 ; continued"),
     ] {
         let (status, bytes) = repaired(&text);

@@ -154,12 +154,15 @@ impl<'a, 't> PartText<'a, 't> {
         };
         // Packets count from 1, and offsets from 0.
         let first = self.rows.first().and_then(|row| number(row.first()?.text, 10));
+        let end = |word: &Word<'_>| word.place.column as usize + word.text.len();
         let mut starts = around.rows().filter_map(|row| row.first());
         word.precedes_cell
             && is_decimal(word.text)
             && self.style.is_hex()
+            && self.has_numbered_rows()
             && first > Some(0)
-            && starts.all(|start| !start.is_read() && word.place.column == start.place.column)
+            && starts
+                .all(|start| word.place.column == start.place.column || end(word) == end(start))
     }
 
     /// What a skipped `line` may be, unless it is the right size below the size prefix.
