@@ -179,7 +179,7 @@ pub(crate) struct Locator<'a> {
 impl Locator<'_> {
     /// Returns the position of the character at `offset` in the normalised text.
     pub(crate) fn position(&mut self, offset: usize) -> LineColumn {
-        let target = self.source_offset(offset).min(self.text.source.len());
+        let target = self.text.source.floor_char_boundary(self.source_offset(offset));
         let source = self.text.source.as_bytes();
         if target < self.at {
             self.rewind(source, target);
@@ -254,6 +254,13 @@ mod tests {
         assert_eq!(locator.position(7).to_string(), "2:12");
         assert_eq!(locator.position(4).to_string(), "2:6");
         assert_eq!(locator.position(1).to_string(), "1:7");
+    }
+
+    #[test]
+    fn every_byte_of_a_character_has_its_column() {
+        let text = NormalisedText::new("aöb".as_bytes()).unwrap();
+        let mut locator = text.locator();
+        assert_eq!([0, 1, 2, 3, 2].map(|at| locator.position(at).column), [1, 2, 2, 3, 2]);
     }
 
     #[test]
