@@ -498,3 +498,11 @@ fn filters() -> Vec<Vec<u8>> {
         lines.flat_map(|line| ['`', '\''].map(|quote| line.split(quote).skip(1).step_by(2)));
     spans.flatten().map(|span| span.replace("\\|", "|").into_bytes()).collect()
 }
+
+#[test]
+fn a_truncated_request_with_a_wrong_api_key_is_redacted() {
+    // AlterConfigs, of which only the first segment is captured, with each other API key.
+    for api_key in 0..90 {
+        layers::run("redaction", &[32, 0, 3, 0, 0xf6, 0, 0, 5, api_key]);
+    }
+}

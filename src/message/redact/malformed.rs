@@ -29,7 +29,8 @@ pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Ve
         && errors
             .iter()
             .all(|found| matches!(found.problem.code, Code::TrailingBytes | Code::FrameSize));
-    let mut body_is_untrusted = identification == Identification::Ambiguous;
+    let mut body_is_untrusted =
+        identification == Identification::Ambiguous || hides_impossible_count(tree);
     for found in errors {
         if let Some(batch) = enclosing(tree, found.node, &[Role::Batch, Role::Message]) {
             mark(in_batch(tree, batch, found));
@@ -41,6 +42,19 @@ pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Ve
         mark(all_but_header(tree));
     }
     untrusted
+}
+
+/// Whether an array has more elements than the whole message has bytes. If bytes were not captured, the
+/// decoder reports only that, and goes on reading.
+fn hides_impossible_count(tree: &Tree) -> bool {
+    let n_bytes = tree.span(NodeId::ROOT).len;
+    let is_impossible = |id| {
+        let shape = tree.node(id).map(|node| node.shape);
+        matches!(shape, Some(Shape::Array { len: Some(len), .. }) if len as usize > n_bytes)
+            && enclosing(tree, id, &[Role::Records, Role::Batch, Role::Message]).is_none()
+    };
+    tree.problems().iter().any(|found| found.problem.code == Code::Gap)
+        && tree.nodes().any(is_impossible)
 }
 
 /// The batches of an outline that must be open, because their errors can make later ones untrusted.
