@@ -29,8 +29,8 @@ pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Ve
         && errors
             .iter()
             .all(|found| matches!(found.problem.code, Code::TrailingBytes | Code::FrameSize));
-    let mut body_is_untrusted =
-        identification == Identification::Ambiguous || hides_impossible_count(tree);
+    let mut body_is_untrusted = identification == Identification::Ambiguous
+        || !tree.hidden().is_empty() && hides_impossible_count(tree);
     for found in errors {
         if let Some(batch) = enclosing(tree, found.node, &[Role::Batch, Role::Message]) {
             mark(in_batch(tree, batch, found));
