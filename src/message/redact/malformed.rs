@@ -30,7 +30,7 @@ pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Ve
             .iter()
             .all(|found| matches!(found.problem.code, Code::TrailingBytes | Code::FrameSize));
     let mut body_is_untrusted = identification == Identification::Ambiguous
-        || !tree.hidden().is_empty() && hides_impossible_count(tree);
+        || hides_impossible_count(tree) && has_masked_number(tree);
     for found in errors {
         if let Some(batch) = enclosing(tree, found.node, &[Role::Batch, Role::Message]) {
             mark(in_batch(tree, batch, found));
@@ -55,6 +55,13 @@ fn hides_impossible_count(tree: &Tree) -> bool {
     };
     tree.problems().iter().any(|found| found.problem.code == Code::Gap)
         && tree.nodes().any(is_impossible)
+}
+
+/// Whether a masked field is neither text nor bytes, and so would not be overwritten on its own.
+fn has_masked_number(tree: &Tree) -> bool {
+    tree.nodes().any(|id| {
+        tree.is_hidden(id) && !matches!(tree.value(id), Some(Value::String(..) | Value::Bytes(..)))
+    })
 }
 
 /// The batches of an outline that must be open, because their errors can make later ones untrusted.
