@@ -125,6 +125,22 @@ fn bytes_around_a_capture_gap_are_removed() {
 }
 
 #[test]
+fn a_truncated_malformed_body_without_a_secret_keeps_its_numbers() {
+    // ThrottleTimeMs is omitted, so the start of the name is read as a count of 421,746 topics.
+    let response = framed(&[b"\0\0\0\x02\0\0\0\x01\0\x06orders\0\0\xff\xff"]);
+    for n_lost in 1..=8 {
+        let mut traffic = connected();
+        traffic.ask(1, "app", ("CreateTopics", 2), &json!({}));
+        traffic.send(1, Direction::Response, &response[..response.len() - n_lost as usize]);
+        traffic.lose(1, Direction::Response, n_lost);
+        traffic.exchange(1, "app", ("ListGroups", 0), &json!({}), &json!({}));
+        let (redacted, stderr) = export(&traffic.file(), "pcap", &["--redact"]);
+        assert!(redacted.windows(16).any(|bytes| bytes == &response[..16]), "{n_lost} {stderr}");
+        assert_eq!(raised(&redacted), raised(&traffic.file()), "{n_lost}");
+    }
+}
+
+#[test]
 #[ignore = "slow"]
 fn pasted_bytes_are_redacted() {
     let unknown = framed(&[MARKER.as_bytes()]);
