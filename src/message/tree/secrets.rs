@@ -270,8 +270,11 @@ fn in_misidentified(tree: &Tree) -> Option<Span> {
         return None;
     }
     let frame = &tree.buffers.first()?.bytes;
+    // The uncaptured end is all zeros, and a wrong size makes it many megabytes long.
+    let final_gap = tree.gap_at(BufferId::FRAME, frame.len().saturating_sub(1));
+    let captured = frame.get(..final_gap.map_or(frame.len(), |gap| gap.at))?;
     let start = secret_request_start(frame).or_else(|| {
-        config_secrets::has_configs(frame).then(|| config_secrets::first_sensitive(frame))?
+        config_secrets::has_configs(captured).then(|| config_secrets::first_sensitive(captured))?
     });
     Some(Span::new(BufferId::FRAME, start?, frame.len()))
 }
