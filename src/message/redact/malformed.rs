@@ -24,13 +24,16 @@ pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Ve
         mark(tree.children(NodeId::ROOT).collect());
         return untrusted;
     }
+    // The rest of the body remains: in a truncated copy, filler would pass for its values.
+    if tree.hides_impossible_count(NodeId::ROOT) {
+        mark(masked_numbers(tree));
+    }
     // A body that decodes without error is aligned, whatever follows it.
     let only_trailing = tree.hidden().is_empty()
         && errors
             .iter()
             .all(|found| matches!(found.problem.code, Code::TrailingBytes | Code::FrameSize));
-    let mut body_is_untrusted = identification == Identification::Ambiguous
-        || hides_impossible_count(tree) && has_masked_number(tree);
+    let mut body_is_untrusted = identification == Identification::Ambiguous;
     for found in errors {
         if let Some(batch) = enclosing(tree, found.node, &[Role::Batch, Role::Message]) {
             mark(in_batch(tree, batch, found));
@@ -44,24 +47,15 @@ pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Ve
     untrusted
 }
 
-/// Whether an array has more elements than the whole message has bytes. If bytes were not captured, the
-/// decoder reports only that, and goes on reading.
-fn hides_impossible_count(tree: &Tree) -> bool {
-    let n_bytes = tree.span(NodeId::ROOT).len;
-    let is_impossible = |id| {
-        let shape = tree.node(id).map(|node| node.shape);
-        matches!(shape, Some(Shape::Array { len: Some(len), .. }) if len as usize > n_bytes)
-            && enclosing(tree, id, &[Role::Records, Role::Batch, Role::Message]).is_none()
+/// The masked fields that are neither text nor bytes, and so are not overwritten on their own. A count
+/// stands for its array, which repeats it.
+fn masked_numbers(tree: &Tree) -> Vec<NodeId> {
+    let numbers = tree.nodes().filter(|&id| tree.is_hidden(id) && tree.text_or_bytes(id).is_none());
+    let field = |id| match tree.node(id)?.role {
+        Role::Length { .. } => tree.parent(id),
+        _ => Some(id),
     };
-    tree.problems().iter().any(|found| found.problem.code == Code::Gap)
-        && tree.nodes().any(is_impossible)
-}
-
-/// Whether a masked field is neither text nor bytes, and so would not be overwritten on its own.
-fn has_masked_number(tree: &Tree) -> bool {
-    tree.nodes().any(|id| {
-        tree.is_hidden(id) && !matches!(tree.value(id), Some(Value::String(..) | Value::Bytes(..)))
-    })
+    numbers.filter_map(field).collect()
 }
 
 /// The batches of an outline that must be open, because their errors can make later ones untrusted.

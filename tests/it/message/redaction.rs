@@ -7,7 +7,7 @@ use serde_json::{Value as Json, json};
 
 use crate::support::{
     batch_builder::{Batch, compress, message},
-    capture_builder::lines,
+    capture_builder::{Traffic, lines},
     payload::{encoded, hex},
     planted_secrets::{DOCUMENT_FORMATS, MARKER, connected, export, framed, leaks},
     program::kafscope,
@@ -93,7 +93,7 @@ fn record_data_is_removed_from_every_format_and_codec() {
 fn no_corrupt_byte_exposes_record_data() {
     let frame = produce_frame();
     for (nth, value) in [0, 1, 0x20, 0x7e, 0xff].into_iter().enumerate() {
-        let mut traffic = crate::support::capture_builder::Traffic::new();
+        let mut traffic = Traffic::new();
         // Every byte gets at least one of the values.
         for at in (4..frame.len()).filter(|at| (at + nth) % sweep::step(5) == 0) {
             let mut corrupt = frame.clone();
@@ -124,19 +124,59 @@ fn bytes_around_a_capture_gap_are_removed() {
     assert_eq!(decoded(&redacted).matches("error [").count(), 1, "only the gap");
 }
 
+/// Sends `frame` without its last `n_lost` bytes, and returns the capture.
+fn truncated(mut traffic: Traffic, direction: Direction, frame: &[u8], n_lost: u32) -> Vec<u8> {
+    traffic.send(1, direction, &frame[..frame.len() - n_lost as usize]);
+    traffic.lose(1, direction, n_lost);
+    traffic.exchange(1, "app", ("ListGroups", 0), &json!({}), &json!({}));
+    traffic.file()
+}
+
 #[test]
-fn a_truncated_malformed_body_without_a_secret_keeps_its_numbers() {
-    // ThrottleTimeMs is omitted, so the start of the name is read as a count of 421,746 topics.
-    let response = framed(&[b"\0\0\0\x02\0\0\0\x01\0\x06orders\0\0\xff\xff"]);
-    for n_lost in 1..=8 {
-        let mut traffic = connected();
-        traffic.ask(1, "app", ("CreateTopics", 2), &json!({}));
-        traffic.send(1, Direction::Response, &response[..response.len() - n_lost as usize]);
-        traffic.lose(1, Direction::Response, n_lost);
-        traffic.exchange(1, "app", ("ListGroups", 0), &json!({}), &json!({}));
-        let (redacted, stderr) = export(&traffic.file(), "pcap", &["--redact"]);
-        assert!(redacted.windows(16).any(|bytes| bytes == &response[..16]), "{n_lost} {stderr}");
-        assert_eq!(raised(&redacted), raised(&traffic.file()), "{n_lost}");
+fn a_truncated_malformed_body_keeps_its_unmasked_numbers() {
+    // ThrottleTimeMs is omitted, so the start of the name is read as the count of topics.
+    let created = b"\0\0\0\x01\0\x06orders\0\0\xff\xff".to_vec();
+    // Version 0 has no Synonyms, so the start of the second name is read as their count.
+    let configs = json!([
+        {"Name": "cleanup.policy", "Value": "delete"},
+        {"Name": "ssl.key.password", "Value": MARKER},
+    ]);
+    let described =
+        encoded("DescribeConfigsResponse", 0, &json!({"Results": [{"Configs": configs}]}));
+    for (api, body, n_kept) in
+        [(("CreateTopics", 2), created, 16), (("DescribeConfigs", 1), described, 54)]
+    {
+        let response = framed(&[b"\0\0\0\x02", &body]);
+        for n_lost in 1..=8 {
+            let mut traffic = connected();
+            traffic.ask(1, "app", api, &json!({}));
+            let original = truncated(traffic, Direction::Response, &response, n_lost);
+            let (redacted, _) = export(&original, "pcap", &["--redact"]);
+            let is_kept = redacted.windows(n_kept).any(|bytes| bytes == &response[..n_kept]);
+            assert!(is_kept && !leaks(&redacted), "{api:?} {n_lost}");
+            assert_eq!(raised(&redacted), raised(&original), "{api:?} {n_lost}");
+        }
+    }
+}
+
+#[test]
+fn a_secret_that_a_truncated_request_has_as_numbers_is_masked_and_removed() {
+    let configs = json!([
+        {"Name": "ssl.key.password", "Value": MARKER},
+        {"Name": "retention.ms", "Value": "1000"},
+    ]);
+    let topic = json!({"Name": "orders", "ReplicationFactor": 1, "Configs": configs});
+    let body = encoded("CreateTopicsRequest", 2, &json!({"Topics": [topic]}));
+    let wide_replication_factor = [&body[..16], b"\0\0", &body[16..]].concat();
+    let no_assignments = [&body[..18], &body[22..]].concat();
+    for body in [wide_replication_factor, no_assignments] {
+        let request = framed(&[b"\0\x13\0\x02\0\0\0\x63\0\x03app", &body]);
+        for n_lost in [1, 14, 31] {
+            let capture = truncated(connected(), Direction::Request, &request, n_lost);
+            let shown = kafscope(&["show", "-", "2"], &capture).stdout;
+            assert!(shown.contains("\"orders\"") && !leaks(&shown), "{shown}");
+            assert_removed("numbers", &capture);
+        }
     }
 }
 
