@@ -25,8 +25,9 @@ pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Ve
         return untrusted;
     }
     // The rest of the body remains: in a truncated copy, filler would pass for its values.
-    if tree.hides_impossible_count(NodeId::ROOT) {
-        mark(masked_numbers(tree));
+    if tree.has_gaps() {
+        mark(tree.numbers_with_text(NodeId::ROOT));
+        mark(misread_secrets(tree));
     }
     // A body that decodes without error is aligned, whatever follows it.
     let only_trailing = tree.hidden().is_empty()
@@ -47,10 +48,9 @@ pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Ve
     untrusted
 }
 
-/// The masked fields that are neither text nor bytes, and so are not overwritten on their own. A count
-/// stands for its array, which repeats it.
-fn masked_numbers(tree: &Tree) -> Vec<NodeId> {
-    let numbers = tree.nodes().filter(|&id| tree.is_hidden(id) && tree.text_or_bytes(id).is_none());
+/// The numbers that hold secret text. A count stands for its array, which repeats it.
+fn misread_secrets(tree: &Tree) -> Vec<NodeId> {
+    let numbers = tree.nodes().filter(|&id| tree.is_misread_secret(id));
     let field = |id| match tree.node(id)?.role {
         Role::Length { .. } => tree.parent(id),
         _ => Some(id),

@@ -8,6 +8,7 @@ mod budget;
 mod builder;
 mod causes;
 mod compat;
+mod misread_text;
 mod outline;
 mod path;
 mod payloads;

@@ -295,7 +295,7 @@ fn is_malformed(tree: &Tree, message: NodeId) -> bool {
     let nodes = message.0..tree.subtree_end(message);
     let mut problems = tree.problems.iter();
     problems.any(|found| found.problem.severity == Severity::Error && nodes.contains(&found.node.0))
-        || tree.hides_impossible_count(message)
+        || !tree.numbers_with_text(message).is_empty()
 }
 
 fn applies(tree: &Tree, id: NodeId, sensitivity: Sensitivity) -> bool {
@@ -312,27 +312,6 @@ fn applies(tree: &Tree, id: NodeId, sensitivity: Sensitivity) -> bool {
 }
 
 impl Tree {
-    /// Whether an array of `message` has more elements than the frame has bytes. If bytes were not
-    /// captured, the decoder does not report that, and goes on reading.
-    pub(crate) fn hides_impossible_count(&self, message: NodeId) -> bool {
-        if !self.has_gaps() {
-            return false;
-        }
-        let size = self.field(NodeId::ROOT, "Frame").and_then(|frame| self.field(frame, "size"));
-        let Some(Value::Int32(size)) = size.and_then(|size| self.value(size)) else {
-            return false;
-        };
-        let is_embedded = |id| {
-            let owners = self.ancestors(id).take_while(|&owner| owner != message);
-            let mut owners = owners.filter_map(|owner| self.node(owner));
-            owners.any(|it| matches!(it.shape, Shape::Content { .. }))
-        };
-        self.descendants(message).any(|id| match self.node(id).map(|node| node.role) {
-            Some(Role::Length { count }) => count > size.cast_unsigned() && !is_embedded(id),
-            _ => false,
-        })
-    }
-
     /// The client id of `header` as outputs show it.
     pub(crate) fn client_id<'a>(&self, header: &'a Decoded) -> Option<&'a str> {
         let (text, tree) = (header.client_id.as_deref()?, self.strict());

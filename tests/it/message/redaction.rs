@@ -133,7 +133,7 @@ fn truncated(mut traffic: Traffic, direction: Direction, frame: &[u8], n_lost: u
 }
 
 #[test]
-fn a_truncated_malformed_body_keeps_its_unmasked_numbers() {
+fn a_truncated_malformed_body_keeps_its_real_numbers() {
     // ThrottleTimeMs is omitted, so the start of the name is read as the count of topics.
     let created = b"\0\0\0\x01\0\x06orders\0\0\xff\xff".to_vec();
     // Version 0 has no Synonyms, so the start of the second name is read as their count.
@@ -143,9 +143,14 @@ fn a_truncated_malformed_body_keeps_its_unmasked_numbers() {
     ]);
     let described =
         encoded("DescribeConfigsResponse", 0, &json!({"Results": [{"Configs": configs}]}));
-    for (api, body, n_kept) in
-        [(("CreateTopics", 2), created, 16), (("DescribeConfigs", 1), described, 54)]
-    {
+    // After a little-endian count, every field is still aligned.
+    let mut swapped = described.clone();
+    swapped[4..8].reverse();
+    for (api, body, n_kept) in [
+        (("CreateTopics", 2), created, 16),
+        (("DescribeConfigs", 1), described, 54),
+        (("DescribeConfigs", 0), swapped, 54),
+    ] {
         let response = framed(&[b"\0\0\0\x02", &body]);
         for n_lost in 1..=8 {
             let mut traffic = connected();
@@ -169,8 +174,10 @@ fn a_secret_that_a_truncated_request_has_as_numbers_is_masked_and_removed() {
     let body = encoded("CreateTopicsRequest", 2, &json!({"Topics": [topic]}));
     let wide_replication_factor = [&body[..16], b"\0\0", &body[16..]].concat();
     let no_assignments = [&body[..18], &body[22..]].concat();
-    for body in [wide_replication_factor, no_assignments] {
-        let request = framed(&[b"\0\x13\0\x02\0\0\0\x63\0\x03app", &body]);
+    let body = encoded("CreateTopicsRequest", 5, &json!({"Topics": [topic]}));
+    let flexible = [b"\0", &body[..14], &body[15..]].concat();
+    for (version, body) in [(2, wide_replication_factor), (2, no_assignments), (5, flexible)] {
+        let request = framed(&[b"\0\x13\0", &[version], b"\0\0\0\x63\0\x03app", &body]);
         for n_lost in [1, 14, 31] {
             let capture = truncated(connected(), Direction::Request, &request, n_lost);
             let shown = kafscope(&["show", "-", "2"], &capture).stdout;
@@ -178,6 +185,38 @@ fn a_secret_that_a_truncated_request_has_as_numbers_is_masked_and_removed() {
             assert_removed("numbers", &capture);
         }
     }
+}
+
+#[test]
+fn records_that_a_truncated_response_has_as_numbers_are_removed() {
+    let partitions = json!([{"HighWatermark": 9, "Records": hex(&batch().bytes())}]);
+    let topics = json!({"Responses": [{"Topic": "t", "Partitions": partitions}]});
+    let body = encoded("FetchResponse", 4, &topics);
+    // AbortedTransactions is omitted, so the size of the records is read as its count.
+    let response = framed(&[b"\0\0\0\x02", &body[..37], &body[41..]]);
+    // The rule needs 12 characters of the first key.
+    for n_lost in (1..=64).step_by(7) {
+        let mut traffic = connected();
+        traffic.ask(1, "app", ("Fetch", 4), &json!({}));
+        let original = truncated(traffic, Direction::Response, &response, n_lost);
+        let (redacted, _) = export(&original, "pcap", &["--redact"]);
+        assert!(leaks(&original) && !leaks(&redacted), "{n_lost}");
+        assert!(redacted.windows(49).any(|bytes| bytes == &response[..49]), "{n_lost}");
+        assert_eq!(raised(&redacted), raised(&original), "{n_lost}");
+    }
+}
+
+#[test]
+fn a_real_number_that_looks_like_text_remains() {
+    let aborted = json!({"ProducerId": i64::from_be_bytes(*b"producer"), "FirstOffset": 0x41_4243});
+    let partitions = json!([{"AbortedTransactions": [aborted, aborted]}]);
+    let topics = json!({"Responses": [{"Topic": "t", "Partitions": partitions}]});
+    let response = framed(&[b"\0\0\0\x02", &encoded("FetchResponse", 4, &topics)]);
+    let mut traffic = connected();
+    traffic.ask(1, "app", ("Fetch", 4), &json!({}));
+    let original = truncated(traffic, Direction::Response, &response, 4);
+    let (redacted, _) = export(&original, "pcap", &["--redact"]);
+    assert!(String::from_utf8_lossy(&redacted).contains("ABCproducer"));
 }
 
 #[test]
