@@ -9,6 +9,9 @@ use crate::protocol::wire::Span;
 /// can the last bytes of the number before it.
 const MIN_EXCESS_LEN: usize = 4;
 
+/// A list of this many numbers may be replicas, whose ids can be hashes that look like text.
+const MAX_REPLICAS: u32 = 8;
+
 /// Half of a UUID.
 const MIN_UUID_TEXT_LEN: usize = 8;
 
@@ -36,11 +39,16 @@ impl Tree {
     }
 }
 
-/// Adds the leaves below `parent`. Embedded content, such as records, counts as one leaf.
+/// Adds the leaves below `parent`. Embedded content and a short list each count as one leaf.
 fn add_fields(tree: &Tree, parent: NodeId, fields: &mut Vec<NodeId>) {
+    let is_leaf = |id| tree.value(id).is_some();
     for id in tree.children(parent) {
-        let is_content = tree.node(id).is_some_and(|it| matches!(it.shape, Shape::Content { .. }));
-        if is_content || tree.value(id).is_some() {
+        let is_one_field = match tree.node(id).map(|node| node.shape) {
+            Some(Shape::Content { .. }) => true,
+            Some(Shape::Array { len: Some(..=MAX_REPLICAS), .. }) => tree.children(id).all(is_leaf),
+            _ => is_leaf(id),
+        };
+        if is_one_field {
             fields.push(id);
         } else {
             add_fields(tree, id, fields);

@@ -207,16 +207,22 @@ fn records_that_a_truncated_response_has_as_numbers_are_removed() {
 }
 
 #[test]
-fn a_real_number_that_looks_like_text_remains() {
+fn real_numbers_that_look_like_text_remain() {
     let aborted = json!({"ProducerId": i64::from_be_bytes(*b"producer"), "FirstOffset": 0x41_4243});
     let partitions = json!([{"AbortedTransactions": [aborted, aborted]}]);
-    let topics = json!({"Responses": [{"Topic": "t", "Partitions": partitions}]});
-    let response = framed(&[b"\0\0\0\x02", &encoded("FetchResponse", 4, &topics)]);
-    let mut traffic = connected();
-    traffic.ask(1, "app", ("Fetch", 4), &json!({}));
-    let original = truncated(traffic, Direction::Response, &response, 4);
-    let (redacted, _) = export(&original, "pcap", &["--redact"]);
-    assert!(String::from_utf8_lossy(&redacted).contains("ABCproducer"));
+    let fetched = json!({"Responses": [{"Topic": "t", "Partitions": partitions}]});
+    let ids = [*b"east", *b"west", *b"core"].map(i32::from_be_bytes);
+    let partition = json!({"LeaderId": ids[0], "ReplicaNodes": ids, "IsrNodes": ids});
+    let metadata = json!({"Topics": [{"Name": "t", "Partitions": [partition, partition]}]});
+    for (api, values) in [("Fetch", fetched), ("Metadata", metadata)] {
+        let response = framed(&[b"\0\0\0\x02", &encoded(&format!("{api}Response"), 4, &values)]);
+        let mut traffic = connected();
+        traffic.ask(1, "app", (api, 4), &json!({}));
+        let original = truncated(traffic, Direction::Response, &response, 4);
+        let (redacted, _) = export(&original, "pcap", &["--redact"]);
+        let captured = &response[..response.len() - 4];
+        assert!(redacted.windows(captured.len()).any(|bytes| bytes == captured), "{api}");
+    }
 }
 
 #[test]
