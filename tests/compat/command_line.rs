@@ -7,8 +7,8 @@ use serde_json::Value;
 
 /// JSON members that hold prose, which may be reworded.
 const PROSE: &[&str] = &[
-    "about", "advice", "detail", "evidence", "facts", "guess", "info", "meaning", "message",
-    "reason", "summary", "text",
+    "about", "advice", "confirm", "detail", "evidence", "facts", "guess", "info", "meaning",
+    "message", "reason", "summary", "text",
 ];
 
 /// The paths of the partitions in `diff --json` that 0.10.0 corrected. One with another index was a
@@ -115,7 +115,8 @@ fn released_output_is_unchanged_apart_from_prose() {
         include_str!("fixtures/d92e9c1a/output.txt"),
         include_str!("fixtures/fcd2ec30/output.txt"),
         include_str!("fixtures/a4ff0680/output.txt"),
-        include_str!("fixtures/e04f99c9/output.txt")
+        include_str!("fixtures/e04f99c9/output.txt"),
+        include_str!("fixtures/c66f60f3/output.txt")
     );
     for case in transcript.split("\n$ ").skip(1) {
         let [command, status, released @ ..] = &case.lines().collect::<Vec<_>>()[..] else {
