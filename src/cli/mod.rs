@@ -8,7 +8,11 @@ mod args;
 mod commands;
 mod support;
 
-use std::{ffi::OsString, io, process::ExitCode};
+use std::{
+    ffi::OsString,
+    io::{self, IsTerminal},
+    process::ExitCode,
+};
 
 use anyhow::anyhow;
 use clap::FromArgMatches;
@@ -17,6 +21,7 @@ use crate::analysis::query::QueryError;
 use crate::files::ensure_temporary_directory;
 use crate::platform;
 use crate::protocol::schema::{Catalogue, load_release};
+use crate::traffic::capture::StandardInput;
 use args::{Args, usage_error, wildcards};
 use support::{input_kind, output::Output, value_schemas};
 
@@ -44,6 +49,10 @@ fn run_words(words: &[OsString]) -> ExitCode {
         Ok(args) => args,
         Err(status) => return status,
     };
+    let lacks_input = args.command.is_none() && args.inputs.is_empty() && !args.live.has_source();
+    if lacks_input && has_piped_input() {
+        args.inputs.push("-".into());
+    }
     args.join_hex_arguments();
     args.restrict_records();
     platform::report_truncated_maps();
@@ -102,6 +111,11 @@ fn parse(words: &[OsString]) -> Result<Args, ExitCode> {
     };
     Output::new(args::ColorWhen::Never).report(&message);
     Err(ExitCode::from(2))
+}
+
+/// Whether standard input is redirected, and not empty.
+fn has_piped_input() -> bool {
+    !io::stdin().is_terminal() && StandardInput::peek().is_ok_and(|start| !start.is_empty())
 }
 
 /// Rejects misplaced arguments and installs message definitions and the schemas of keys and values.

@@ -28,8 +28,12 @@ const COMMAND_SYNONYMS: [(&str, &str); 12] = [
     ("findings", "check"),
 ];
 
+/// What other tools call the default command, which has no name.
+const OPEN_COMMANDS: [&str; 5] = ["open", "view", "browse", "read", "tui"];
+
 /// What other commands or tools call a flag.
-const FLAG_SYNONYMS: [(&str, &str); 10] = [
+const FLAG_SYNONYMS: [(&str, &str); 11] = [
+    ("-v", "--version"),
     ("--top", "--limit"),
     ("-n", "--limit"),
     ("--where", "--filter"),
@@ -59,8 +63,12 @@ pub(in crate::cli) fn misspelt_command(root: &Command, args: &[OsString]) -> Opt
             let meant = format!("{word} {first}");
             return Some(message("the command must come first", Some(&meant), Some(word)));
         }
-        let meant = similar_command(root, word)?;
         let summary = format!("{word}: no such command or file");
+        if word == *first && OPEN_COMMANDS.contains(&word) {
+            let meant = format!("kafscope {}", words.get(1).unwrap_or(&"FILE"));
+            return Some(message(&summary, Some(&meant), None));
+        }
+        let meant = similar_command(root, word)?;
         let command =
             meant.split(' ').next().filter(|name| *name != "help" && !name.starts_with('-'));
         Some(message(&summary, Some(meant.as_str()), command))
