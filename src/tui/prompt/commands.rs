@@ -224,7 +224,8 @@ pub(crate) fn find_command(name: &str) -> Option<&'static CommandSpec> {
     })
 }
 
-/// Parses a command line. A bare number selects that exchange, or with `0x` that byte.
+/// Parses a command line. A bare number selects that exchange, or with `0x` that byte, and a bare
+/// time of day goes to that time.
 pub(crate) fn parse_command(line: &str) -> Result<Command, String> {
     let line = line.trim();
     if line.bytes().all(|byte| byte.is_ascii_digit()) && !line.is_empty() {
@@ -237,6 +238,9 @@ pub(crate) fn parse_command(line: &str) -> Result<Command, String> {
     }
     if line.starts_with("0x") {
         return parse_offset(line).map(Command::ByteOffset);
+    }
+    if line.starts_with(|c: char| c.is_ascii_digit()) && line.contains(':') {
+        return time_of_day(line).map(Command::Time);
     }
     let (name, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
     match find_command(name) {

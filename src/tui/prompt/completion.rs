@@ -16,7 +16,10 @@ use crate::protocol::event::Shape;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Definition, Direction};
 use crate::text::paste::flags::DecodeFlags;
-use crate::tui::{Effect, Theme, export::is_savable};
+use crate::tui::{
+    Effect, Theme,
+    export::{is_capture_name, is_savable},
+};
 
 /// Completes words, using data that worker threads fetch in the background.
 #[derive(Clone, Debug, Default)]
@@ -280,8 +283,14 @@ fn file(name: &str, completer: &Completer, is_suitable: fn(&str) -> bool) -> (us
     let wanted = |found: &&String| start.starts_with('.') || !found.starts_with('.');
     let names =
         names.iter().filter(wanted).filter(|found| found.ends_with('/') || is_suitable(found));
-    let names: Vec<String> = names.map(|found| format!("{directory}{found}")).collect();
-    with_prefix(name, names.iter().map(String::as_str), "")
+    with_prefix(start, names.map(String::as_str), "")
+}
+
+/// Completes any file. Captures come first, also compressed or rotated ones such as `a.pcap1.zst`.
+fn input_file(name: &str, completer: &Completer) -> (usize, Vec<String>) {
+    let (len, mut names) = file(name, completer, |_| true);
+    names.sort_by_key(|name| !name.contains(".pcap") && !is_capture_name(name));
+    (len, names)
 }
 
 /// Completes a field path of the open message, one level at a time.
@@ -322,7 +331,7 @@ fn command(before: &str, completer: &Completer, tree: Option<&Tree>) -> (usize, 
         "filter" => filter(rest, &completer.occurring),
         "records" => record_filter(rest, &completer.occurring),
         "path" => tree.map_or((0, Vec::new()), |tree| path(rest, tree)),
-        "open" => file(rest, completer, |_| true),
+        "open" => input_file(rest, completer),
         "save" => file(rest, completer, is_savable),
         "columns" => {
             let word = rest.rsplit([',', ' ']).next().unwrap_or_default();

@@ -305,8 +305,9 @@ impl Prompt {
         let start = self.cursor.saturating_sub(shown);
         if completions.len() == 1 {
             let (word, inner) = complete(self.kind, &self.split_at_cursor().0);
-            if word == shown && !inner.is_empty() {
-                return (inner, 0, start);
+            let is_directory = completions.iter().all(|it| it.ends_with('/'));
+            if (word == shown || is_directory) && !inner.is_empty() {
+                return (inner, 0, self.cursor.saturating_sub(word));
             }
         }
         let next = (at as isize + by).rem_euclid(completions.len().max(1) as isize) as usize;
