@@ -30,6 +30,9 @@ pub(crate) const HEADER_ROWS: u16 = 2;
 /// a quarter of the width of a text.
 const WIDE_GAP_FROM: usize = 120;
 
+/// From this width, two IPv6 addresses leave room for the main figures, so no address is hidden.
+const ADDRESSES_FROM: usize = 190;
+
 impl Tone {
     pub(crate) fn style(self, theme: Theme) -> Style {
         match self {
@@ -302,12 +305,17 @@ impl Table {
                 Sizing::Number | Sizing::Address => (widest, full),
                 Sizing::Text { min } => (widest.min(min), full),
             };
+            let is_kept = column.sizing == Sizing::Address && available >= ADDRESSES_FROM;
             (idx >= self.n_skipped).then(|| ColumnWidth {
                 min: min.max(column.short_title.width()),
                 preferred,
                 ample: full,
                 full,
-                hide_rank: if is_sorted { 0 } else { column.hide_rank.saturating_add(1) },
+                hide_rank: if is_sorted || is_kept {
+                    0
+                } else {
+                    column.hide_rank.saturating_add(1)
+                },
                 yields_to: Growth::Min,
             })
         };

@@ -30,9 +30,19 @@ pub(super) fn details<'a>(
     texts.filter(|detail| !detail.text.is_empty()).collect()
 }
 
+const MAX_LISTED: usize = 8;
+
+/// The cell that lists the first few of `names`, or counts them as `noun`s.
+pub(super) fn names<'a>(names: impl Iterator<Item = &'a Text>, noun: &str) -> TableCell {
+    wording::cells::name_list(
+        &Vec::from_iter(names.map(|name| name.escaped(escape_unquoted))),
+        MAX_LISTED,
+        noun,
+    )
+}
+
 /// Lists the first few of `items`.
 pub(super) fn list(items: impl IntoIterator<Item = Text>) -> Text {
-    const MAX_LISTED: usize = 8;
     Text::list(MAX_LISTED, items).escaped(escape_unquoted)
 }
 

@@ -142,9 +142,9 @@ fn group_row(
         })
     });
     let topics = offsets.into_iter().flat_map(|offsets| &offsets.topics);
-    let topics = list(topics.cloned());
+    let topics = cells::names(topics, "topic");
     let mut cells = trouble.cells(group);
-    cells.splice(1..1, [lag_cell(offsets, lag_precision), finding, text(topics)]);
+    cells.splice(1..1, [lag_cell(offsets, lag_precision), finding, topics]);
     cells.push(text(main_cause.unwrap_or_default()));
     let summary = worst.map(|incident| escape_unquoted(&incident.summary));
     let about = format!("{}: {}", escape_str(&id), wording::group_summary(group));

@@ -7,7 +7,7 @@ use std::{
 
 use super::{
     TableInput,
-    cells::{details, list, text, text_column},
+    cells::{details, list, names, text, text_column},
     model::{ExchangeSet, RowTarget, TableData, TableId, TableRow, TopicTable},
     statistics::extended,
 };
@@ -52,7 +52,9 @@ pub(super) fn topics(input: TableInput<'_>) -> TableData {
         }
         let roles = [ClientRole::Producer, ClientRole::Consumer, ClientRole::Follower];
         let all = roles.map(|role| users.remove(&(topic.to_string(), role)).unwrap_or_default());
-        shown.cells.extend(all.iter().take(2).map(|users| text(list(users.keys().cloned()))));
+        let [producers, consumers, _] = &all;
+        shown.cells.push(names(producers.keys(), "producer"));
+        shown.cells.push(names(consumers.keys(), "consumer"));
         let described = all.map(|users| list(users.into_iter().map(|it| user(it, has_hosts))));
         shown.details = details(["producers", "consumers", "followers"].into_iter().zip(described));
         let table = TableId::Topic(topic.to_string(), TopicTable::Partitions);

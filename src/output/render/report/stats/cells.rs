@@ -1,7 +1,7 @@
 //! The columns and cells of a table, which the CLI prints and the TUI draws and sorts.
 
 use crate::analysis::model::escape_str;
-use crate::protocol::event::{MILLISECOND, SECOND, Text};
+use crate::protocol::event::{MILLISECOND, SECOND, Text, counted};
 use crate::source::session::Precision;
 
 /// The CLI, which cannot scroll, hides columns of at least this rank before it shortens any text.
@@ -39,6 +39,8 @@ pub(crate) struct TableCell {
     pub is_unknown: bool,
     /// The mark with which `text` starts, if any.
     pub mark: &'static str,
+    /// For a list of names, what replaces it in ever narrower columns.
+    pub shorter: Box<[Text]>,
 }
 
 /// The emphasis of a cell, which the theme maps to a style.
@@ -152,6 +154,19 @@ pub(crate) fn text(text: impl Into<Text>) -> TableCell {
 /// The cell of a name from the wire.
 pub(crate) fn name(name: &str) -> TableCell {
     text(Text::name(&escape_str(name)))
+}
+
+/// The cell of escaped `names`, of which it lists up to `limit`. Where they would be cut to fragments,
+/// it counts them as `noun`s.
+pub(crate) fn name_list(names: &[Text], limit: usize, noun: &str) -> TableCell {
+    let cell = text(Text::list(limit, names));
+    if names.len() < 2 {
+        return cell;
+    }
+    let starts = (1..names.len().min(limit)).rev().map(|n_listed| {
+        Text::joined(", ", names.iter().take(n_listed)) + format!(" +{}", names.len() - n_listed)
+    });
+    TableCell { shorter: starts.chain([counted(names.len(), noun).into()]).collect(), ..cell }
 }
 
 pub(crate) fn number<N: TryInto<i64> + ToString>(n: N) -> TableCell {

@@ -2,8 +2,8 @@
 
 use super::{
     cells::{
-        TableCell, TableColumn, Tone, address_column, bytes, count, errors, name, number,
-        number_column, text, text_column,
+        TableCell, TableColumn, Tone, address_column, bytes, count, errors, name, name_list,
+        number, number_column, text, text_column,
     },
     date_time, latency,
 };
@@ -52,8 +52,8 @@ pub(crate) const HOST_COLUMNS: [TableColumn; 2] =
 
 pub(crate) fn host_cells(row: &HostRow<'_>) -> Vec<TableCell> {
     const MAX_LISTED_IDS: usize = 3;
-    let ids = Text::list(MAX_LISTED_IDS, row.client_ids.iter().map(|id| Text::name(id)));
-    let key = vec![text(row.host.to_string()), text(ids.escaped(escape_str))];
+    let ids = Vec::from_iter(row.client_ids.iter().map(|id| Text::name(&escape_str(id))));
+    let key = vec![text(row.host.to_string()), name_list(&ids, MAX_LISTED_IDS, "client id")];
     Figures::of_entity(&row.tally, row.precisions, 0).cells_after(key)
 }
 

@@ -86,6 +86,9 @@ pub(crate) struct TextTable(Vec<(TableColumn, ColumnContent)>);
 /// From this width, the names of the first rank get the room of a key even if that hides a column.
 const MIN_WIDE_TABLE: usize = 150;
 
+/// Longer addresses leave no room for that.
+const MAX_IPV4_WIDTH: usize = "255.255.255.255:65535".len();
+
 /// Takes the index of a column, the column and its widest cell. Returns `None` to leave it out.
 type Wanted<'a> = &'a dyn Fn(usize, TableColumn, usize) -> Option<ColumnWidth>;
 
@@ -119,7 +122,7 @@ impl TextTable {
             if cell.is_unknown {
                 continue;
             }
-            if cell.has_value() {
+            if cell.has_value() && cell.shorter.is_empty() {
                 content.add(&cell.text);
             } else {
                 content.widen(&cell.text);
@@ -144,7 +147,11 @@ impl TextTable {
             return 0;
         }
         let n_shown = |key_rank| self.slots(key_rank, gap, available, wanted).len();
-        u8::from(available >= MIN_WIDE_TABLE || n_shown(1) == n_shown(0))
+        let has_long_addresses = self.filled().any(|(_, column, content)| {
+            column.sizing == Sizing::Address && content.widest > MAX_IPV4_WIDTH
+        });
+        let is_wide = available >= MIN_WIDE_TABLE && !has_long_addresses;
+        u8::from(is_wide || n_shown(1) == n_shown(0))
     }
 
     /// Fits columns into `available` cells, `gap` cells apart.
@@ -201,7 +208,10 @@ impl TextTable {
 
 impl Slot {
     pub(crate) fn text(&self, cell: &TableCell, names: &Names) -> String {
-        if cell.has_value() {
+        if !cell.shorter.is_empty() {
+            let forms = [std::slice::from_ref(&cell.text), &cell.shorter].concat();
+            names.cell(&forms, CellRoom::new(self.room.width))
+        } else if cell.has_value() {
             names.cell(std::slice::from_ref(&cell.text), self.room)
         } else {
             names.fit(&cell.text, self.room.width)
