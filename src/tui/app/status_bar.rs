@@ -8,12 +8,14 @@ use super::{
     field_status::{FieldStatus, Part, add_fitting, fits, row_extras, row_parts, row_problems},
     hints,
 };
+use crate::analysis::check::Kind;
 use crate::analysis::model::escape_user_input;
 use crate::protocol::event::{Severity, Text, counted};
 use crate::tui::{
     Pane,
     keys::Action,
     layout::Areas,
+    message::root_cause,
     source::records::RecordRow,
     widgets::{draw_wrapped, text_at},
 };
@@ -97,10 +99,15 @@ pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
     }
 }
 
-/// Why the selected exchange is flagged, in one line. A mere note would only repeat the row.
+/// Why the selected exchange is flagged, in one line. A mere note would only repeat the row, and a
+/// malformed message states its own fault.
 fn flag_reason(app: &App, width: usize) -> Option<Part> {
     let citation = app.citation().filter(|it| it.finding.severity > Severity::Note)?;
     let finding = &citation.finding;
+    let is_stated = app.panes.message().is_some_and(|it| root_cause(&it.tree).is_some());
+    if is_stated && finding.kind == Kind::Malformed.name() {
+        return None;
+    }
     let lead = if citation.is_symptom { "symptom of " } else { "! " };
     let text = Text::from(lead) + finding.kind + ": " + &finding.headline;
     Some((app.traffic.names().fit(&text, width), app.theme.severity(finding.severity)))

@@ -28,7 +28,7 @@ use crate::tui::{
 const GAP: usize = 2;
 
 /// The sparkline is dropped rather than made narrower than this.
-const MIN_SPARKLINE_WIDTH: usize = 12;
+const MIN_SPARKLINE_WIDTH: usize = 20;
 
 /// The text to the left of the sparkline.
 const SPARKLINE_LABEL: &str = "requests ";

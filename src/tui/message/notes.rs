@@ -39,12 +39,12 @@ fn fault_lines(tree: &Tree, width: u16) -> impl Iterator<Item = (String, Option<
     })
 }
 
-/// The faults of a shown guess, where a receiver fails, and the notes, wrapped to `width` columns.
+/// The faults of a shown guess, where a receiver fails on it, and the notes, wrapped to `width` columns.
+/// Below a sure diagnosis, the receiver's failure would state the fault again.
 pub(crate) fn note_lines(tree: &Tree, width: u16) -> impl Iterator<Item = String> {
     let has_readings = tree.is_recovered() && !reading_lines(tree, "").is_empty();
     let faults = fault_lines(tree, width).filter(move |_| has_readings).map(|(line, _)| line);
-    let errors = receiver_lines(tree, Truncation::Short);
-    let errors = errors.flat_map(move |text| wrap_anywhere(&text, width.into()));
+    let errors = tree.is_guess().then(|| failure_lines(tree, width)).into_iter().flatten();
     let width = usize::from(width).saturating_sub(LABEL.len() + 1);
     let notes = tree.notes().iter().flat_map(move |note| {
         let lines = note.lines().flat_map(move |line| wrap(&escape_unquoted(line), width));
@@ -56,13 +56,18 @@ pub(crate) fn note_lines(tree: &Tree, width: u16) -> impl Iterator<Item = String
     faults.chain(errors).chain(notes)
 }
 
-/// All these lines, for the pager.
+fn failure_lines(tree: &Tree, width: u16) -> impl Iterator<Item = String> {
+    receiver_lines(tree, Truncation::Short).flat_map(move |text| wrap_anywhere(&text, width.into()))
+}
+
+/// All these lines and where a receiver fails, for the pager.
 pub(crate) fn notes_view(tree: &Tree, width: u16) -> ViewText {
     // The pager has a margin and a scrollbar.
     let width = width.saturating_sub(4);
     let consequences = tree.consequences().map(|(_, summary)| summary);
     let lines = cause_lines(tree, width).into_iter().map(|(line, _)| line).chain(consequences);
-    let lines = lines.chain(note_lines(tree, width));
+    let failures = (!tree.is_guess()).then(|| failure_lines(tree, width)).into_iter().flatten();
+    let lines = lines.chain(failures).chain(note_lines(tree, width));
     ViewText {
         title: "notes about this message".to_owned(),
         lines: lines.map(TextLine::plain).collect(),

@@ -87,9 +87,19 @@ impl Chart<'_> {
     /// is `selected`.
     pub(crate) fn findings_row(&self, selected: Option<usize>) -> ChartRow {
         let selected = selected.and_then(|span_idx| self.timeline.spans.get(span_idx));
-        let alarms = self.timeline.alarms().map(|(_, span)| span);
-        let spans: Vec<_> = selected.into_iter().chain(alarms).collect();
         let mut cells = vec![(' ', Tone::Normal); self.axis.n_cells];
+        if let Some(span) = selected {
+            self.draw_selected(span, &mut cells);
+        }
+        // A bar around the selected one would seem to be its label.
+        let is_free = |period: &Period| {
+            let covered = cells.get(self.axis.cells_of(*period)).unwrap_or_default();
+            covered.iter().all(|&(symbol, _)| symbol == ' ')
+        };
+        let spans = Vec::from_iter(self.timeline.alarms().map(|(_, span)| Span {
+            periods: span.periods.iter().copied().filter(is_free).collect(),
+            ..span.clone()
+        }));
         let mut owners = vec![None; self.axis.n_cells];
         for (span_idx, span) in spans.iter().enumerate().rev() {
             for &period in &span.periods {
@@ -97,7 +107,7 @@ impl Chart<'_> {
                 owners.get_mut(self.axis.cells_of(period)).unwrap_or_default().fill(Some(span_idx));
             }
         }
-        let mut kinds = BTreeSet::new();
+        let mut kinds = BTreeSet::from_iter(selected.map(|span| span.kind));
         for (span_idx, span) in spans.iter().enumerate() {
             let is_own = |at: usize| owners.get(at) == Some(&Some(span_idx));
             let is_named = self.name_within(span, &is_own, &mut cells);
@@ -105,9 +115,23 @@ impl Chart<'_> {
                 self.name_beside(span, &mut cells);
             }
         }
-        let first = spans.first().and_then(|span| span.periods.first());
+        let first = selected.or(spans.first()).and_then(|span| span.periods.first());
         let start = first.map(|period| clock(period.start, SECOND));
         self.row(&FINDINGS.into(), Tone::Normal, cells, &start.unwrap_or_default())
+    }
+
+    /// Draws a finding with its name, which covers some of its bars if it fits nowhere else.
+    fn draw_selected(&self, span: &Span, cells: &mut [(char, Tone)]) {
+        let tone = tone(span.severity);
+        span.periods.iter().for_each(|&period| self.draw_period(period, tone, cells));
+        if self.name_within(span, &|_| true, cells) || self.name_beside(span, cells) {
+            return;
+        }
+        if let Some(first) = cells.iter().position(|&(symbol, _)| symbol != ' ') {
+            let at = (first + 1).min(cells.len().saturating_sub(span.kind.len()));
+            let named = cells.iter_mut().skip(at).zip(span.kind.chars());
+            named.for_each(|(cell, letter)| *cell = (letter, tone));
+        }
     }
 
     fn draw_period(&self, period: Period, tone: Tone, cells: &mut [(char, Tone)]) {
@@ -149,7 +173,8 @@ impl Chart<'_> {
         is_named
     }
 
-    fn name_beside(&self, span: &Span, cells: &mut [(char, Tone)]) {
+    /// Returns whether there was room.
+    fn name_beside(&self, span: &Span, cells: &mut [(char, Tone)]) -> bool {
         let name = format!(" {} ", span.kind);
         let tone = tone(span.severity);
         let covered = span.periods.iter().map(|&period| self.axis.cells_of(period));
@@ -157,9 +182,10 @@ impl Chart<'_> {
             let places = [Some(covered.end), covered.start.checked_sub(name.len())];
             let mut places = places.into_iter().flatten();
             if places.any(|at| write_if_blank(cells, at, &name, tone)) {
-                return;
+                return true;
             }
         }
+        false
     }
 
     /// A lane that a finding names begins with `!`, and has the finding's colour during it.
