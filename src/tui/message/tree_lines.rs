@@ -81,6 +81,7 @@ impl<'m> TreeLines<'m> {
         columns.retain(|&column| column != TreeColumn::Meaning || !window.describes_below);
         let mut format = TreeFormat::fitted(&columns, width, window.message.needed_widths());
         format.make_room_for_places(window.message.place_width());
+        format.make_room_for_values(width, window.message.needed_widths());
         if is_scrolled && !window.describes_below {
             format.extend_descriptions();
         }

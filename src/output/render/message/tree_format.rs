@@ -25,6 +25,10 @@ const TYPE_WIDTHS: (usize, usize) = (7, 24);
 /// The value column keeps this width when deeply nested names need more room.
 const MIN_VALUE_WIDTH: usize = 14;
 
+/// From each of these widths of a tree, the values have room for a timestamp, and for the name of an
+/// error of 24 letters. They are those of 120 and 80 columns, without a scrollbar.
+const ESSENTIAL_VALUE_WIDTHS: [(usize, usize); 2] = [(118, 42), (78, 26)];
+
 /// Less of a description than this says nothing.
 const MIN_MEANING_WIDTH: usize = 20;
 
@@ -86,6 +90,7 @@ pub(crate) struct NeededWidths {
     value: usize,
     /// The widest value that is short enough to align uncut text.
     aligned_value: usize,
+    essential_value: usize,
     place: usize,
 }
 
@@ -99,6 +104,7 @@ impl NeededWidths {
         if value <= MAX_ALIGNED_VALUE_WIDTH {
             self.aligned_value = self.aligned_value.max(value);
         }
+        self.essential_value = self.essential_value.max(row.value.essential_width);
         self.ty = self.ty.max(row.ty.width());
         self.place = self.place.max(row.place.len());
     }
@@ -297,6 +303,34 @@ impl TreeFormat {
             } else if (place.end..=value.start).contains(edge) {
                 *edge += gained;
             }
+        }
+    }
+
+    /// Widens the values of a tree of `width` cells for errors and timestamps, or for those that are
+    /// `needed`. The types of structs give way first, then the gaps, and then the names.
+    pub(crate) fn make_room_for_values(&mut self, width: usize, needed: Option<NeededWidths>) {
+        let essential = ESSENTIAL_VALUE_WIDTHS.into_iter().find(|&(from, _)| width >= from);
+        let (Some((_, wanted)), Some(value)) = (essential, self.cells(TreeColumn::Value)) else {
+            return;
+        };
+        let wanted = needed.map_or(wanted, |needed| wanted.min(needed.essential_value));
+        let lacking = wanted.saturating_sub(value.len());
+        let spare = |column, min| self.cells(column).map_or(0, |it| it.len().saturating_sub(min));
+        let of_type = lacking.min(spare(TreeColumn::Type, TYPE_WIDTHS.0));
+        let of_gap = usize::from(of_type < lacking);
+        let gained = of_type + of_gap * (self.columns.len() - 1);
+        let of_name =
+            lacking.saturating_sub(gained).min(spare(TreeColumn::Name, 2 * MIN_NAME_WIDTH));
+        let mut x = 0;
+        for (column, cells) in &mut self.columns {
+            let len = match column {
+                TreeColumn::Name => cells.len() - of_name,
+                TreeColumn::Type => cells.len() - of_type,
+                TreeColumn::Value => cells.len() + gained + of_name,
+                TreeColumn::Place | TreeColumn::Meaning => cells.len(),
+            };
+            *cells = x..x + len;
+            x += len + GAP - of_gap;
         }
     }
 

@@ -14,7 +14,8 @@ use crate::output::render::{
     names::{CellRoom, Names},
     text::{cut_between_facts, cut_to_width, width_of},
 };
-use crate::protocol::event::{Role, Text, Value};
+use crate::protocol::event::{Meaning, Role, Text, Value};
+use crate::protocol::explain::ErrorCode;
 
 /// The start of a value, as in `= 42`.
 pub(crate) const EQUALS: &str = "= ";
@@ -125,6 +126,8 @@ pub(crate) struct ValueText {
     is_summary: bool,
     /// The number of forms that are not worth shortening a name for.
     n_optional: usize,
+    /// For the name of an error or a timestamp, the width for which the other columns give way.
+    pub(super) essential_width: usize,
 }
 
 impl ValueText {
@@ -161,7 +164,15 @@ impl ValueText {
             return ending_in(forms, format!("{EQUALS}{uuid}").into(), kept);
         }
         let start = forms.pop().unwrap_or_default();
-        ending_in(forms, start, Text::default())
+        if let Some((code, name)) = named_error(tree, id) {
+            let shorter = [format!("{code} {name}"), name.to_owned()].map(|it| shown(&it));
+            let forms = Vec::from_iter([start.clone()].into_iter().chain(shorter));
+            let essential_width = EQUALS.len() + name.len();
+            return ValueText { essential_width, ..ending_in(forms, start, Text::default()) };
+        }
+        let is_time = tree.node(id).is_some_and(|node| matches!(node.meaning, Meaning::Time(_)));
+        let essential_width = if is_time { start.width() } else { 0 };
+        ValueText { essential_width, ..ending_in(forms, start, Text::default()) }
     }
 
     /// `forms` add more and more details to the first. The last `n_optional` need whole names.
@@ -193,6 +204,16 @@ impl ValueText {
         let kept = names.fit(&self.kept, width.saturating_sub(EQUALS.len() + 1));
         let room = width.saturating_sub(kept.width()).max(EQUALS.len() + 1);
         cut_between_facts(&(names.fit(&self.start, room) + &kept), width)
+    }
+}
+
+/// The code and the name of the error in node `id`.
+fn named_error(tree: &Tree, id: NodeId) -> Option<(i16, &'static str)> {
+    match (tree.node(id)?.role, tree.value(id)?) {
+        (Role::ErrorCode, Value::Int16(code)) if code != 0 && !tree.is_hidden(id) => {
+            Some((code, ErrorCode(code).name()?))
+        }
+        _ => None,
     }
 }
 
@@ -246,6 +267,8 @@ impl TreeFormat {
                     x += indent;
                     cut_field_name(&row.name, width.saturating_sub(indent))
                 }
+                // The start of an element's type would only repeat the start of its name.
+                TreeColumn::Type if row.repeats_type() && row.ty.width() > width => String::new(),
                 TreeColumn::Type => cut_type(&row.ty, width),
                 TreeColumn::Value => row.value.fitted(width, names),
                 TreeColumn::Place => cut_place(&row.place, width),
