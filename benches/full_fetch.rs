@@ -62,7 +62,7 @@ fn run(file: &str) -> Run {
     let check = time(&["check", file]);
     let records = time(&["records", file, "--filter", &format!("key == '{LAST_KEY}'")]);
     let mut terminal = open(file);
-    let outline = press(&mut terminal, "r", "response: FetchResponse");
+    let outline = press(&mut terminal, "j", "response: FetchResponse");
     press(&mut terminal, ":path Responses[0].Partitions[9].Records\r", "▸ Records");
     press(&mut terminal, "ljj", "RecordBatch[0]");
     let unfold = press(&mut terminal, "lj", "base_offset");
@@ -74,7 +74,7 @@ fn run(file: &str) -> Run {
 
 fn open(file: &str) -> Terminal {
     let terminal = Terminal::shell(&format!("exec '{}' {file}", command::kafscope()), 120, 40);
-    terminal.wait_for("request: FetchRequest");
+    terminal.wait_for("request: ApiVersionsRequest");
     terminal
 }
 

@@ -18,9 +18,15 @@ pub const LAST_KEY: &str = "last-key";
 /// The path of a capture whose only response has about `megabytes`.
 pub fn capture(megabytes: usize, is_compressed: bool) -> String {
     let codec = if is_compressed { "lz4" } else { "none" };
-    cached(format!("target/bench/full-fetch-{codec}-{megabytes}.pcap"), |file| {
+    cached(format!("target/bench/large-fetch-{codec}-{megabytes}.pcap"), |file| {
         let exchange = exchange(megabytes * 1_000_000 / N_PARTITIONS as usize, is_compressed);
-        write_exchanges(file, [[exchange.request(1), exchange.response(1)]].into_iter());
+        // The TUI starts on this one, so that a key opens the response.
+        let first = Exchange::new("ApiVersions", 0, &json!({}), &json!({}));
+        let exchanges = [(first, 0), (exchange, 1)];
+        write_exchanges(
+            file,
+            exchanges.into_iter().map(|(it, id)| [it.request(id), it.response(id)]),
+        );
     })
 }
 

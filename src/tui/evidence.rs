@@ -58,7 +58,7 @@ impl EvidenceLink {
                 message.open_batch(batch);
             }
             match field.find(&message.tree) {
-                Some(node) => message.select_centred(node),
+                Some(node) => message.select_cited(node),
                 None => message.select_worst(),
             }
         }

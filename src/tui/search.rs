@@ -4,8 +4,10 @@ use super::{
     Effect, Hit, MatchCount, Pattern, SeekOrigin, Step, Work,
     list::{ExchangeList, Unit},
     message::{MessageId, MessagePanes},
-    source::MAX_MATCHES,
+    source::{MAX_MATCHES, row_search::RowSearch},
+    task::{Task, TaskLane, TaskRequest},
 };
+use crate::protocol::event::counted;
 use crate::protocol::wire::Span;
 
 /// Maximum number of marks on the list's scrollbar, which cannot resolve more.
@@ -16,6 +18,11 @@ const MAX_LIST_MARKS: usize = 4096;
 pub(super) struct Search {
     pub unit: Unit,
     pattern: Option<Pattern>,
+    scope: Scope,
+    /// The search of the rows that is yet to be started.
+    queued: Option<RowSearch>,
+    /// Identifies the tasks whose output still applies.
+    ticket: u64,
     /// The pattern of the search that was ended, which can be resumed.
     ended: Option<Pattern>,
     /// The text that was not found, while `pattern` tries it as the name of a field.
@@ -30,6 +37,16 @@ pub(super) struct Search {
     tally: Option<Tally>,
     /// The message whose matches have been requested but have not arrived.
     requested_matches: Option<(MessageId, Pattern)>,
+}
+
+/// What a search examines.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Scope {
+    #[default]
+    Messages,
+    Rows,
+    /// The messages, because no row matches.
+    Fallback,
 }
 
 /// The number of matches of a pattern in the entire capture.
@@ -55,14 +72,53 @@ impl Search {
         self.pattern.as_ref()
     }
 
-    pub(super) fn set_pattern(&mut self, pattern: Pattern) {
+    pub(super) fn set_pattern(&mut self, pattern: Pattern, scope: Scope) {
         self.pattern = Some(pattern);
         self.missing_text = None;
+        self.set_scope(scope);
+    }
+
+    pub(super) fn scope(&self) -> Scope {
+        self.scope
+    }
+
+    /// Starts over with the same pattern.
+    pub(super) fn set_scope(&mut self, scope: Scope) {
+        self.abandon_rows();
+        if scope == Scope::Rows {
+            self.tally = None;
+        }
+        self.scope = scope;
         self.hit = None;
+    }
+
+    /// Discards the work on a search of the rows, including any output that is yet to arrive.
+    fn abandon_rows(&mut self) {
+        if self.scope == Scope::Rows {
+            self.ticket += 1;
+            (self.queued, self.progress, self.tally) = (None, None, None);
+        }
+    }
+
+    pub(super) fn is_current(&self, ticket: u64) -> bool {
+        self.ticket == ticket
+    }
+
+    /// The next task of a search of the rows.
+    pub(super) fn next_task(&mut self, total: usize) -> Option<Task> {
+        if self.scope != Scope::Rows {
+            return None;
+        }
+        if let Some(search) = self.queued.take() {
+            return Some(Task::new(TaskLane::FindRow, self.ticket, TaskRequest::FindRow(search)));
+        }
+        let (pattern, from) = self.start_count(total)?;
+        Some(Task::new(TaskLane::CountRows, self.ticket, TaskRequest::CountRows(pattern, from)))
     }
 
     /// Withdraws the pattern and its marks.
     pub(super) fn end(&mut self) {
+        self.abandon_rows();
         self.restore_text();
         self.ended = self.pattern.take().or(self.ended.take());
         self.tally = None;
@@ -136,6 +192,11 @@ impl Search {
     pub(super) fn start(&mut self, pattern: Pattern, mut from: SeekOrigin, step: Step) -> Effect {
         self.progress = Some(0);
         self.is_backward = step == Step::Back;
+        if self.scope == Scope::Rows {
+            self.queued = Some(RowSearch { pattern, from, step, is_new: self.is_new() });
+            // An earlier search may still be counting its matches in the messages.
+            return Effect::Stop(Work::Counting);
+        }
         if self.hit.is_none() && step == Step::Forward {
             // A new search covers the entire current message, including the part up to the cursor.
             (from.buffer, from.byte) = (0, usize::MAX);
@@ -168,8 +229,11 @@ impl Search {
                 _ => "no more matches".to_owned(),
             });
         };
-        self.hit = Some(hit.clone());
+        let is_first = self.hit.replace(hit.clone()).is_none();
         self.is_field_pending = self.pattern.as_ref().is_some_and(Pattern::is_field);
+        if is_first && self.scope == Scope::Fallback {
+            return Some("no row matches; found in the messages".to_owned());
+        }
         let (from, to) = (list.selected_position(), list.position_of(hit.idx));
         match self.is_backward {
             false if to < from => Some("search wrapped to the start".to_owned()),
@@ -181,11 +245,22 @@ impl Search {
     /// Cancels the running search, if there is one.
     pub(super) fn cancel(&mut self) -> Option<Effect> {
         self.restore_text();
-        self.progress.take().map(|_| Effect::Stop(Work::Looking))
+        self.progress.take()?;
+        self.abandon_rows();
+        Some(Effect::Stop(Work::Looking))
     }
 
-    /// Requests a count of a new pattern, or of the exchanges indexed since the last count.
+    /// Requests a count of the matches in the messages.
     pub(super) fn request_count(&mut self, total: usize) -> Option<Effect> {
+        if self.scope == Scope::Rows {
+            return None;
+        }
+        let (pattern, from) = self.start_count(total)?;
+        Some(Effect::Count { pattern, from })
+    }
+
+    /// The pattern and the first exchange to count, if the pattern is new or the index has grown.
+    fn start_count(&mut self, total: usize) -> Option<(Pattern, usize)> {
         // Finding the next match takes priority.
         let pattern = self.pattern.clone().filter(|_| self.progress.is_none())?;
         let from = match &mut self.tally {
@@ -201,7 +276,7 @@ impl Search {
                 0
             }
         };
-        Some(Effect::Count { pattern, from })
+        Some((pattern, from))
     }
 
     /// Adds a partial count, unless it is for an earlier pattern.
@@ -223,6 +298,7 @@ impl Search {
     pub(super) fn cancel_count(&mut self) -> Option<Effect> {
         let tally = self.tally.as_mut();
         tally.filter(|tally| tally.state == TallyState::Counting)?.state = TallyState::Cancelled;
+        self.ticket += 1;
         Some(Effect::Stop(Work::Counting))
     }
 
@@ -250,6 +326,9 @@ impl Search {
         panes: &MessagePanes,
         is_paired: bool,
     ) -> Option<Effect> {
+        if self.scope == Scope::Rows {
+            return None;
+        }
         let pattern = self.pattern.clone()?;
         // The worker thread searches the capture, which does not have the edits.
         let (id, _) = panes
@@ -281,6 +360,9 @@ impl Search {
     /// Describes the match under the cursor: `3 of 17 here, 214 in the capture`.
     pub(super) fn summary(&self, panes: &MessagePanes, total: usize) -> Option<String> {
         let (hit, message) = (self.pattern.as_ref().and(self.hit.as_ref())?, panes.message()?);
+        if self.scope == Scope::Rows {
+            return self.tally.as_ref()?.row_summary(panes.loaded()?.0);
+        }
         let is_at_hit = panes.loaded() == Some((hit.idx, hit.side))
             && message.cursor_address() == Span { len: 0, ..hit.span };
         let here = match hit.nth {
@@ -317,6 +399,14 @@ impl Tally {
             ),
             TallyState::Cancelled => format!("{bound}{n} in the first {examined} {units}"),
         }
+    }
+
+    /// Describes the row of exchange `idx`, if it matches: `3 of 17 matching rows in the capture`.
+    fn row_summary(&self, idx: usize) -> Option<String> {
+        let nth = self.count.exchanges.binary_search(&u32::try_from(idx).ok()?).ok()? + 1;
+        let bound = if self.state == TallyState::Done { "" } else { "at least " };
+        let rows = counted(self.count.n_places, "matching row");
+        Some(format!("{nth} of {bound}{rows} in the capture"))
     }
 
     /// Recomputes the marks for a list of `len` rows that shows `members`, or every exchange.

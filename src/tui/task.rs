@@ -12,11 +12,13 @@ use crate::output::render::{NameSets, Names, info_forms};
 use crate::protocol::event::Form;
 
 use super::{
-    Exchanges, Pattern,
+    Exchanges, Hit, MatchCount, Pattern,
+    source::MAX_MATCHES,
     source::records::{
         Hits, RecordId, RecordIndex, RecordReader, RecordRow, RecordSelection, RowFields, ScanPart,
         ScanState, SharedHistory, scan,
     },
+    source::row_search::{RowSearch, row_matches},
     source::tables::{
         build::{BuiltTable, build, selected_exchanges},
         model::TableId,
@@ -54,6 +56,8 @@ pub(super) enum TaskLane {
     Rows,
     Fields,
     Search,
+    FindRow,
+    CountRows,
     Table,
     Findings,
     Timeline,
@@ -63,12 +67,14 @@ pub(super) enum TaskLane {
 }
 
 impl TaskLane {
-    pub(super) const ALL: [TaskLane; 11] = [
+    pub(super) const ALL: [TaskLane; 13] = [
         TaskLane::Scan,
         TaskLane::Trace,
         TaskLane::Rows,
         TaskLane::Fields,
         TaskLane::Search,
+        TaskLane::FindRow,
+        TaskLane::CountRows,
         TaskLane::Table,
         TaskLane::Findings,
         TaskLane::Timeline,
@@ -88,6 +94,10 @@ pub(super) enum TaskRequest {
     Fields(RecordId),
     /// Find the listed records whose key or value matches.
     Search(Arc<RecordIndex>, Pattern),
+    /// Find the next row of the list that matches.
+    FindRow(RowSearch),
+    /// Count the rows that match, from the exchange with this index on.
+    CountRows(Pattern, usize),
     /// Build a table of the exchanges that match a filter.
     Table(TableId, String),
     /// Find the exchanges that match a filter in some cells of the timeline.
@@ -107,12 +117,21 @@ pub(super) enum TaskReply {
     /// The number of records searched so far.
     Searching(usize),
     Searched(Hits),
+    RowSearch(RowSearchReply),
     Fields(RowFields),
     Table(TableReply),
     Traffic(Box<TrafficScan>),
     Names(Names),
     /// The forms of `info`, by exchange index.
     Info(Vec<(usize, Vec<Form>)>),
+}
+
+#[derive(Debug)]
+pub(super) enum RowSearchReply {
+    /// The number of rows searched so far.
+    Progress(usize),
+    Found(Option<Hit>),
+    Counted(Pattern, MatchCount),
 }
 
 #[derive(Debug)]
@@ -177,6 +196,17 @@ impl Task {
                 let found = reader.search(&index, &pattern, &mut progress);
                 send(TaskReply::Searched(found));
             }
+            TaskRequest::FindRow(search) => {
+                let mut progress = |n| send(TaskReply::RowSearch(RowSearchReply::Progress(n)));
+                let hit = search.run(exchanges, stop, &mut progress);
+                send(TaskReply::RowSearch(RowSearchReply::Found(hit)));
+            }
+            TaskRequest::CountRows(pattern, from) => {
+                let n_matches = |idx| [usize::from(row_matches(exchanges, idx, &pattern))];
+                count_matches(exchanges, from, n_matches, stop, &mut |count| {
+                    send(TaskReply::RowSearch(RowSearchReply::Counted(pattern.clone(), count)));
+                });
+            }
             TaskRequest::Traffic(mut scan) => {
                 if let Some(session) = exchanges.session() {
                     scan.advance(session, stop);
@@ -214,4 +244,38 @@ impl Task {
             }
         }
     }
+}
+
+/// Counts the matches from exchange `from` on, and sends partial counts. `n_matches` returns the number
+/// in each searched part of an exchange.
+pub(super) fn count_matches<const N: usize>(
+    exchanges: &dyn Exchanges,
+    from: usize,
+    n_matches: impl Fn(usize) -> [usize; N],
+    stop: &dyn Fn() -> bool,
+    send: &mut dyn FnMut(MatchCount),
+) {
+    let len = exchanges.status().len;
+    let mut counted = MatchCount::default();
+    let mut last_report = Instant::now();
+    for idx in from.max(exchanges.n_discarded())..len {
+        if stop() {
+            return;
+        }
+        let places = n_matches(idx);
+        let n_places: usize = places.iter().sum();
+        counted.n_places += n_places;
+        counted.is_cut |= places.contains(&MAX_MATCHES);
+        if n_places > 0 {
+            counted.exchanges.extend(u32::try_from(idx));
+        }
+        if last_report.elapsed() > PROGRESS_INTERVAL {
+            counted.examined = idx + 1;
+            send(std::mem::take(&mut counted));
+            last_report = Instant::now();
+        }
+    }
+    counted.examined = len.max(from);
+    counted.done = true;
+    send(counted);
 }

@@ -168,8 +168,9 @@ impl Theme {
         }
         let style = style.add_modifier(Modifier::BOLD);
         match self {
-            Theme::Dark => style.bg(Color::Indexed(238)),
-            Theme::Light => style.bg(Color::Indexed(252)),
+            // Blue, because grey is the shading of the grid.
+            Theme::Dark => style.bg(Color::Indexed(24)),
+            Theme::Light => style.bg(Color::Indexed(153)),
             Theme::Sixteen | Theme::Plain => style.add_modifier(Modifier::UNDERLINED),
         }
     }

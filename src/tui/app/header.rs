@@ -60,7 +60,7 @@ impl App {
                 self.mouse.time_drag = Some(TimeDrag { origin, base });
                 self.show_tab(Tab::Exchanges);
                 if let Some(idx) = idx {
-                    self.jump_to((idx, self.panes.choice.side));
+                    self.jump_to(idx);
                 }
                 Effect::None
             }

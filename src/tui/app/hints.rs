@@ -7,6 +7,7 @@ use super::{App, Screen, Subject};
 use crate::tui::{
     Link, Pane, Side,
     keys::{Action, Arrow, Hint, Key},
+    layout::MIN_PAIR_WIDTH,
     list::Hidden,
     overlay::{Help, Overlay},
     source::tables::model::{SegmentScope, TableId},
@@ -27,6 +28,7 @@ const SEARCH: Hint = (&[Action::Search], "search");
 const COMMAND: Hint = (&[Action::Command], "command");
 const COPY: Hint = (&[Action::Copy], "copy");
 const SAVE: Hint = (&[Action::Save], "save");
+const SELECT: Hint = (&[Action::Select(Arrow::Right)], "select");
 const QUIT: Hint = (&[Action::Quit], "quit");
 
 const DURING_SEARCH: [Hint; 2] =
@@ -111,6 +113,11 @@ pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)
 /// The hints for the current screen, most important first, with the exit key last.
 fn current_hints(app: &App) -> Vec<Hint> {
     let mut hints = screen_hints(app);
+    if hints.contains(&SELECT) {
+        // The grid's own key must fit a narrow screen.
+        let pane = hints.iter().position(|(actions, _)| *actions == [Action::NextPane]);
+        hints.insert(pane.map_or(1, |idx| idx + 1), (&[Action::Inspect], "inspect"));
+    }
     let is_text = |&action: &Action| match app.keymap.key_of(action) {
         Some(Key::Char(c)) => app.overlay.is_none() && app.types_in_field(c),
         _ => false,
@@ -123,7 +130,8 @@ fn current_hints(app: &App) -> Vec<Hint> {
         let after_help = usize::from(hints.first() == Some(&HELP));
         hints.splice(after_help..after_help, DURING_SEARCH);
     }
-    if let Some(quit) = hints.last_mut().filter(|hint| **hint == QUIT && app.is_stacked()) {
+    let has_way_back = app.is_stacked() || app.can_resume_records();
+    if let Some(quit) = hints.last_mut().filter(|hint| **hint == QUIT && has_way_back) {
         quit.1 = "back";
     }
     hints
@@ -343,10 +351,13 @@ fn in_list(app: &App) -> Vec<Hint> {
     let is_small = app.layout.size.0 < SMALL_SCREEN_WIDTH;
     hints.push(SAVE);
     hints.extend(is_small.then_some(zoom));
+    if app.layout.size.0 >= MIN_PAIR_WIDTH {
+        hints.push((&[Action::BothSides], if app.is_paired() { "one side" } else { "both sides" }));
+    }
     hints.extend::<[Hint; 5]>([
         (&[Action::Sort], sort),
         routine_hint(app),
-        (&[Action::TimeFormat], "time"),
+        (&[Action::TimeFormat], "time format"),
         (&[Action::Segments], "segments"),
         (&[Action::Compare], "compare"),
     ]);
@@ -391,12 +402,7 @@ fn within_message(app: &App) -> Vec<Hint> {
             zoom,
         ],
         Pane::Grid => {
-            vec![
-                (&[Action::Select(Arrow::Right)], "select"),
-                (&[Action::Inspect], "inspector"),
-                (&[Action::ThroughCodec], "decompressed"),
-                zoom,
-            ]
+            vec![SELECT, (&[Action::ThroughCodec], "decompressed"), zoom]
         }
     }
 }

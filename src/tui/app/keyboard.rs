@@ -223,6 +223,10 @@ impl App {
         }
         let focus = self.layout.focus;
         Some(match action {
+            Action::Quit if self.resume_records() => {
+                self.layout.focus = Pane::Exchanges;
+                Effect::None
+            }
             Action::Quit if self.is_stacked() => self.leave_input(),
             Action::Quit | Action::Exit => self.quit(),
             Action::Back => self.back(),
@@ -298,7 +302,7 @@ impl App {
             Action::Open => self.enter_message(),
             Action::NextPane => self.cycle_focus(Step::Forward),
             Action::PreviousPane => self.cycle_focus(Step::Back),
-            Action::OtherSide => self.switch_side(),
+            Action::OtherSide => self.choose_other_side(),
             Action::Zoom => self.layout.zoomed ^= true,
             Action::Inspect => self.layout.show_inspector ^= true,
             Action::BothSides if self.layout.size.0 < MIN_PAIR_WIDTH => {

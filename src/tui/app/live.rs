@@ -8,7 +8,7 @@ use crate::analysis::query::shorthand::{Rows, Shorthand};
 use crate::platform::signals::CAN_SUSPEND;
 use crate::source::session::Session;
 use crate::traffic::capture::{LiveMonitor, LiveSource, LiveStatus, WindowSize, size_text};
-use crate::tui::{Effect, Launch, Pane, Side};
+use crate::tui::{Effect, Launch, Pane};
 
 /// The state that comes from a [`Launch`].
 #[derive(Debug, Default)]
@@ -92,7 +92,7 @@ impl App {
         };
         let (noun, nouns) = (self.list.unit.singular(), self.list.unit.plural());
         if idx < len {
-            self.jump_to((idx, Side::Request));
+            self.jump_to(idx);
             self.layout.focus = Pane::Tree;
         } else if len > 0 {
             let n = idx + 1;

@@ -305,7 +305,7 @@ impl App {
             Some(Subject::Segments(_) | Subject::Evidence(_)) => {
                 self.wanted_message().unwrap_or_default().1
             }
-            Some(Subject::Comparison(_)) => self.panes.choice.side,
+            Some(Subject::Comparison(_)) => self.panes.active_side(),
         }
     }
 

@@ -26,20 +26,20 @@ impl App {
         Effect::None
     }
 
-    /// Selects a captured message and records the jump.
-    pub(super) fn jump_to(&mut self, (idx, side): MessageId) {
+    /// Selects an exchange and records the jump.
+    pub(super) fn jump_to(&mut self, idx: usize) {
         self.end_detour();
         self.pastes.hide(&mut self.panes);
         if let Some(current) = self.jump_location() {
             self.jumps.push(current);
         }
-        self.reveal(JumpLocation { idx, side });
+        self.reveal(idx);
         self.list.follows = false;
     }
 
     /// Like [`Self::jump_to`], but shows this side even if the other has an error.
     pub(super) fn jump_to_side(&mut self, id: MessageId) {
-        self.jump_to(id);
+        self.jump_to(id.0);
         self.panes.choice.pin(id);
     }
 
@@ -71,7 +71,10 @@ impl App {
             (Step::Forward, _) => self.jumps.forward().ok_or("no later position"),
         };
         match location {
-            Ok(location) => self.reveal(location),
+            Ok(JumpLocation { idx, side }) => {
+                self.reveal(idx);
+                self.panes.choice.pin((idx, side));
+            }
             Err(notice) => self.notify(notice),
         }
     }
@@ -79,7 +82,7 @@ impl App {
     pub(super) fn jump_to_bookmark(&mut self, step: Step) {
         let current = self.list.selected_exchange().unwrap_or(0);
         match self.bookmarks.next_from(current, step) {
-            Some(idx) if idx < self.status.len => self.jump_to((idx, self.panes.choice.side)),
+            Some(idx) if idx < self.status.len => self.jump_to(idx),
             _ => self.notify("no further bookmark; b sets one"),
         }
     }
@@ -163,16 +166,16 @@ impl App {
     }
 
     fn jump_location(&self) -> Option<JumpLocation> {
-        Some(JumpLocation { idx: self.list.selected_exchange()?, side: self.panes.choice.side })
+        Some(JumpLocation { idx: self.list.selected_exchange()?, side: self.wanted_side() })
     }
 
-    fn reveal(&mut self, location: JumpLocation) {
-        if location.idx < self.list.n_discarded() {
-            let n = location.idx + 1;
+    fn reveal(&mut self, idx: usize) {
+        if idx < self.list.n_discarded() {
+            let n = idx + 1;
             return self.notify(format!("exchange {n} was discarded; --window keeps more"));
         }
         let had_filter = !self.list.query().filter.is_empty();
-        if self.list.reveal(location.idx) {
+        if self.list.reveal(idx) {
             self.search.update_list_marks(&self.list);
             self.notify(if had_filter {
                 "cleared the filter because it hides this exchange"
@@ -180,7 +183,7 @@ impl App {
                 "showing all exchanges, because this one was hidden"
             });
         }
-        self.panes.choice.prefer(location.side);
+        self.panes.choice.unpin();
     }
 
     pub(super) fn seek_origin(&self) -> SeekOrigin {
@@ -197,16 +200,23 @@ impl App {
 
 // Messages and focus.
 impl App {
-    /// Switches between request and response.
+    /// Switches sides, for all exchanges of this API.
+    pub(super) fn choose_other_side(&mut self) {
+        let side = self.wanted_side().other();
+        self.switch_side();
+        if let Some(row) = self.list.selected_row()
+            && row.has_request
+        {
+            self.panes.choice.choose_side(row, side);
+        }
+    }
+
+    /// Switches between the request and the response of this exchange.
     pub(super) fn switch_side(&mut self) {
         if matches!(self.subject(), Some(Subject::Comparison(_))) {
             return self.panes.swap_pair();
         }
         let side = self.wanted_side().other();
-        // Moving the focus within a pair says nothing about other exchanges.
-        if !self.is_paired() {
-            self.panes.choice.choose_side(side);
-        }
         if let Some(idx) = self.list.selected_exchange() {
             self.panes.choice.pin((idx, side));
             self.panes.activate_other((idx, side));
@@ -381,7 +391,7 @@ impl App {
             Some(Link::View(view)) => return self.open_view(view),
             Some(Link::Exchange(idx)) => {
                 self.pagers.suspend(Some(idx));
-                self.jump_to((idx, Side::Request));
+                self.jump_to(idx);
                 self.panes.show_error(idx);
                 return Effect::None;
             }

@@ -23,6 +23,7 @@ impl App {
         self.tables.set_hides_routine(self.list.hides_routine());
         self.records
             .next_task(self.pager_area(), self.panes.secrecy())
+            .or_else(|| self.search.next_task(self.status.len))
             .or_else(|| self.list.request_info().map(Task::info))
             .or_else(|| self.traffic.request(self.is_indexing()).map(Task::traffic))
             .or_else(|| self.traffic.request_names(self.is_indexing()).map(Task::names))
@@ -47,6 +48,11 @@ impl App {
                 self.list.time_scale = TimeScale { start, duration };
             }
             return self.finish_update(Effect::None);
+        }
+        if let TaskReply::RowSearch(reply) = output.reply {
+            let is_current = self.search.is_current(output.ticket);
+            let effect = if is_current { self.on_row_search(reply) } else { Effect::None };
+            return self.finish_update(effect);
         }
         if let TaskReply::Names(names) = output.reply {
             self.traffic.set_names(names);

@@ -1,9 +1,21 @@
 //! Starts searches in the capture or the pasted messages, and moves the selection to their matches.
 
-use super::{App, Notice};
-use crate::tui::{Effect, Hit, Pane, PastedHit, Pattern, Step};
+use super::{App, Notice, Screen};
+use crate::tui::{
+    Effect, Hit, Pane, PastedHit, Pattern, Step, search::Scope, task::RowSearchReply,
+};
 
 impl App {
+    /// What a new search for `pattern` examines first.
+    pub(super) fn search_scope(&self, pattern: &Pattern) -> Scope {
+        let is_in_list = self.screen() == Screen::Exchanges && self.layout.focus == Pane::Exchanges;
+        if is_in_list && self.has_tasks && pattern.is_plain_text() {
+            Scope::Rows
+        } else {
+            Scope::Messages
+        }
+    }
+
     /// Looks for the next match of the search pattern.
     pub(super) fn search_next(&mut self, step: Step) -> Effect {
         self.search.resume();
@@ -40,6 +52,26 @@ impl App {
             None => self.report_pasted_match(nth),
         }
         Some(())
+    }
+
+    pub(super) fn on_row_search(&mut self, reply: RowSearchReply) -> Effect {
+        match reply {
+            RowSearchReply::Progress(n_searched) => self.search.set_progress(Some(n_searched)),
+            RowSearchReply::Counted(pattern, count) => {
+                self.search.add_count(&pattern, count, &self.list);
+            }
+            RowSearchReply::Found(None) => {
+                self.search.set_scope(Scope::Fallback);
+                return self.search_next(Step::Forward);
+            }
+            RowSearchReply::Found(Some(hit)) => {
+                let notice = self.search.finish(Some(&hit), &self.list, self.status.len);
+                self.notice = notice.map(Notice::Text);
+                self.jump_to(hit.idx);
+                return self.list.resume_query().unwrap_or(Effect::None);
+            }
+        }
+        Effect::None
     }
 
     pub(super) fn on_hit(&mut self, hit: Option<Hit>) -> Effect {

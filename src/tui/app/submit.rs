@@ -12,6 +12,7 @@ use crate::tui::{
     keys::Action,
     message::field_column,
     prompt::{Command, Prompt, PromptEvent, PromptKind, parse_command},
+    search::Scope,
 };
 
 const NO_MESSAGE: &str = "no message is open";
@@ -358,8 +359,10 @@ impl App {
         let pattern = Pattern::parse(text)?;
         self.activate_search();
         self.search.resume();
-        if repeated.is_none() || self.search.pattern() != Some(&pattern) {
-            self.search.set_pattern(pattern);
+        let scope = self.search_scope(&pattern);
+        let leaves_rows = self.search.scope() == Scope::Rows && scope != Scope::Rows;
+        if repeated.is_none() || self.search.pattern() != Some(&pattern) || leaves_rows {
+            self.search.set_pattern(pattern, scope);
         }
         if self.detour.is_some() {
             self.find_in_detour(Step::Forward);
@@ -388,7 +391,7 @@ impl App {
         if self.pastes.is_shown() {
             return Ok(self.select_pasted(idx));
         }
-        self.jump_to((idx, self.panes.choice.side));
+        self.jump_to(idx);
         Ok(Effect::None)
     }
 

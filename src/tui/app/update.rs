@@ -6,7 +6,8 @@ use super::{App, Notice, Screen, Subject, navigation::redecode};
 use crate::analysis::query::{Column, Filter, Sort};
 use crate::tui::{
     DecodedMessage, Effect, Msg, Pane, Query, QueryResult, Row, Step, Target, View,
-    layout::LIST_HEADER_ROWS, message::MessageId, source::tables::model::SegmentScope,
+    layout::LIST_HEADER_ROWS, message::MessageId, search::Scope,
+    source::tables::model::SegmentScope,
 };
 
 impl App {
@@ -128,7 +129,7 @@ impl App {
             }
             Msg::Sought(target, Ok(id)) if target.is_problem() => self.jump_to_problem(id),
             Msg::Sought(Target::Packet(_), Ok(id)) => self.jump_to_side(id),
-            Msg::Sought(_, Ok(id)) => self.jump_to(id),
+            Msg::Sought(_, Ok((idx, _))) => self.jump_to(idx),
             Msg::Sought(Target::Packet(packet), Err(error)) if self.can_save_capture() => {
                 self.notify(error);
                 self.open_segments(SegmentScope::Packet(packet));
@@ -138,6 +139,9 @@ impl App {
                 self.notify(error);
             }
             Msg::Pasted(Err(error)) | Msg::Sought(_, Err(error)) => self.notify(error),
+            // These belong to an earlier search of the messages.
+            Msg::Searching(_) | Msg::Searched(_) | Msg::Counted(..)
+                if self.search.scope() == Scope::Rows => {}
             Msg::Searching(n_searched) => self.search.set_progress(Some(n_searched)),
             Msg::Searched(hit) => return self.on_hit(hit),
             Msg::SearchedPasted(hit) => return self.on_pasted_hit(hit),
@@ -178,7 +182,7 @@ impl App {
             self.list.scroll_to_selection(list_height);
             self.pastes.scroll_to_selection(list_height);
         }
-        self.panes.scroll_to_cursor(&areas);
+        self.panes.scroll_to_cursor(&areas, self.layout.focus);
         self.records.scroll_to_cursor(areas.pager(self.layout.screen()));
         self.tables.scroll_to_cursor(match self.screen_under_pager() {
             Screen::Linked => areas.exchanges,

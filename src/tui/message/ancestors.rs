@@ -1,13 +1,37 @@
 //! Names the nodes that enclose the selection in one line: `orders-0 › batch 3-4, zstd › record 1`.
 
+use unicode_width::UnicodeWidthStr;
+
 use super::{open_message::OpenMessage, summary::Summariser};
 use crate::message::tree::NodeId;
+use crate::output::render::Names;
 use crate::protocol::event::{Role, Shape, Text};
+use crate::tui::widgets::truncate_start;
 
 pub(super) const SEPARATOR: &str = " › ";
 
+/// The ancestors of the selection in `width` cells. The steps between the partition and the innermost
+/// are left out before the partition is.
+pub(super) fn ancestors_line(message: &OpenMessage, names: &Names, width: usize) -> String {
+    let labels = labels(message, message.selected());
+    let line = |labels: &[Text]| names.shorten(&Text::joined(SEPARATOR, labels), width);
+    let whole = line(&labels);
+    if whole.width() > width
+        && let [outermost, inner @ ..] = labels.as_slice()
+        && outermost.names().next().is_some()
+    {
+        let mut shorter = (1..=inner.len()).map(|n_omitted| {
+            let start = [outermost.clone(), "…".into()];
+            line(&[&start, inner.get(n_omitted..).unwrap_or_default()].concat())
+        });
+        let fitting = shorter.find(|line| line.width() <= width);
+        return fitting.unwrap_or_else(|| names.fit(outermost, width));
+    }
+    truncate_start(&whole, width).into_owned()
+}
+
 /// The ancestors of node `id` below the body, without those that the next step implies.
-pub(super) fn ancestors_line(message: &OpenMessage, id: NodeId) -> Text {
+fn labels(message: &OpenMessage, id: NodeId) -> Vec<Text> {
     let tree = message.tree.as_ref();
     let summariser =
         Summariser { tree, leaves: &message.leaves, inferred_names: &message.inferred_names };
@@ -40,7 +64,7 @@ pub(super) fn ancestors_line(message: &OpenMessage, id: NodeId) -> Text {
         });
     }
     labels.reverse();
-    Text::joined(SEPARATOR, labels)
+    labels
 }
 
 fn batch_label(summariser: Summariser<'_>, id: NodeId) -> String {

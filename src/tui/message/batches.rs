@@ -75,7 +75,7 @@ impl OpenMessage {
         self.scroll = self.cursor.saturating_sub(row_in_pane);
         self.highlights.renumber(&ids);
         self.placed = ids.of(self.placed);
-        self.offered_error = self.offered_error.map(|id| ids.of(id));
+        self.offered = self.offered.map(|id| ids.of(id));
         self.subject = self.subject.map(|id| ids.of(id));
         self.tree = Arc::new(opened);
         Some(ids)

@@ -24,7 +24,7 @@ impl MessagePanes {
 
     /// Shows two unrelated messages, the first in the place of a request.
     pub(crate) fn open_pair(&mut self, first: OpenMessage, second: OpenMessage) {
-        self.choice.side = Side::Request;
+        self.pair_side = Side::Request;
         (self.active, self.other) = (Some(first), Some(((0, Side::Response), Some(second))));
     }
 
@@ -32,13 +32,13 @@ impl MessagePanes {
     pub(crate) fn swap_pair(&mut self) {
         if let Some(((_, side), other)) = &mut self.other {
             std::mem::swap(&mut self.active, other);
-            std::mem::swap(&mut self.choice.side, side);
+            std::mem::swap(&mut self.pair_side, side);
         }
     }
 
     /// The messages of [`Self::open_pair`], in that order.
     pub(crate) fn ordered_pair_mut(&mut self) -> Option<[&mut OpenMessage; 2]> {
-        let is_swapped = self.choice.side == Side::Response;
+        let is_swapped = self.pair_side == Side::Response;
         let [active, other] = self.pair_mut();
         Some(if is_swapped { [other?, active?] } else { [active?, other?] })
     }

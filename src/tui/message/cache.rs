@@ -27,7 +27,7 @@ impl MessageCache {
     }
 
     pub(super) fn store_view_state(&mut self, message: &OpenMessage) {
-        if message.offered_error != Some(message.selected()) {
+        if message.offered != Some(message.selected()) {
             self.view_states.insert(message.kind(), ViewState::of(message));
         }
     }

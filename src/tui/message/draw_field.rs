@@ -1,4 +1,4 @@
-//! Draws the value and description of the selected field beside the grid, unless its row has them.
+//! Draws the value of the selected field beside the grid, and its description unless its row has it.
 
 use ratatui::{
     buffer::Buffer,
@@ -47,11 +47,14 @@ fn shows(cell: &str, text: &str) -> bool {
 pub(super) fn draw(
     ui: DrawContext<'_>,
     message: &OpenMessage,
-    FieldText { value, meaning }: FieldText,
+    FieldText { mut value, meaning }: FieldText,
     area: Rect,
     buffer: &mut Buffer,
 ) {
     let (tree, id) = (&message.tree, message.selected());
+    if tree.value(id).is_some() || tree.node(id).is_some_and(|node| node.role == Role::Payload) {
+        value = whole_value(message, area.area() as usize);
+    }
     if area.is_empty() || value.is_empty() && meaning.is_empty() {
         return;
     }

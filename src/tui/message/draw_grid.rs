@@ -60,15 +60,24 @@ pub(super) fn max_rows(message: &OpenMessage) -> usize {
     }
 }
 
-/// Scrolls a grid that occupies `area` so that its cursor is visible.
-pub(super) fn scroll_to_cursor(message: &mut OpenMessage, area: Rect) {
+/// Scrolls a grid that occupies `area` as little as it takes to show the marked bytes. If they do not
+/// fit, they start on its top row, unless that would hide the cursor.
+pub(super) fn scroll_to_selection(message: &mut OpenMessage, area: Rect) {
     let per_row = bytes_per_row(message, area);
-    let (row, n_rows) = (message.byte / per_row, message.bytes().len().div_ceil(per_row));
+    let (cursor, n_rows) = (message.byte / per_row, message.bytes().len().div_ceil(per_row));
     let height = usize::from(area.height).saturating_sub(GRID_HEADER_ROWS);
+    let mut top = message.grid_scroll;
     if message.is_centring {
-        message.grid_scroll = row.saturating_sub(height.saturating_sub(1) / 2);
+        top = cursor.saturating_sub(height.saturating_sub(1) / 2);
     }
-    message.grid_scroll = scroll_to_show(message.grid_scroll, row, height, n_rows);
+    if !message.follows_byte
+        && let Some(span) = message.highlighted_span()
+        && cursor < span.at / per_row + height
+    {
+        top = scroll_to_show(top, span.end().saturating_sub(1) / per_row, height, n_rows);
+        top = top.min(span.at / per_row);
+    }
+    message.grid_scroll = scroll_to_show(top, cursor, height, n_rows);
 }
 
 /// Moves the cursor of a grid that occupies `area` by `rows`.
@@ -276,14 +285,14 @@ impl Grid<'_> {
         buffer: &mut Buffer,
     ) {
         let Grid { ui, message, body, .. } = *self;
-        let selected = message.selection();
         let in_buffer = message.buffer();
-        let is_selected =
-            message.highlighted_span().is_some_and(|span| span.contains(in_buffer, at));
+        let selected = message.highlighted_span().unwrap_or_default();
+        let is_selected = selected.contains(in_buffer, at);
         let mut style = byte_style(ui.theme, message, at, owner);
         if message.highlights.has_byte(in_buffer, at) {
             style = style.patch(ui.theme.matching_row());
         }
+        let unselected = style;
         if is_selected {
             style = style.patch(selection(ui.focus == Pane::Grid, at == message.byte));
         }
@@ -292,7 +301,8 @@ impl Grid<'_> {
         // Highlight the gap between two selected bytes, so that the selection is one block.
         let joined = is_selected && column > 0 && selected.contains(in_buffer, at - 1);
         let gap = match (continues, joined) {
-            (true, _) => style,
+            (true, true) => style,
+            (true, false) => unselected,
             (false, true) => ui.theme.section(owner.section).patch(selection(false, false)),
             (false, false) if column > 0 && message.highlights.has_byte(in_buffer, at) => {
                 ui.theme.matching_row()

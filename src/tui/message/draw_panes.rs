@@ -67,17 +67,22 @@ impl MessagePanes {
         max > 0
     }
 
-    /// Scrolls every pane so that its cursor is visible.
-    pub(crate) fn scroll_to_cursor(&mut self, areas: &Areas) {
+    /// Scrolls every pane so that its selection is visible.
+    pub(crate) fn scroll_to_cursor(&mut self, areas: &Areas, focus: Pane) {
+        let is_editing = self.is_editing();
+        if let Some(message) = &mut self.active {
+            message.follows_byte = focus == Pane::Grid && (message.follows_byte || is_editing);
+        }
         let options = &self.tree_options;
         let scroll = |message: Option<&mut OpenMessage>, tree: Rect, grid| {
             if let Some(message) = message {
                 if !message.is_standalone {
                     message.inferred_names.clone_from(&options.inferred_names);
                 }
-                message
-                    .start_at_subject(TreeWindow::new(options, message, tree).area.height.into());
-                draw_grid::scroll_to_cursor(message, grid);
+                let height = TreeWindow::new(options, message, tree).area.height.into();
+                message.start_at_subject(height);
+                message.fold_long_key(height);
+                draw_grid::scroll_to_selection(message, grid);
                 message.scroll = TreeWindow::new(options, message, tree).scroll_to_cursor();
                 message.is_centring &= tree.is_empty() && grid.is_empty();
             }

@@ -22,7 +22,7 @@ use crate::tui::{
         DrawContext, draw_title,
         scrollbar::{self, Mark},
         scrolled_line::{self, Segment},
-        text_at, truncate_start,
+        text_at,
     },
 };
 
@@ -113,11 +113,11 @@ fn draw_ancestors(
     area: Rect,
     buffer: &mut Buffer,
 ) {
-    let line = ancestors_line(message, message.selected());
     let x = u16::try_from(title_width + 1).unwrap_or(u16::MAX);
     let room = usize::from(area.width.saturating_sub(x)).saturating_sub(SEPARATOR.width());
+    let line = ancestors_line(message, ui.names, room);
     if !line.is_empty() && room > 1 {
-        let text = format!("{SEPARATOR}{}", truncate_start(&ui.names.shorten(&line, room), room));
+        let text = format!("{SEPARATOR}{line}");
         let style = ui.theme.title(focused).remove_modifier(Modifier::BOLD);
         text_at(buffer, area, x, 0, &text, style);
     }

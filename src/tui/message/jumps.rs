@@ -154,7 +154,7 @@ impl OpenMessage {
     fn offer(&mut self, id: NodeId) {
         self.select_centred(id);
         self.placed = id;
-        self.offered_error = Some(id);
+        self.offered = Some(id);
         self.hscroll = 0;
     }
 

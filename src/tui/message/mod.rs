@@ -30,6 +30,7 @@ mod notes;
 mod open_message;
 mod panes;
 mod pending_jump;
+mod records;
 mod scroll_marks;
 mod short_values;
 mod side_choice;

@@ -15,9 +15,8 @@ use crate::message::annotate::Interpretation;
 use crate::message::tree::{NodeId, NodeProblem, Secrecy, Tree};
 use crate::output::render::NeededWidths;
 use crate::protocol::decode::Decoded;
-use crate::protocol::event::{Role, Section, Shape};
+use crate::protocol::event::{Section, Shape};
 use crate::protocol::wire::{BufferId, Span};
-use crate::source::record_scan::record_node;
 use crate::source::session::{InferredNames, Origin};
 use crate::text::paste::EarlierRequest;
 use crate::tui::{DecodedMessage, Pattern};
@@ -42,7 +41,7 @@ pub(crate) struct OpenMessage {
     /// The first topic or partition of a captured message, until the cursor has moved there.
     pub(super) subject: Option<NodeId>,
     pub(super) inferred_names: Arc<InferredNames>,
-    /// Whether the cursor is still where the message opened: on its root, body or subject.
+    /// Whether the cursor is still where the message opened: on its root, body, subject or a record.
     pub(super) is_at_start: bool,
     /// The tree row of the selected node.
     pub cursor: usize,
@@ -54,6 +53,8 @@ pub(crate) struct OpenMessage {
     pub byte: usize,
     /// The end of the selected range of bytes that stays while the grid cursor moves.
     pub(super) anchor: Option<usize>,
+    /// Whether the user is moving the grid cursor, so that the grid follows it instead of the field.
+    pub(super) follows_byte: bool,
     /// The first visible grid row.
     pub(super) grid_scroll: usize,
     /// Whether the cursor is to be centred the next time the panes scroll.
@@ -62,8 +63,8 @@ pub(crate) struct OpenMessage {
     pub(super) recent_batches: Vec<usize>,
     /// The last selection that the user did not make by moving the cursor.
     pub(super) placed: NodeId,
-    /// The error code or the field at fault that was selected without being asked for.
-    pub(super) offered_error: Option<NodeId>,
+    /// A selection that later messages do not inherit, such as an error code.
+    pub(super) offered: Option<NodeId>,
     /// Index of the problem most recently jumped to.
     pub(super) problem: Option<usize>,
     /// The edited frame, once the user has changed any byte.
@@ -118,11 +119,12 @@ impl OpenMessage {
             hscroll: 0,
             byte: 0,
             anchor: None,
+            follows_byte: false,
             grid_scroll: 0,
             is_centring: false,
             recent_batches: Vec::new(),
             placed: NodeId::ROOT,
-            offered_error: None,
+            offered: None,
             problem: None,
             edit: None,
             interpretation: Interpretation::Captured,
@@ -282,6 +284,7 @@ impl OpenMessage {
         self.cursor = row.min(self.rows().len().saturating_sub(1));
         self.byte = self.span().at;
         self.anchor = None;
+        self.follows_byte = false;
         self.is_at_start = false;
     }
 
@@ -295,6 +298,7 @@ impl OpenMessage {
             self.select(id);
         }
         self.byte = at;
+        self.follows_byte = true;
     }
 
     /// Selects and centres the innermost node at an address in any buffer.
@@ -306,37 +310,6 @@ impl OpenMessage {
             self.select(id);
             (self.byte, self.is_centring) = (at, true);
         }
-    }
-
-    /// The record or legacy message that is, or contains, node `id`.
-    pub(crate) fn record_around(&self, id: NodeId) -> Option<NodeId> {
-        let role = |id| self.tree.node(id).map(|node| node.role);
-        let mut enclosing = std::iter::once(id).chain(self.tree.ancestors(id));
-        let record =
-            enclosing.find(|&id| matches!(role(id), Some(Role::Record | Role::Message)))?;
-        // A compressed message only wraps records.
-        let mut fields = self.tree.children(record);
-        (!fields.any(|id| role(id) == Some(Role::Compressed))).then_some(record)
-    }
-
-    /// The ordinal of the record at the cursor, as [`record_node`] counts.
-    pub(crate) fn selected_record(&self) -> Option<u32> {
-        let record = self.record_around(self.selected())?;
-        let earlier = self.tree.record_ordinals().take_while(|&(id, _)| id < record);
-        Some(earlier.map(|(_, n_ordinals)| n_ordinals).sum())
-    }
-
-    /// Selects and unfolds a record, and scrolls it to the top of the tree and grid.
-    pub(super) fn select_record(&mut self, ordinal: u32) {
-        self.open_batches(record_node(&self.tree, ordinal).as_slice());
-        let Some(record) = record_node(&self.tree, ordinal) else {
-            return;
-        };
-        self.select(record);
-        self.folding.unfold(&self.tree, record);
-        // Scrolling back to the cursor from the end leaves it in the first row.
-        (self.scroll, self.grid_scroll) = (usize::MAX, usize::MAX);
-        self.is_centring = false;
     }
 
     /// Selects a node, unfolding its ancestors.
@@ -425,17 +398,18 @@ impl OpenMessage {
         })
     }
 
-    /// Selects the root or the body as the place where reading starts.
+    /// Selects a node as the place where reading starts.
     pub(super) fn start_at(&mut self, id: NodeId) {
         self.select(id);
         self.is_at_start = true;
     }
 
-    /// The bytes that the grid highlights. A whole message would hide the colours of its sections.
+    /// The bytes that the grid marks. The root of a paste or a layout keeps the colours of its sections.
     pub(super) fn highlighted_span(&self) -> Option<Span> {
-        let is_whole = self.is_at_start || self.selected() == NodeId::ROOT;
-        let field = (!is_whole).then(|| self.span())?;
-        Some(self.match_at_cursor().unwrap_or(field))
+        if self.is_standalone && self.selected() == NodeId::ROOT {
+            return None;
+        }
+        Some(self.range().or_else(|| self.match_at_cursor()).unwrap_or_else(|| self.span()))
     }
 
     /// The text or bytes that a search matched at the cursor, if a leaf is selected.

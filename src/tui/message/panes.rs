@@ -37,6 +37,8 @@ pub(crate) struct MessagePanes {
     loaded_row: Option<Row>,
     /// The second message of a side-by-side pair; the inner `None` means it was not captured.
     pub(super) other: Option<(MessageId, Option<OpenMessage>)>,
+    /// The place of the active message, if the pair is not an exchange.
+    pub(super) pair_side: Side,
     /// Whether `other` must be loaded again.
     is_other_stale: bool,
     requested_other: Option<MessageId>,
@@ -95,7 +97,7 @@ impl MessagePanes {
     }
 
     pub(crate) fn active_side(&self) -> Side {
-        self.loaded.map_or(self.choice.side, |(_, side)| side)
+        self.active_id.map_or(self.pair_side, |(_, side)| side)
     }
 
     /// The next message to load so that `wanted`, and its other side if paired, are shown.
@@ -185,13 +187,24 @@ impl MessagePanes {
         }
     }
 
-    /// Like [`Self::prepare`], and selects a fault or an error code unless the user has chosen a field.
+    /// Like [`Self::prepare`], and selects the first of these that the message has: the field that the
+    /// user chose for its API, a fault, an error code, a record, and a topic or partition.
     fn prepare_captured(&self, (_, side): MessageId, decoded: DecodedMessage) -> OpenMessage {
         let mut message = self.prepare(decoded);
         message.find_subject();
-        let is_free = !self.choice.has_field(&message.api_name());
-        if is_free && !message.select_blamed() && side == Side::Response {
-            message.select_first_error();
+        let lacks_field = message.offered.is_some();
+        if self.choice.has_field(&message.api_name()) && !lacks_field && !message.is_at_start {
+            return message;
+        }
+        if message.select_blamed() || side == Side::Response && message.select_first_error() {
+            return message;
+        }
+        // The row of a stored batch describes its header.
+        if message.body().is_some() {
+            message.start_at_first_record();
+        }
+        if lacks_field {
+            message.offered = Some(message.selected());
         }
         message
     }

@@ -1,8 +1,6 @@
-//! Decides which side of an exchange is shown, and whether its error is selected.
-//!
-//! A failed exchange shows its error unless the user has chosen to look at something else.
+//! Decides which side of an exchange is shown.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use super::cache::MessageId;
 use crate::analysis::model::ExchangeField;
@@ -11,59 +9,66 @@ use crate::tui::{Row, Side};
 /// What the user has chosen to look at.
 #[derive(Debug, Default)]
 pub(crate) struct SideChoice {
-    /// The side shown for an exchange without an error.
-    pub side: Side,
-    /// Whether `side` also applies to failed exchanges.
-    is_side_chosen: bool,
+    /// The message that the user was led to, until another exchange is opened.
+    pinned: Option<MessageId>,
+    /// The side that the user has chosen for each API.
+    sides: HashMap<String, Side>,
     /// The APIs in whose messages the user has selected a field.
     apis_with_field: HashSet<String>,
-    /// The exchange for which `side` was asked for explicitly.
-    pinned: Option<usize>,
     /// The last exchange whose request was valid. If it has a problem, that is in its response.
     pub(super) valid_request: Option<usize>,
 }
 
 impl SideChoice {
-    /// The side to show for exchange `idx`, whose row may not have been loaded yet.
+    /// The side to show for exchange `idx`, whose row may not have been loaded yet. The user's choice
+    /// comes first, then an error, and then the records.
     pub(crate) fn side_for(&self, idx: Option<usize>, row: Option<&Row>) -> Side {
-        let Some(row) = row else {
-            return self.side;
-        };
-        let is_chosen = self.is_side_chosen
-            || self.pinned == idx
-            || self.has_field(row.text(ExchangeField::Api));
-        let has_failed = row.has_error_code() || row.has_problems && self.valid_request == idx;
-        if row.has_response && (!row.has_request || has_failed && !is_chosen) {
-            Side::Response
-        } else {
-            self.side
+        if row.is_some_and(|row| row.has_response && !row.has_request) {
+            return Side::Response;
         }
+        if let Some((_, side)) = self.pinned.filter(|&(pinned, _)| Some(pinned) == idx) {
+            return side;
+        }
+        let Some(row) = row else {
+            return Side::Request;
+        };
+        if let Some(&side) = self.sides.get(row.text(ExchangeField::Api)) {
+            return side;
+        }
+        let is_about_response = if row.has_error_code() {
+            true
+        } else if row.has_problems {
+            self.valid_request == idx
+        } else {
+            row.has_fetched_records
+        };
+        if row.has_response && is_about_response { Side::Response } else { Side::Request }
     }
 
     /// Shows this side of this exchange, even if the other has an error.
-    pub(crate) fn pin(&mut self, (idx, side): MessageId) {
-        (self.pinned, self.side) = (Some(idx), side);
+    pub(crate) fn pin(&mut self, id: MessageId) {
+        self.pinned = Some(id);
     }
 
-    /// Makes `side` the usual one, and ends any pin.
-    pub(crate) fn prefer(&mut self, side: Side) {
-        (self.pinned, self.side) = (None, side);
+    pub(crate) fn unpin(&mut self) {
+        self.pinned = None;
     }
 
-    /// Shows `side` of every exchange.
-    pub(crate) fn choose_side(&mut self, side: Side) {
-        (self.side, self.is_side_chosen) = (side, true);
+    /// Shows `side` of every exchange that has the API of `row`.
+    pub(crate) fn choose_side(&mut self, row: &Row, side: Side) {
+        self.sides.insert(row.text(ExchangeField::Api).to_owned(), side);
     }
 
-    /// Makes failed exchanges show their errors again.
+    /// Makes exchanges open on their errors and records again.
     pub(crate) fn follow_errors(&mut self) {
-        self.is_side_chosen = false;
+        self.sides.clear();
         self.apis_with_field.clear();
     }
 
     /// Keeps the field selected in message `id` for other exchanges of its API.
     pub(super) fn choose_field(&mut self, id: MessageId, api: String) {
         self.pin(id);
+        self.sides.insert(api.clone(), id.1);
         self.apis_with_field.insert(api);
     }
 
@@ -72,11 +77,11 @@ impl SideChoice {
     }
 
     pub(super) fn is_pinned(&self, idx: usize) -> bool {
-        self.pinned == Some(idx)
+        self.pinned.is_some_and(|(pinned, _)| pinned == idx)
     }
 
     /// Records that exchange `idx` has been opened, which ends the pin of any other.
     pub(super) fn arrive_at(&mut self, idx: usize) {
-        self.pinned.take_if(|pinned| *pinned != idx);
+        self.pinned.take_if(|(pinned, _)| *pinned != idx);
     }
 }

@@ -282,10 +282,7 @@ impl<'a> Summariser<'a> {
             Shape::Array { .. } => (self.elements(id), ", "),
             _ if node.role == Role::Records => (self.elements(id), "; "),
             _ if node.role == Role::Compressed => return Vec::new(),
-            _ => match self.payload_text(id, node) {
-                Some(text) => (vec![text.into()], " "),
-                None => (self.nested_fields(id), " "),
-            },
+            _ => (self.nested_fields(id), " "),
         };
         let first = if size.is_empty() { "" } else { ": " };
         let separators = std::iter::once(first).chain(std::iter::repeat(separator));
@@ -369,6 +366,13 @@ impl<'a> Summariser<'a> {
             _ => return None,
         };
         Some(Text::from(self.tree.name(id)) + "=" + value)
+    }
+
+    /// The start of a decoded key or value: its text or, if it `is_folded`, its first fields.
+    pub(super) fn payload(self, id: NodeId, is_folded: bool) -> Option<String> {
+        let node = self.tree.node(id).filter(|node| node.role == Role::Payload)?;
+        let fields = || is_folded.then(|| Text::joined(" ", self.nested_fields(id)).into());
+        self.payload_text(id, node).or_else(fields).filter(|text| !text.is_empty())
     }
 
     /// A key or value that was decoded from text, such as JSON, as that text.

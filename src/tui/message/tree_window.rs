@@ -90,17 +90,31 @@ impl<'m> TreeWindow<'m> {
     /// The first row from which the cursor is visible and the pane is as full as it can be.
     pub(super) fn scroll_to_cursor(self) -> usize {
         let (message, height) = (self.message, usize::from(self.area.height));
-        let first = match message.is_centring {
-            true => self.first_row(message.cursor, height.div_ceil(2)),
-            // The frame and the header are shown if they leave half of the pane to the body.
-            false if message.is_at_start => match self.first_row(message.cursor, height / 2) {
-                0 => 0,
-                _ => message.cursor,
-            },
-            false => message.scroll,
+        let first = if message.is_centring {
+            self.first_row(message.cursor, height.div_ceil(2))
+        } else if message.is_at_start {
+            self.first_row_at_start(height)
+        } else {
+            message.scroll
         };
         let last_page = self.first_row(message.rows().len().saturating_sub(1), height);
         first.min(last_page).min(message.cursor).max(self.first_row(message.cursor, height))
+    }
+
+    /// The first row of a message whose cursor is still where it opened.
+    fn first_row_at_start(self, height: usize) -> usize {
+        let (message, tree) = (self.message, &self.message.tree);
+        if let Some(key) = message.key_at_start()
+            && let Some(record) = tree.parent(key)
+        {
+            // The fields before the key get only the lines that the rest of the record leaves.
+            let row_of = |id| message.folding.row_of(tree, id);
+            let end = tree.after(record).map_or(message.rows().len(), row_of);
+            let first = self.first_row(end.saturating_sub(1), height);
+            return first.max(row_of(record)).min(row_of(key));
+        }
+        // The frame and the header are shown if they leave half of the pane to the body.
+        if self.first_row(message.cursor, height / 2) == 0 { 0 } else { message.cursor }
     }
 
     /// The earliest first row with which row `last` ends within `height` lines.

@@ -4,7 +4,7 @@ use super::{open_message::OpenMessage, summary::Summariser};
 use crate::analysis::model::{Wording, escape, is_quoted, length_note_of};
 use crate::message::tree::NodeId;
 use crate::output::render::{EQUALS, ValueText};
-use crate::protocol::event::{Shape, Value};
+use crate::protocol::event::{Shape, Text, Value};
 use crate::protocol::explain::stream_time;
 
 /// Number of bytes shown of a text value.
@@ -50,6 +50,11 @@ impl ValueCell {
     fn of_summary(message: &OpenMessage, id: NodeId, printed: Option<&str>) -> Option<ValueCell> {
         let (tree, leaves) = (message.tree.as_ref(), &message.leaves);
         let node = tree.node(id)?;
+        let summariser = Summariser { tree, leaves, inferred_names: &message.inferred_names };
+        if let Some(content) = summariser.payload(id, !message.is_unfolded(id)) {
+            let text = ValueText::of_summary(vec![EQUALS + Text::data(&content)], 0);
+            return Some(ValueCell { text, has_error: false });
+        }
         if message.is_unfolded(id) && node.index.is_none() {
             return None;
         }
@@ -57,8 +62,7 @@ impl ValueCell {
             Shape::Struct { .. } => "",
             _ => printed.unwrap_or_default(),
         };
-        let summary =
-            Summariser { tree, leaves, inferred_names: &message.inferred_names }.summary(id, size);
+        let summary = summariser.summary(id, size);
         let forms = summary.forms(if size.is_empty() { "" } else { EQUALS });
         (!forms.is_empty()).then(|| ValueCell {
             text: ValueText::of_summary(forms, summary.n_optional),

@@ -20,18 +20,25 @@ type NodePath = Vec<(&'static str, Option<u32>)>;
 pub(super) struct ViewState {
     mode: FoldMode,
     overrides: Vec<(NodePath, bool)>,
-    selected: NodePath,
+    /// `None` if the cursor is still where the message opened.
+    selected: Option<NodePath>,
     /// Offset of the cursor within the selected node.
     offset_in_node: usize,
     /// Distance of the selected row from the top of the pane.
     row_in_pane: usize,
     hscroll: usize,
-    is_at_start: bool,
 }
 
 impl ViewState {
     pub(super) fn of(message: &OpenMessage) -> ViewState {
         let mut overrides: Vec<(NodeId, bool)> = message.folding.overrides().collect();
+        if message.is_at_start && !message.is_whole(message.selected()) {
+            // The next message has its first record elsewhere.
+            let to_record = Vec::from_iter(message.tree.ancestors(message.selected()));
+            let record = message.record_around(message.selected());
+            let is_in_record = |id| record.is_some() && message.tree.parent(id) == record;
+            overrides.retain(|&(id, _)| !to_record.contains(&id) && !is_in_record(id));
+        }
         overrides.sort_unstable();
         overrides.truncate(MAX_OVERRIDES);
         ViewState {
@@ -40,18 +47,17 @@ impl ViewState {
                 .into_iter()
                 .map(|(id, is_open)| (path(&message.tree, id), is_open))
                 .collect(),
-            selected: path(&message.tree, message.selected()),
+            selected: (!message.is_at_start).then(|| path(&message.tree, message.selected())),
             offset_in_node: message.byte.saturating_sub(message.span().at),
             row_in_pane: message.cursor.saturating_sub(message.scroll),
             hscroll: message.hscroll,
-            is_at_start: message.is_at_start,
         }
     }
 
     /// Applies the state to `message`, as far as it has the same nodes.
     pub(super) fn apply(&self, message: &mut OpenMessage) {
         let unfolded = self.overrides.iter().filter(|(_, is_open)| *is_open).map(|(path, _)| path);
-        let paths = std::iter::once(&self.selected).chain(unfolded);
+        let paths = self.selected.iter().chain(unfolded);
         let mut wanted = Vec::from_iter(paths.map(|path| find(&message.tree, path).0));
         if self.mode == FoldMode::Unfolded {
             wanted.extend(message.tree.batches().iter().map(|batch| batch.node));
@@ -67,11 +73,14 @@ impl ViewState {
             }
         }
         message.hscroll = self.hscroll;
-        if self.is_at_start {
+        let Some(selected) = &self.selected else {
             return message.start_at(start);
-        }
-        let (id, is_exact) = find(&message.tree, &self.selected);
+        };
+        let (id, is_exact) = find(&message.tree, selected);
         message.select(id);
+        if !is_exact {
+            message.offered = Some(id);
+        }
         if is_exact && self.offset_in_node < message.span().len {
             message.byte += self.offset_in_node;
         }

@@ -406,6 +406,7 @@ impl RecordsView {
                 }
             }
             TaskReply::Table(_)
+            | TaskReply::RowSearch(_)
             | TaskReply::Traffic(_)
             | TaskReply::Names(_)
             | TaskReply::Info(_) => {}

@@ -3,8 +3,9 @@
 use std::time::{Duration, Instant};
 
 use crate::tui::{
-    Effect, Exchanges, MatchCount, Msg, Pattern, Query, QueryResult, SaveRequest, Side, View,
-    export::list_directory, source::MAX_MATCHES, task::PROGRESS_INTERVAL,
+    Effect, Exchanges, Msg, Pattern, Query, QueryResult, SaveRequest, Side, View,
+    export::list_directory,
+    task::{PROGRESS_INTERVAL, count_matches},
 };
 
 /// Time between two batches of computed cells.
@@ -51,7 +52,8 @@ impl Job<'_> {
                 (self.send)(Msg::Reread { idx, side, bytes, page });
             }
             Effect::Open { idx, side } => {
-                let page = exchanges.outline(idx, side, self.stop).map(Box::new);
+                let page = exchanges.outline(idx, side, self.stop);
+                let page = page.map(|page| Box::new(page.with_first_record()));
                 // No page would say that the message was not captured.
                 if page.is_some() || !(self.stop)() {
                     (self.send)(Msg::Opened { idx, side, page });
@@ -146,30 +148,11 @@ impl Job<'_> {
 
     /// Counts the matches of `pattern`, starting at exchange `from`.
     fn count(self, pattern: &Pattern, from: usize) {
-        let len = self.exchanges.status().len;
-        let mut counted = MatchCount::default();
-        let mut last_report = Instant::now();
-        for idx in from.max(self.exchanges.n_discarded())..len {
-            if (self.stop)() {
-                return;
-            }
-            let sides = [Side::Request, Side::Response];
-            let places = sides.map(|side| self.exchanges.places(idx, side, pattern).len());
-            let n_places: usize = places.iter().sum();
-            counted.n_places += n_places;
-            counted.is_cut |= places.contains(&MAX_MATCHES);
-            if n_places > 0 {
-                counted.exchanges.extend(u32::try_from(idx));
-            }
-            if last_report.elapsed() > PROGRESS_INTERVAL {
-                counted.examined = idx + 1;
-                let counted = std::mem::take(&mut counted);
-                (self.send)(Msg::Counted(pattern.clone(), counted));
-                last_report = Instant::now();
-            }
-        }
-        counted.examined = len.max(from);
-        counted.done = true;
-        (self.send)(Msg::Counted(pattern.clone(), counted));
+        let n_matches = |idx| {
+            [Side::Request, Side::Response].map(|it| self.exchanges.places(idx, it, pattern).len())
+        };
+        count_matches(self.exchanges, from, n_matches, self.stop, &mut |count| {
+            (self.send)(Msg::Counted(pattern.clone(), count));
+        });
     }
 }

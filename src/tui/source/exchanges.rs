@@ -78,6 +78,17 @@ pub struct DecodedMessage {
 }
 
 impl DecodedMessage {
+    /// Opens the batch on which an outline starts, so that the thread that draws need not.
+    pub(crate) fn with_first_record(mut self) -> DecodedMessage {
+        let first = self.tree.batches().iter().find(|batch| batch.n_records > 0);
+        if let Some(first) = first.map(|batch| batch.node)
+            && !self.tree.has_errors()
+        {
+            (self.tree, _) = self.tree.with_open(|batch, _| batch.is_open || batch.node == first);
+        }
+        self
+    }
+
     /// Wraps pasted or edited bytes, which belong to no packet.
     pub(crate) fn from_annotated(mut annotated: Annotated) -> DecodedMessage {
         annotated.tree.decode_payloads();

@@ -7,7 +7,7 @@ use super::{
 use crate::protocol::wire::Span;
 
 /// Exchanges that a search examines between two progress reports.
-const SEARCH_PROGRESS_INTERVAL: usize = 64;
+pub(super) const SEARCH_PROGRESS_INTERVAL: usize = 64;
 
 /// Implements [`Exchanges::search`] with [`Exchanges::places`].
 pub(super) fn search(

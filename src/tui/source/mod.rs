@@ -15,6 +15,7 @@ mod query;
 mod record_input;
 pub(super) mod records;
 mod reference_views;
+pub(super) mod row_search;
 mod sampling;
 mod segments;
 mod session;

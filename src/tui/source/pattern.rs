@@ -216,6 +216,11 @@ impl Pattern {
         tree.nodes().filter(|&id| self.matches_field(tree, id)).take(MAX_MATCHES).collect()
     }
 
+    /// Whether this is text that does not also stand for bytes.
+    pub(crate) fn is_plain_text(&self) -> bool {
+        matches!(self, Pattern::Text(_)) && self.as_hex().is_none()
+    }
+
     pub(crate) fn is_field(&self) -> bool {
         matches!(self, Pattern::Path(_))
     }

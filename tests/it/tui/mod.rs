@@ -17,6 +17,7 @@ mod linked;
 mod navigation;
 #[cfg(unix)]
 mod opening;
+mod panes;
 mod paste;
 mod pasted_captures;
 mod production;

@@ -70,12 +70,23 @@ impl<'a> Info<'a> {
         length::bounded(details.into_iter().map(|detail| self.line(self.sides(detail))))
     }
 
+    /// The line with all details, however long it is, and then one that names the topics that it counts.
+    pub(crate) fn whole_lines(&self) -> impl Iterator<Item = Text> {
+        let full = self.sides(Detail::Full);
+        let listing = self.has_several_topics().then_some(Sides { lists_topics: true, ..full });
+        [full].into_iter().chain(listing).map(|sides| self.line(sides))
+    }
+
+    fn has_several_topics(&self) -> bool {
+        self.request.topics.len().max(self.response.topics.len()) > 1
+    }
+
     /// The line for ever narrower cells. It gives up optional details, then whole names, and then
     /// further names and partitions.
     pub(crate) fn forms(&self) -> Vec<Form> {
         let api = self.messages.row.exchange.api_key();
         let has_records = [ApiKey::PRODUCE, ApiKey::FETCH].contains(&api);
-        let has_several_topics = self.request.topics.len().max(self.response.topics.len()) > 1;
+        let has_several_topics = self.has_several_topics();
         let has_failed = !self.errors.is_empty();
         let (usual, last_resort) = if has_records && !has_several_topics && !has_failed {
             (Naming::Label, Naming::Label)

@@ -8,6 +8,7 @@ use crate::analysis::stats::Stalls;
 use crate::analysis::trouble::Standing;
 use crate::output::render::text::latency_text;
 use crate::protocol::event::Text;
+use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index, Precision, Status};
 
 use ExchangeField as F;
@@ -40,6 +41,8 @@ pub struct ExchangeRow {
     /// Whether its only fault is that one of its messages is missing.
     pub(crate) lacks_message: bool,
     has_error_code: bool,
+    /// Whether the response has records.
+    pub(crate) has_fetched_records: bool,
     /// Whether decoding found a problem in either message.
     pub(crate) has_problems: bool,
     /// The node id of the server. Only the TUI's list sets this and the fields below.
@@ -99,6 +102,7 @@ impl ExchangeRow {
         self.latency_to_last =
             exchange.latency_to_last().map(|nanos| (nanos, exchange.latency_to_last_precision()));
         self.has_error_code = !index.errors(exchange).is_empty();
+        self.has_fetched_records = exchange.records > 0 && exchange.api_key() != ApiKey::PRODUCE;
         self.has_problems = exchange.problems > 0;
         self.lacks_message = !self.has_problems
             && !self.has_error_code
