@@ -176,6 +176,7 @@ impl Search {
             } else {
                 message.select_field_match(pattern, hit.nth.0.saturating_sub(1));
             }
+            panes.choose_selected_field();
         }
     }
 

@@ -7,7 +7,6 @@ use super::{App, Screen, Subject};
 use crate::tui::{
     Link, Pane, Side,
     keys::{Action, Arrow, Hint, Key},
-    layout::MIN_PAIR_WIDTH,
     list::Hidden,
     overlay::{Help, Overlay},
     source::tables::model::{SegmentScope, TableId},
@@ -351,9 +350,6 @@ fn in_list(app: &App) -> Vec<Hint> {
     let is_small = app.layout.size.0 < SMALL_SCREEN_WIDTH;
     hints.push(SAVE);
     hints.extend(is_small.then_some(zoom));
-    if app.layout.size.0 >= MIN_PAIR_WIDTH {
-        hints.push((&[Action::BothSides], if app.is_paired() { "one side" } else { "both sides" }));
-    }
     hints.extend::<[Hint; 5]>([
         (&[Action::Sort], sort),
         routine_hint(app),

@@ -200,12 +200,13 @@ impl App {
 
 // Messages and focus.
 impl App {
-    /// Switches sides, for all exchanges of this API.
+    /// Switches sides, for all exchanges of this API. Within a pair, it only moves the focus.
     pub(super) fn choose_other_side(&mut self) {
         let side = self.wanted_side().other();
         self.switch_side();
         if let Some(row) = self.list.selected_row()
             && row.has_request
+            && !self.is_paired()
         {
             self.panes.choice.choose_side(row, side);
         }

@@ -105,7 +105,7 @@ fn flag_reason(app: &App, width: usize) -> Option<Part> {
     let citation = app.citation().filter(|it| it.finding.severity > Severity::Note)?;
     let finding = &citation.finding;
     let is_stated = app.panes.message().is_some_and(|it| root_cause(&it.tree).is_some());
-    if is_stated && finding.kind == Kind::Malformed.name() {
+    if is_stated && [Kind::Malformed, Kind::Checksum].map(Kind::name).contains(&finding.kind) {
         return None;
     }
     let lead = if citation.is_symptom { "symptom of " } else { "! " };

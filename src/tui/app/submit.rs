@@ -397,11 +397,7 @@ impl App {
 
     fn go_to_offset(&mut self, at: usize) -> Result<Effect, String> {
         let message = self.panes.message_mut().ok_or(NO_MESSAGE)?;
-        let len = message.bytes().len();
-        if at >= len {
-            return Err(format!("offset {at} is beyond the end of the message ({len} bytes)"));
-        }
-        message.select_byte(at);
+        message.select_offset(at)?;
         self.layout.leave_list_for(Pane::Grid);
         Ok(Effect::None)
     }

@@ -186,7 +186,7 @@ pub(super) const GLOBAL: &[Section] = &[
                 &[Char('@')],
                 Everywhere,
                 TimeFormat,
-                "show the time since the first packet, this row or the previous row",
+                "time format: since the first packet, this row or the previous row",
             ),
             bind(
                 &[Char('o')],
@@ -198,7 +198,7 @@ pub(super) const GLOBAL: &[Section] = &[
                 &[Char('/')],
                 Everywhere,
                 Search,
-                "search for text, bytes (0x..) or fields (.Name)",
+                "search for rows, text, bytes (0x..) or fields (.Name)",
             ),
             bind(&[Char('.')], Everywhere, NextHit, "next match"),
             bind(&[Char(',')], Everywhere, PreviousHit, "previous match"),

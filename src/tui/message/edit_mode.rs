@@ -18,7 +18,8 @@ impl MessagePanes {
 
     /// Enters edit mode if possible. Returns the reason if not, or else any caveat.
     pub(crate) fn start_editing(&mut self) -> Option<&'static str> {
-        let message = self.active.as_ref()?;
+        let message = self.active.as_mut()?;
+        message.leave_start_for_frame();
         if message.buffer() != BufferId::FRAME {
             return Some("decompressed data cannot be edited, only the message itself");
         }

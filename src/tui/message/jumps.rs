@@ -150,6 +150,20 @@ impl OpenMessage {
         }
     }
 
+    /// Selects a byte of the frame, or of the decompressed buffer that the user has moved into.
+    pub(crate) fn select_offset(&mut self, at: usize) -> Result<(), String> {
+        let len = if self.is_at_start { self.frame().len() } else { self.bytes().len() };
+        if at >= len {
+            return Err(format!("offset {at} is beyond the end of the message ({len} bytes)"));
+        }
+        if self.is_at_start {
+            self.select(NodeId::ROOT);
+        }
+        self.select_byte(at);
+        self.follows_byte = false;
+        Ok(())
+    }
+
     /// Selects and centres a field that the user did not ask for.
     fn offer(&mut self, id: NodeId) {
         self.select_centred(id);

@@ -302,10 +302,15 @@ impl MessagePanes {
     pub(crate) fn settle(&mut self, wanted: MessageId) {
         if self.loaded != Some(wanted) {
             self.activate_other(wanted);
-        } else if let Some(message) = &mut self.active
-            && message.take_field_choice()
-        {
-            self.choice.choose_field(wanted, message.api_name());
+        } else if self.active.as_mut().is_some_and(OpenMessage::take_field_choice) {
+            self.choose_selected_field();
+        }
+    }
+
+    /// Makes other exchanges of this API open on the selected field.
+    pub(crate) fn choose_selected_field(&mut self) {
+        if let (Some(id), Some(message)) = (self.loaded, &self.active) {
+            self.choice.choose_field(id, message.api_name());
         }
     }
 

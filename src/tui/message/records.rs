@@ -3,6 +3,7 @@
 use super::open_message::OpenMessage;
 use crate::message::tree::NodeId;
 use crate::protocol::event::Role;
+use crate::protocol::wire::BufferId;
 use crate::source::record_scan::record_node;
 
 /// The row of a decoded value, its length and its first field.
@@ -61,13 +62,23 @@ impl OpenMessage {
     }
 
     /// Selects and unfolds the value of `record`, or the record itself if it ends before its value.
+    /// A value that the user has folded stays so.
     fn start_at_record(&mut self, record: NodeId) {
         let id = self.field_of(record, "value").unwrap_or(record);
         self.start_at(id);
-        self.folding.unfold(&self.tree, id);
+        if !self.folding.overrides().any(|(toggled, _)| toggled == id) {
+            self.folding.unfold(&self.tree, id);
+        }
         self.placed = id;
         self.subject = None;
         self.is_centring = false;
+    }
+
+    /// Moves a cursor that has opened on a decompressed record to its compressed bytes.
+    pub(super) fn leave_start_for_frame(&mut self) {
+        if self.is_at_start && self.buffer() != BufferId::FRAME {
+            self.toggle_decompressed();
+        }
     }
 
     /// The key that belongs to the value on which the message has opened.

@@ -37,7 +37,10 @@ impl ViewState {
             let to_record = Vec::from_iter(message.tree.ancestors(message.selected()));
             let record = message.record_around(message.selected());
             let is_in_record = |id| record.is_some() && message.tree.parent(id) == record;
-            overrides.retain(|&(id, _)| !to_record.contains(&id) && !is_in_record(id));
+            overrides.retain(|&(id, is_open)| {
+                let is_folded_by_user = id == message.selected() && !is_open;
+                is_folded_by_user || !to_record.contains(&id) && !is_in_record(id)
+            });
         }
         overrides.sort_unstable();
         overrides.truncate(MAX_OVERRIDES);

@@ -483,7 +483,7 @@ mod tests {
             let completer = Completer {
                 listing: (
                     "out/".to_owned(),
-                    ["a.txt", ".b.txt", "pages/"].map(str::to_owned).to_vec(),
+                    ["a.txt", ".b.txt", "pages/", "z.pcap.zst"].map(str::to_owned).to_vec(),
                 ),
                 ..Completer::default()
             };
@@ -495,12 +495,13 @@ mod tests {
         assert!(elements.contains(&"Topics[0]".to_owned()), "{elements:?}");
         assert!(fields.contains(&"Topics[1].Name".to_owned()), "{fields:?}");
         assert!(candidates("path nothing").is_empty());
-        assert_eq!(candidates("save out/"), ["out/a.txt", "out/pages/"]);
-        assert_eq!(candidates("sav out/"), ["out/a.txt", "out/pages/"]);
+        assert_eq!(candidates("save out/"), ["a.txt", "pages/"]);
+        assert_eq!(candidates("open out/"), ["z.pcap.zst", "a.txt", "pages/"]);
+        assert_eq!(candidates("sav out/"), ["a.txt", "pages/"]);
         assert_eq!(typed_file_name(PromptKind::Command, "sa x"), Some("x"));
         // `se` abbreviates `search`, not `save`.
         assert_eq!(typed_file_name(PromptKind::Command, "se x"), None);
-        assert_eq!(candidates("save out/."), ["out/.b.txt"]);
+        assert_eq!(candidates("save out/."), [".b.txt"]);
         assert!(candidates("save elsewhere/").is_empty());
     }
 

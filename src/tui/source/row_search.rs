@@ -8,6 +8,7 @@ use super::{
 use crate::analysis::model::{ExchangeField, ExchangeFields};
 use crate::analysis::query::Info;
 use crate::output::render::ExchangeRow;
+use crate::protocol::schema::ApiKey;
 
 /// A search for the next listed row that matches. It wraps around.
 #[derive(Debug)]
@@ -53,7 +54,9 @@ pub(crate) fn row_matches(source: &dyn Exchanges, idx: usize, pattern: &Pattern)
     };
     let matches = |text: &str| pattern.is_in(text.as_bytes());
     let row = ExchangeRow::new(index, exchange);
-    if matches(row.text(ExchangeField::Api)) || matches(row.text(ExchangeField::ClientId)) {
+    if is_in_api(pattern, row.text(ExchangeField::Api))
+        || matches(row.text(ExchangeField::ClientId))
+    {
         return true;
     }
     let info = Info::of(ExchangeFields { session, index, exchange });
@@ -61,4 +64,15 @@ pub(crate) fn row_matches(source: &dyn Exchanges, idx: usize, pattern: &Pattern)
     let is_phrase = matches!(pattern, Pattern::Text(text) if text.contains([' ', ':']));
     info.whole_lines().any(|line| matches(&line))
         || is_phrase && info.forms().iter().any(|form| matches(&form.text))
+}
+
+/// The name of an API matches only whole words: `Fetch` finds OffsetFetch, but `Produce` does not find
+/// InitProducerId.
+fn is_in_api(pattern: &Pattern, api: &str) -> bool {
+    let (Pattern::Text(text), true) = (pattern, pattern.is_in(api.as_bytes())) else {
+        return false;
+    };
+    let name = ApiKey::parse(text).and_then(ApiKey::name);
+    let rest = name.and_then(|name| api.split_once(name)).map_or("", |(_, rest)| rest);
+    !rest.starts_with(char::is_lowercase)
 }

@@ -375,6 +375,18 @@ mod tests {
     }
 
     #[test]
+    fn a_wide_table_keeps_an_address_of_the_last_rank() {
+        let column =
+            |sizing, hide_rank| TableColumn { title: "", short_title: "", sizing, hide_rank };
+        let mut columns = vec![column(Sizing::Number, 1); 4];
+        columns.push(column(Sizing::Address, 10));
+        let mut table = Table::new(&columns);
+        table.measure(&vec![TableCell::text("x".repeat(41)); 5]);
+        let last = |available| table.layout(available).last().unwrap().slot.idx;
+        assert_eq!((last(178), last(198)), (3, 4));
+    }
+
+    #[test]
     fn shared_marks_move_into_the_headings_rather_than_hide_a_column() {
         let column =
             TableColumn { title: "p50", short_title: "p50", sizing: Sizing::Number, hide_rank: 1 };
