@@ -200,3 +200,20 @@ fn error_explains_a_kind_of_finding() {
     assert!(explained.stdout.contains(confirmation), "{}", explained.stdout);
     assert!(run("error poll-timeou").stderr.contains("did you mean poll-timeout?"));
 }
+
+#[test]
+fn a_pipe_needs_no_dash() {
+    for file in ["samples/topics.pcap", "samples/delete-topics-request.hex"] {
+        let input = fs::read(file).unwrap();
+        let (bare, dashed) = (kafscope(&[], &input), kafscope(&["-"], &input));
+        assert_eq!((bare.status, bare.stdout), (0, dashed.stdout));
+    }
+    assert!(kafscope(&[], "").stderr.contains("expected a capture or a command"));
+}
+
+#[test]
+fn open_and_a_short_version_flag_get_their_equivalents() {
+    let stderr = kafscope(&["open", "samples/topics.pcap"], "").stderr;
+    assert!(stderr.contains("did you mean kafscope samples/topics.pcap?"), "{stderr}");
+    assert!(kafscope(&["-v"], "").stderr.contains("did you mean --version?"));
+}

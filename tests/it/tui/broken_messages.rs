@@ -137,8 +137,11 @@ fn a_pasted_or_captured_pair_opens_on_the_fault_in_its_response() {
             // The small screen gives these lines to the tree.
             if height > 24 {
                 assert_eq!(tui.cell("versions 3+ have it").fg, Color::Red);
-                assert_ne!(tui.cell("a strict receiver fails").fg, Color::Red);
             }
+            tui.lacks("a strict receiver fails");
+            tui.lacks("! malformed");
+            tui.press("N").find("a strict receiver fails");
+            tui.press("q");
             tui.press("e").assert_selected("+-- ClusterId");
             tui.press("e").assert_selected("+-- ThrottleTimeMs");
             tui.press("r").lacks("+-- ThrottleTimeMs");

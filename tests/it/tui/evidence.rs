@@ -75,10 +75,10 @@ fn only_the_cited_connections_are_listed_and_going_back_retraces_the_way() {
 #[test]
 fn a_field_stays_selected_among_all_exchanges() {
     let mut tui = open(&recording("librdkafka-3.9.2-hanging-transaction"), 120, 40);
-    tui.press("3 <enter> <enter>").assert_selected("LastStableOffset");
+    tui.press("3 <enter> <enter>").assert_selected("+-- LastStableOffset");
     tui.press("r").find("▌request");
-    tui.press("r").assert_selected("LastStableOffset");
-    tui.press("1").assert_selected("LastStableOffset");
+    tui.press("r").assert_selected("+-- LastStableOffset");
+    tui.press("1").assert_selected("+-- LastStableOffset");
     tui.lacks(" shows");
 }
 

@@ -138,11 +138,11 @@ fn a_message_opens_on_its_subject_unless_its_body_fits() {
     let mut tui = Tui::on(source(), 80, 24);
     // The analysis has inferred the names, which changes the status.
     tui.session.send(Msg::Status(source().status()));
-    let title = tui.run("150").find(" request: FetchRequest").1;
+    let title = tui.run("150").press("r").find(" request: FetchRequest").1;
     assert_eq!(tui.find("FetchTopic[0]").1, title + 1);
     assert!(tui.line("FetchTopic[0]").contains("captures.v2?"));
     tui.find("#18 from 690927384");
-    production(120, 90).run("150").find("MaxWaitMs");
+    production(120, 90).run("150").press("r").find("MaxWaitMs");
 }
 
 #[test]

@@ -93,7 +93,7 @@ fn a_match_in_the_row_keeps_the_focus_in_the_list() {
     tui.session.enter("/", "abort tx");
     assert!(tui.line("exchange 3 of 6").starts_with('▌'));
     tui.press("<esc>").session.enter("/", "orders");
-    assert!(!tui.line("exchange 1 of 6").starts_with('▌'));
+    assert!(tui.line("exchange 1 of 6").starts_with('▌'));
 }
 
 #[test]

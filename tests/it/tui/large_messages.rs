@@ -10,13 +10,14 @@ use crate::support::{
 
 fn response() -> Tui {
     let mut tui = Tui::open(&full_fetch("needle"), 120, 50);
-    tui.press("r <enter>");
+    tui.press("<enter>");
     tui
 }
 
 #[test]
 fn a_batch_opens_when_it_is_unfolded() {
     let mut tui = response();
+    tui.run("path Responses[0].Partitions[0]").press("h");
     tui.run("path Responses[0].Partitions[4]");
     assert!(tui.line("PartitionData[4]").contains("2000 records"), "{}", tui.text());
     tui.run("path Responses[0].Partitions[4].Records").press("l j j j");
@@ -66,7 +67,7 @@ fn a_field_search_steps_through_deferred_batches() {
 #[test]
 fn the_grid_and_the_keys_for_buffers_open_batches() {
     let mut tui = response();
-    tui.press("D");
+    tui.press("g D");
     tui.find("decompressed 30 of 30");
     let mut tui = response();
     tui.run("0x4000");
@@ -96,9 +97,9 @@ fn unfolding_all_stays_within_the_budget_and_says_so() {
 fn the_tree_of_the_other_side_is_marked_until_the_selected_one_is_decoded() {
     let mut tui = Tui::open(&full_fetch("needle"), 120, 50);
     let effect = tui.session.app.update(Msg::Key(KeyEvent::from(KeyCode::Char('r'))));
-    tui.find("response: decoding ... (still showing request 1)");
+    tui.find("request: decoding ... (still showing response 1)");
     tui.session.carry(effect);
-    tui.find("response: FetchResponse");
+    tui.find("request: FetchRequest");
 }
 
 #[test]
@@ -106,7 +107,7 @@ fn a_comparison_names_the_batches_that_it_does_not_open() {
     let mut traffic = full_fetch("needle");
     add_full_fetch(&mut traffic, "needle", 1_800_000_000_000);
     let mut tui = Tui::open(&traffic, 200, 50);
-    tui.press("r X j X G");
+    tui.press("X j X G");
     tui.find("base_offset 1800                          other bytes");
     tui.find("exchange 2: ≥");
     tui.find("Enter lists the differences in this batch");
@@ -118,6 +119,6 @@ fn a_comparison_lists_the_fields_of_a_late_batch_when_it_is_opened() {
     add_full_fetch(&mut traffic, "thread", 1_800_000_000_000);
     let mut tui = Tui::open(&traffic, 200, 50);
     // The third X makes the second message the active one, which must not swap the columns.
-    tui.press("r X j X X G <enter>").find("Partitions[5].Records[9].");
+    tui.press("X j X X G <enter>").find("Partitions[5].Records[9].");
     tui.press("G").find(r#""needle" (varint len=6) -> "thread""#);
 }

@@ -110,6 +110,7 @@ fn prompt_has_history_and_completion() {
 #[test]
 fn search_steps_through_matches_across_messages() {
     let mut tui = workload_tui();
+    tui.press("<enter>");
     tui.enter("/", "roundrobin");
     let first = tui.heading();
     assert!(tui.shows(" here, "), "{}", tui.screen(140, 40));
@@ -436,6 +437,7 @@ fn columns_can_be_chosen_and_header_clicks_sort() {
 #[test]
 fn search_matches_are_counted_and_marked_across_the_capture() {
     let mut tui = workload_tui();
+    tui.press("<enter>");
     tui.enter("/", "roundrobin");
     let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
     let status = screen.lines().find(|line| line.contains(" here, ")).unwrap();

@@ -227,3 +227,36 @@ fn a_bare_time_is_a_command() {
 fn the_grid_offers_the_inspector() {
     Tui::open(&shop(), 80, 24).press("<enter> <tab>").find("i inspect");
 }
+
+#[test]
+fn an_offset_is_in_the_frame_until_the_user_moves_in_decompressed_data() {
+    let mut tui = Tui::open(&shop(), 120, 40);
+    tui.run("2").run("0x4").find("RequestHeader.request_api_key");
+    tui.press("d").run("0x5").find("records[0].key  [1:");
+}
+
+#[test]
+fn a_field_that_was_searched_for_stays_selected() {
+    let mut tui = Tui::open(&shop(), 120, 40);
+    tui.session.enter("/", ".HighWatermark");
+    tui.press("<esc> n").assert_selected("+-- HighWatermark");
+    tui.find("exchange 4 of 5");
+}
+
+#[test]
+fn a_folded_value_stays_folded_and_a_compressed_message_can_be_edited() {
+    let mut tui = Tui::open(&shop(), 120, 40);
+    tui.run("2").press("<enter> h n p").find("▸ value");
+    tui.press("c").find("editing");
+}
+
+#[test]
+fn the_name_of_an_api_does_not_match_part_of_a_word() {
+    let mut tui = sample("cluster.pcap.zst", (80, 24));
+    for (text, title) in
+        [("Produc", "InitProducerIdRequest"), ("Produce", "request: ProduceRequest")]
+    {
+        tui.session.enter("/", text);
+        tui.find(title);
+    }
+}

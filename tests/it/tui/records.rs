@@ -139,9 +139,9 @@ fn trace_visits_the_produce_and_each_fetch() {
 #[test]
 fn trace_starts_from_a_record_in_the_tree() {
     let mut tui = open(&shop());
-    tui.press("J");
+    tui.press("r J");
     assert_shows(&tui, "select a record");
-    tui.press("G k r");
+    tui.press("G k");
     tui.enter(":", "path records[2].value");
     tui.press("J");
     assert_eq!(position(&tui), "▌record trace: occurrence 1 of 3");
@@ -240,7 +240,6 @@ fn filter_from_a_field_matches_any_record() {
     // The record is in the second batch of one response, and in the first of another.
     tui.press("F");
     tui.enter(":", "4");
-    tui.press("r");
     tui.enter(":", "path records[0].key");
     tui.press("=");
     assert_shows(&tui, r#"b.records.exists(r, r.key == "order-17")"#);
@@ -317,6 +316,8 @@ fn records_of_a_log_segment() {
     terminal.send("\r");
     terminal.wait_for("records[1]  [1:0x");
     terminal.send("q");
+    terminal.wait_for("record 1 of 1");
+    terminal.send("qq");
     assert!(terminal.end().success());
 }
 

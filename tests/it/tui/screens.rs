@@ -53,6 +53,7 @@ fn a_click_selects_the_field_under_it() {
     session.click(column as u16, row as u16);
     assert!(session.status().starts_with("RequestHeader.correlation_id"), "{}", session.status());
     // The first byte in the grid's first row belongs to the frame.
+    let screen = session.screen(200, 50);
     let (row, line) =
         screen.lines().enumerate().find(|(_, line)| line.contains("0000  00")).unwrap();
     let column = line
@@ -355,7 +356,7 @@ fn switches_between_compressed_and_decompressed_bytes() {
     capture.run(&mut SchemaSummariser::new(Catalogue::current()));
     let live = SessionSource::new(&capture, Catalogue::current());
     let mut session = Session::on(live, 200, 50);
-    session.press(&format!("{}<enter>", "j ".repeat(22)));
+    session.press(&format!("{}<enter> g", "j ".repeat(22)));
     assert!(session.screen(200, 50).contains("bytes (284)  d: decompressed"));
     session.press("d");
     assert!(session.screen(200, 50).contains("decompressed (721)"));

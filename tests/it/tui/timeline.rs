@@ -10,6 +10,7 @@ use ratatui::crossterm::event::MouseEventKind;
 use crate::support::{
     network_scene::{Network, stall},
     random::Random,
+    timed_capture,
     tui_session::Session,
 };
 
@@ -153,4 +154,11 @@ fn the_help_says_what_the_keys_and_symbols_mean_here() {
         assert!(help.contains(text), "{help}");
     }
     assert!(!help.contains("difference") && !help.contains("pane"), "{help}");
+}
+
+#[test]
+fn the_selected_finding_has_its_label_even_between_short_bars() {
+    let capture = timed_capture::session("samples/slow-consumer.pcap.zst".as_ref());
+    let shown = rows(&findings_tab(&capture));
+    assert!(shown[4].starts_with("  findings") && shown[4].contains("poll-timeout"), "{shown:#?}");
 }

@@ -16,8 +16,7 @@ use crate::support::{
     tui_workload::capture,
 };
 
-/// As much of `6 (NOT_LEADER_OR_FOLLOWER)` as the narrowest tree shows.
-const ERROR: &str = "6 (NOT_LEADER_OR_";
+const ERROR: &str = "+-- ErrorCode";
 
 #[test]
 fn the_tree_has_the_rows_and_columns_of_printed_output() {
@@ -90,14 +89,14 @@ fn configured_columns_keep_their_order() {
     let mut tui = Tui::open(&shop(), 120, 40);
     tui.session.app = App::new(String::new(), 120, 40, true).configured(config, Theme::Dark);
     tui.session.send(Msg::Status(source(&shop()).status()));
-    let line = tui.line("+-- Index");
+    let line = tui.run("path Index").line("+-- Index");
     assert!(line.starts_with("[0x") && !line.contains("= 2"), "{line}");
 }
 
 #[test]
 fn records_and_batches_are_summarised() {
     let mut tui = Tui::open(&shop(), 200, 60);
-    tui.run("3").press("r <enter> z");
+    tui.run("3").press("<enter> z g");
     tui.find("offsets 100-101, 2 records, uncompressed");
     tui.find(r#"key="order-15" value={"item":"widget 15"}"#);
     assert!(tui.line("PartitionData[0]").contains(" partition 2 "));
@@ -158,9 +157,9 @@ fn errors_are_red_and_the_selection_has_one_colour() {
     let (buffer, (_, y)) = (tui.buffer(), tui.find(ERROR));
     assert!((0..110).all(|x| buffer[(x, y)].style() == buffer[(0, y)].style()));
     tui.press("j");
-    assert_eq!(tui.cell(ERROR).fg, Color::Red);
+    assert_eq!(tui.cell("6 (NOT_LEADER_OR_FOLLOWER)").fg, Color::Red);
     assert_eq!(tui.cell("orders-2 NOT_LEADER_OR_FOLLOWER").fg, Color::Red);
-    tui.press("p");
+    tui.run("1");
     assert_ne!(tui.cell("ErrorCode").fg, Color::Red);
 }
 
@@ -168,9 +167,9 @@ fn errors_are_red_and_the_selection_has_one_colour() {
 fn a_failed_exchange_shows_its_error_unless_the_user_chose_otherwise() {
     let mut tui = Tui::open(&shop(), 80, 24);
     tui.press("G").find(ERROR);
-    tui.press("k").find("request: Fetch");
+    tui.press("g").find("request: Produce");
     // A chosen side stays, until Enter asks for the error.
-    tui.press("r r j").find("request: Produce");
+    tui.press("r r G").find("request: Produce");
     tui.press("<enter>").assert_selected(ERROR);
     // Within the exchange, Enter returns to where the user was.
     tui.press("r <esc> <enter>").find("request: Produce");
@@ -229,6 +228,7 @@ fn the_sides_of_a_pair_stay_in_place_around_a_failed_exchange() {
 #[test]
 fn neighbouring_fields_differ_in_every_theme() {
     let mut tui = Tui::open(&shop(), 120, 40);
+    tui.run("path Frame.size");
     for theme in ["dark", "light", "16", "none"] {
         let (x, y) = tui.run(&format!("theme {theme}")).find("0000  00 00");
         let buffer = tui.buffer();
@@ -319,7 +319,7 @@ fn every_row_has_its_offset_and_a_type_from_80_columns() {
 fn the_title_names_the_ancestors_of_the_selection() {
     let mut random = Random(3);
     let mut tui = Tui::open(&shop(), 80, 24);
-    tui.run("3").press("r <enter>");
+    tui.run("3").press("<enter>");
     for _ in 0..80 {
         tui.resize(100 + random.below(140) as u16, 20 + random.below(30) as u16);
         let (batch, offsets, n_records) =
@@ -379,7 +379,7 @@ fn the_focused_pane_grows_unless_the_user_has_sized_it() {
         let workload = SessionSource::new(capture(), Catalogue::current());
         let mut tui = Tui::on(workload, width, height);
         let heights = |tui: &Tui| {
-            let (tree, grid) = (tui.find("request: ").1, tui.find("bytes (").1);
+            let (tree, grid) = (tui.find("request: ").1, tui.find("decompressed (").1);
             [tree - 2, grid - tree, height - grid]
         };
         tui.run("23").press("<esc> <esc>");
@@ -421,17 +421,4 @@ fn the_selected_field_is_shown_whole() {
     assert!(tui.line("+-- Name").contains("The topic name."), "{text}");
     let narrow = tui.resize(80, 24).text();
     assert!(narrow.replace('\n', "").contains(&name), "{narrow}");
-}
-
-#[test]
-fn bytes_are_highlighted_once_a_field_is_chosen() {
-    let mut tui = Tui::open(&shop(), 80, 24);
-    let is_highlighted = |tui: &Tui| {
-        let (buffer, top) = (tui.buffer(), tui.find("bytes (").1 + 2);
-        let mut cells = (top..top + 3).flat_map(|y| (6..53).map(move |x| (x, y)));
-        cells.any(|at| buffer[at].modifier.contains(Modifier::REVERSED))
-    };
-    assert!(!is_highlighted(&tui));
-    assert!(!is_highlighted(tui.press("<enter>")));
-    assert!(is_highlighted(tui.press("j <esc>")));
 }

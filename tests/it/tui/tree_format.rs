@@ -36,11 +36,11 @@ fn assert_straight(row: &str, [ty, value, place]: [usize; 3]) -> bool {
     let cells = Vec::from_iter(row.chars());
     let text = |from: usize, to: usize| String::from_iter(&cells[from..to.min(cells.len())]);
     let name = text(0, value);
-    let is_element = name.trim_end().ends_with(']') && text(ty - 2, ty) != "  ";
+    let is_element = name.trim_end().ends_with(']') && cells[ty - 1] != ' ';
     let starts = if is_element { vec![value, place] } else { vec![ty, value, place] };
     for (idx, &start) in starts.iter().enumerate() {
         let cell = text(start, starts.get(idx + 1).copied().unwrap_or(usize::MAX));
-        assert_eq!(text(start - 2, start), "  ", "{row}");
+        assert_eq!(cells[start - 1], ' ', "{row}");
         assert!(!cell.starts_with(' ') || cell.trim().is_empty(), "{row}");
     }
     assert!(text(place, place + 6).contains("0x"), "{row}");
@@ -51,7 +51,7 @@ fn assert_straight(row: &str, [ty, value, place]: [usize; 3]) -> bool {
 #[test]
 #[ignore = "slow"]
 fn types_and_values_have_one_position_in_every_exchange_of_the_samples() {
-    for (width, starts) in [(80, [31, 40, 62]), (120, [48, 65, 102]), (160, [48, 72, 142])] {
+    for (width, starts) in [(80, [27, 35, 62]), (120, [48, 58, 102]), (160, [48, 72, 142])] {
         let mut n_types = 0;
         for name in SAMPLES {
             let source = sample(name);
@@ -113,7 +113,7 @@ fn the_name_of_a_topic_outlasts_its_id() {
     for width in [80, 120, 160] {
         let mut tui = Tui::on(sample("cluster.pcap.zst"), width, 60);
         let line = tui.run("44").press("<enter> g").line("+-- TopicId");
-        assert!(line.contains("= b43323") && line.contains("orders)  "), "{line}");
+        assert!(line.contains("= b43323") && line.contains("orders) "), "{line}");
     }
 }
 
