@@ -218,6 +218,11 @@ impl App {
             return self.panes.swap_pair();
         }
         let side = self.wanted_side().other();
+        if self.is_paired()
+            && let Some(row) = self.list.selected_row()
+        {
+            self.panes.choice.focus(row, side);
+        }
         if let Some(idx) = self.list.selected_exchange() {
             self.panes.choice.pin((idx, side));
             self.panes.activate_other((idx, side));

@@ -24,6 +24,9 @@ impl App {
     /// Scrolls to the selection and, if there is no `effect`, requests missing data.
     pub(super) fn finish_update(&mut self, effect: Effect) -> Effect {
         self.update_following();
+        if !self.layout.wants_pair() {
+            self.panes.choice.focused = None;
+        }
         self.search.select_pending_field(&mut self.panes);
         if self.search.pattern().is_none() {
             self.panes.clear_matches();

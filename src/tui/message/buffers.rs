@@ -7,7 +7,8 @@ impl OpenMessage {
     /// Selects the next or previous buffer, wrapping around. Returns false if there is only one.
     pub(crate) fn select_buffer(&mut self, step: Step) -> bool {
         let numbers = self.tree.buffer_numbers();
-        let current = self.tree.buffer_number(self.buffer());
+        // The user has not chosen the buffer of the record on which a message opens.
+        let current = if self.is_at_start { 0 } else { self.tree.buffer_number(self.buffer()) };
         let next = match step {
             Step::Forward => numbers.filter(|&number| number > current).min().unwrap_or(0),
             Step::Back => numbers.filter(|&it| it < current || current == 0).max().unwrap_or(0),

@@ -165,7 +165,7 @@ impl OpenMessage {
     ) {
         let view_state = ViewState::of(self);
         let was_in_frame = self.buffer() == BufferId::FRAME;
-        let byte = self.byte;
+        let (byte, was_at_start) = (self.byte, self.is_at_start);
         (self.tree, self.is_repair_offered) = (tree, false);
         if let Some(first) = &self.with_secrets {
             let first = if self.tree.is_recovered() { first } else { first.strict() };
@@ -188,6 +188,8 @@ impl OpenMessage {
                 self.select(id);
             }
             self.byte = byte.min(self.frame().len().saturating_sub(1));
+        } else if was_at_start {
+            self.start_at_first_record();
         }
     }
 

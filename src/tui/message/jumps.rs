@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use super::{faults::root_cause, open_message::OpenMessage};
 use crate::message::tree::{NodeId, NodeProblem};
 use crate::protocol::event::{Role, Shape};
+use crate::protocol::wire::BufferId;
 use crate::tui::{Pattern, Step};
 
 /// A place that `e` visits. Stops are ordered as the rows are.
@@ -152,9 +153,13 @@ impl OpenMessage {
 
     /// Selects a byte of the frame, or of the decompressed buffer that the user has moved into.
     pub(crate) fn select_offset(&mut self, at: usize) -> Result<(), String> {
-        let len = if self.is_at_start { self.frame().len() } else { self.bytes().len() };
+        let (noun, len) = if self.is_at_start || self.buffer() == BufferId::FRAME {
+            ("message", self.frame().len())
+        } else {
+            ("decompressed data", self.bytes().len())
+        };
         if at >= len {
-            return Err(format!("offset {at} is beyond the end of the message ({len} bytes)"));
+            return Err(format!("offset {at} is beyond the end of the {noun} ({len} bytes)"));
         }
         if self.is_at_start {
             self.select(NodeId::ROOT);

@@ -1,7 +1,9 @@
 //! Strings and bytes, cut to the width that a summary has for one value.
 
 use crate::analysis::model::{MAX_WHOLE_STRING_BYTES, escape, hex};
+use crate::message::tree::{NodeId, Tree};
 use crate::output::render::cut_to_width;
+use crate::protocol::wire::Span;
 
 /// Width of one value.
 pub(super) const MAX_VALUE_WIDTH: usize = 48;
@@ -17,8 +19,16 @@ pub(super) fn bytes_text(bytes: &[u8]) -> String {
     }
 }
 
+/// A key or value that was decoded from text, such as JSON, as that text.
+pub(super) fn payload_text(tree: &Tree, id: NodeId) -> Option<String> {
+    let span = tree.value_span(id);
+    let bytes = tree.masked(Span { len: span.len.min(4 * MAX_VALUE_WIDTH), ..span });
+    let text = text_start(&bytes)?;
+    Some(cut_to_width(&escape(text).replace("\\\"", "\""), MAX_VALUE_WIDTH))
+}
+
 /// As much of `bytes` as a summary can show, if that is UTF-8 without control characters.
-pub(super) fn text_start(bytes: &[u8]) -> Option<&[u8]> {
+fn text_start(bytes: &[u8]) -> Option<&[u8]> {
     let start = bytes.get(..4 * MAX_VALUE_WIDTH).unwrap_or(bytes);
     let text = start.utf8_chunks().next().map_or("", |chunk| chunk.valid());
     // The limit may split a character.

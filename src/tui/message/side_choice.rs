@@ -13,6 +13,8 @@ pub(crate) struct SideChoice {
     pinned: Option<MessageId>,
     /// The side that the user has chosen for each API.
     sides: HashMap<String, Side>,
+    /// The side of a pair that the user has moved the focus to. An error still takes the focus.
+    pub focused: Option<Side>,
     /// The APIs in whose messages the user has selected a field.
     apis_with_field: HashSet<String>,
     /// The last exchange whose request was valid. If it has a problem, that is in its response.
@@ -40,7 +42,7 @@ impl SideChoice {
         } else if row.has_problems {
             self.valid_request == idx
         } else {
-            row.has_fetched_records
+            self.focused.map_or(row.has_fetched_records, |side| side == Side::Response)
         };
         if row.has_response && is_about_response { Side::Response } else { Side::Request }
     }
@@ -57,6 +59,14 @@ impl SideChoice {
     /// Shows `side` of every exchange that has the API of `row`.
     pub(crate) fn choose_side(&mut self, row: &Row, side: Side) {
         self.sides.insert(row.text(ExchangeField::Api).to_owned(), side);
+    }
+
+    /// Moves the focus within a pair, and with it any side that was chosen for the API of `row`.
+    pub(crate) fn focus(&mut self, row: &Row, side: Side) {
+        self.focused = Some(side);
+        if let Some(chosen) = self.sides.get_mut(row.text(ExchangeField::Api)) {
+            *chosen = side;
+        }
     }
 
     /// Makes exchanges open on their errors and records again.

@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 use super::{
     folding::is_large,
     leaf_index::LeafIndex,
-    short_values::{MAX_VALUE_WIDTH, bytes_text, string_text, text_start},
+    short_values::{MAX_VALUE_WIDTH, bytes_text, payload_text, string_text},
     summary_line::Summary,
 };
-use crate::analysis::model::{escape, escape_str};
+use crate::analysis::model::escape_str;
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::cut_to_width;
 use crate::protocol::event::{
@@ -19,7 +19,6 @@ use crate::protocol::event::{
 };
 use crate::protocol::explain::{self, ErrorCode};
 use crate::protocol::schema::secrets::HIDDEN;
-use crate::protocol::wire::Span;
 use crate::source::session::InferredNames;
 
 /// Number of children or descendants that are read from one node.
@@ -355,8 +354,7 @@ impl<'a> Summariser<'a> {
             Shape::Content { ty, len } if node.role == Role::Compressed => {
                 format!("({ty}, {len} bytes)").into()
             }
-            Shape::Content { .. } if node.role == Role::Payload => self
-                .payload_text(id, node)
+            Shape::Content { .. } if node.role == Role::Payload => payload_text(self.tree, id)
                 .unwrap_or_else(|| {
                     let fields = Text::joined(" ", self.nested_fields(id));
                     format!("{{{}}}", cut_to_width(&fields, MAX_VALUE_WIDTH))
@@ -370,21 +368,11 @@ impl<'a> Summariser<'a> {
 
     /// The start of a decoded key or value: its text or, if it `is_folded`, its first fields.
     pub(super) fn payload(self, id: NodeId, is_folded: bool) -> Option<String> {
-        let node = self.tree.node(id).filter(|node| node.role == Role::Payload)?;
-        let fields = || is_folded.then(|| Text::joined(" ", self.nested_fields(id)).into());
-        self.payload_text(id, node).or_else(fields).filter(|text| !text.is_empty())
-    }
-
-    /// A key or value that was decoded from text, such as JSON, as that text.
-    fn payload_text(self, id: NodeId, node: &Node) -> Option<String> {
-        if node.role != Role::Payload {
+        if self.tree.node(id)?.role != Role::Payload {
             return None;
         }
-        let span = self.tree.value_span(id);
-        let start = Span { len: span.len.min(4 * MAX_VALUE_WIDTH), ..span };
-        let bytes = self.tree.masked(start);
-        let text = text_start(&bytes)?;
-        Some(cut_to_width(&escape(text).replace("\\\"", "\""), MAX_VALUE_WIDTH))
+        let fields = || is_folded.then(|| Text::joined(" ", self.nested_fields(id)).into());
+        payload_text(self.tree, id).or_else(fields).filter(|text| !text.is_empty())
     }
 
     /// The value of a leaf, without quotes; `None` if it is null or the nil UUID.

@@ -67,7 +67,7 @@ fn a_field_search_steps_through_deferred_batches() {
 #[test]
 fn the_grid_and_the_keys_for_buffers_open_batches() {
     let mut tui = response();
-    tui.press("g D");
+    tui.press("D");
     tui.find("decompressed 30 of 30");
     let mut tui = response();
     tui.run("0x4000");

@@ -260,3 +260,15 @@ fn the_name_of_an_api_does_not_match_part_of_a_word() {
         tui.find(title);
     }
 }
+
+#[test]
+fn the_focus_stays_on_its_side_of_a_pair() {
+    let mut tui = Tui::open(&shop(), 200, 50);
+    tui.press("| <enter> r n").find("▌response: Produce");
+    tui.press("| p").find("▌request: Produce");
+}
+
+#[test]
+fn decoding_again_keeps_the_first_record() {
+    Tui::open(&shop(), 80, 24).press("j <enter> a <enter>").assert_selected("+-- value ");
+}
