@@ -362,7 +362,7 @@ fn may_have_acks_zero(index: &Index, exchange: &Exchange) -> bool {
         && exchange
             .request
             .is_some_and(|request| !request.is_fully_captured() && request.ended.is_none())
-        && index.topics(exchange).next().is_none()
+        && index.used_topics(exchange).next().is_none()
 }
 
 fn report_orphan_response(

@@ -10,68 +10,15 @@ use super::{
     attribution::{Attribution, Part},
     losses::{Losses, Precisions, Unplaced},
     partitions::{InferredTopics, Partition, PartitionCounter, names_partitions},
+    row::{AttributedRow, Counts, Draft, Key, Row, drafts},
     software,
     tally::{Records, has_error},
     time_buckets::Buckets,
+    topic_errors::failed_topics,
 };
 use crate::analysis::history::{ExchangeFilter, infer_broker, waits::is_intended_wait};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange, Index, Kind, NameId, Session};
-
-/// The value by which a row's exchanges are grouped.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Key {
-    /// API key and version.
-    Api {
-        key: i16,
-        version: i16,
-    },
-    /// Raw SASL tokens, which have no header.
-    SaslToken,
-    /// Responses whose request was not captured.
-    Orphan,
-    Client {
-        /// The client id; `None` if null or unknown.
-        client_id: Option<Box<str>>,
-        /// The client's software name and version, if the connection reported them in ApiVersions.
-        software: Option<Software>,
-    },
-    Topic(Box<str>),
-    Partition(Box<str>, i32),
-    Connection(u32),
-    Server(Endpoint),
-    /// An error code, and the API that returned it.
-    Error {
-        code: i16,
-        api: Option<i16>,
-    },
-    /// The start of a time bucket, in nanoseconds since 1970.
-    Time(i64),
-}
-
-impl Key {
-    pub(crate) fn topic(&self) -> Option<&str> {
-        match self {
-            Key::Topic(topic) | Key::Partition(topic, _) => Some(topic),
-            _ => None,
-        }
-    }
-}
-
-/// A row of a table.
-#[derive(Clone, Debug)]
-pub struct Row {
-    pub key: Key,
-    pub tally: Tally,
-    /// For a topic or partition row, the size of its batches on the wire, without decompression.
-    pub record_bytes: u64,
-    /// For a client row, its source addresses.
-    pub hosts: BTreeSet<IpAddr>,
-    /// For a connection row, the client and server endpoints.
-    pub ends: Option<(Endpoint, Endpoint)>,
-    /// For a server row, the broker's node id, if the capture contains it.
-    pub node: Option<i32>,
-}
 
 /// The sorted rows for one dimension.
 #[derive(Clone, Debug)]
@@ -342,12 +289,16 @@ impl TableBuilder<'_> {
                     counts.add_to(parts.entry(topic).or_default());
                 }
             }
-            for &(topic, is_inferred) in &topics {
+            let is_attributed = whole.has_error && !is_split && !topics.is_empty();
+            let failed = if is_attributed { failed_topics(self.session, &exchange) } else { None };
+            for (&(topic, is_inferred), listed) in topics.iter().zip(self.index.topics(&exchange)) {
                 let decoded = parts.get(topic).copied().unwrap_or_default();
                 let part = if needs_decoding && topics.len() > 1 {
                     decoded
                 } else {
-                    Part { n_failed: decoded.n_failed, ..whole }
+                    let has_error =
+                        failed.as_ref().map_or(whole.has_error, |it| it.contains(listed));
+                    Part { n_failed: decoded.n_failed, has_error, ..whole }
                 };
                 let row = by_key.entry(topic).or_default();
                 self.count_part(row, &exchange, Part { is_inferred, ..part }, topics.len());
@@ -453,47 +404,4 @@ impl TableBuilder<'_> {
         let starts = (0..).map(|n| buckets.start.saturating_add(buckets.width.saturating_mul(n)));
         starts.zip(all).map(|(start, counts)| counts.draft(Key::Time(start))).collect()
     }
-}
-
-/// A row, with what the [`Supplement`] holds for it.
-struct Draft {
-    row: Row,
-    attribution: Option<Attribution>,
-    precisions: Precisions,
-}
-
-/// A row under construction.
-#[derive(Clone, Default)]
-struct Counts {
-    tally: Tally,
-    precisions: Precisions,
-}
-
-impl Counts {
-    fn draft(self, key: Key) -> Draft {
-        let Counts { tally, precisions } = self;
-        let row =
-            Row { key, tally, record_bytes: 0, hosts: BTreeSet::new(), ends: None, node: None };
-        Draft { row, attribution: None, precisions }
-    }
-}
-
-/// A topic or partition row under construction.
-#[derive(Default)]
-struct AttributedRow {
-    counts: Counts,
-    attribution: Attribution,
-    record_bytes: u64,
-}
-
-impl AttributedRow {
-    fn draft(self, key: Key) -> Draft {
-        let mut draft = self.counts.draft(key);
-        draft.row.record_bytes = self.record_bytes;
-        Draft { attribution: Some(self.attribution), ..draft }
-    }
-}
-
-fn drafts(by_key: HashMap<Key, Counts>) -> Vec<Draft> {
-    by_key.into_iter().map(|(key, counts)| counts.draft(key)).collect()
 }

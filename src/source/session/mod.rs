@@ -13,6 +13,7 @@
 
 mod brokers;
 mod compat;
+mod config_topics;
 mod connection;
 mod derived;
 mod empty_capture;
@@ -39,6 +40,7 @@ mod tests;
 
 pub(crate) use brokers::{canonical, canonical_server, host_address};
 pub use compat::*;
+pub(crate) use config_topics::ConfigTopics;
 pub use excerpt::{CarriedSecrets, Excerpt};
 pub use index::{
     Connection, Disorder, Exchange, FirstBytes, Index, Kind, ListId, Message, NameId, Note,

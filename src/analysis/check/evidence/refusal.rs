@@ -19,7 +19,7 @@ impl Evidence {
         let field = match request_field(api, code) {
             Some(field) => field,
             // Among several topics, only the place of the error tells which one was refused.
-            None if error.is_in_topic() || index.topics(&exchange).count() == 1 => {
+            None if error.is_in_topic() || index.used_topics(&exchange).count() == 1 => {
                 topic_field(api, code)?.beside(error)
             }
             None => return None,

@@ -230,7 +230,7 @@ fn subjects(history: &History<'_>, exchange: &Exchange) -> Vec<SharedSubject> {
 
 /// The topic of an exchange that has no other, to which its error might belong.
 fn sole_topic<'i>(index: &'i Index, exchange: &Exchange) -> Option<&'i str> {
-    let mut topics = index.topics(exchange);
+    let mut topics = index.used_topics(exchange);
     topics.next().filter(|_| topics.next().is_none())
 }
 

@@ -134,7 +134,7 @@ impl<'a> Traffic<'a> {
         let mut topics = BTreeSet::new();
         let scope = self.scope_without_topics(exchanges.into_iter().inspect(|exchange| {
             if topic_lists.insert(exchange.topics) {
-                topics.extend(self.index.topics(exchange));
+                topics.extend(self.index.used_topics(exchange));
             }
         }));
         Scope { topics: topics.into_iter().map(str::to_owned).collect(), ..scope }

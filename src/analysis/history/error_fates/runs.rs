@@ -191,7 +191,7 @@ type ByPartition = HashMap<Option<i32>, HashMap<Arc<Owner>, Run>>;
 
 impl OpenRuns {
     fn may_end_with(&self, history: &History<'_>, exchange: &Exchange) -> bool {
-        let mut topics = history.index.topics(exchange);
+        let mut topics = history.index.used_topics(exchange);
         exchange.topics_cut
             || self.by_topic.contains_key(&None)
             || topics.any(|topic| self.by_topic.contains_key(&Some(topic.into())))

@@ -67,7 +67,7 @@ pub(super) fn results(
     for code in unplaced.chain(exchange.is_accepted().then_some(NONE)) {
         results.push((Target::default(), code));
         if is_about_topics || code == NONE {
-            let topics = history.index.topics(exchange);
+            let topics = history.index.used_topics(exchange);
             results.extend(
                 topics.map(|it| (Target { topic: Some(it.into()), partition: None }, code)),
             );

@@ -286,6 +286,13 @@ impl Index {
         ids.iter().map(|&id| self.name(id))
     }
 
+    /// Like [`Index::topics`], but none for a request about configs, whose outcome says nothing about
+    /// the use of a topic and may concern a resource of another type.
+    pub(crate) fn used_topics(&self, exchange: &Exchange) -> impl Iterator<Item = &str> {
+        let is_use = !exchange.api_key().is_about_configs();
+        is_use.then(|| self.topics(exchange)).into_iter().flatten()
+    }
+
     /// The error codes that the broker is known to have sent: [`Index::errors`], unless they may
     /// have been read from other fields of a malformed response.
     pub(crate) fn sent_errors(&self, exchange: &Exchange) -> &[i16] {

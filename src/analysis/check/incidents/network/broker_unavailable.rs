@@ -76,7 +76,7 @@ pub(super) fn is_affected(traffic: &Traffic<'_>, scope: &Scope, n: u32) -> bool 
     };
     traffic.index.exchange(n as usize).is_some_and(|exchange| {
         scope.has_client(traffic.client(&exchange))
-            || traffic.index.topics(&exchange).any(was_led)
+            || traffic.index.used_topics(&exchange).any(was_led)
             || traffic.index.sent_errors(&exchange).iter().copied().any(lacks_replicas)
     })
 }

@@ -131,7 +131,7 @@ fn subjects(traffic: &Traffic<'_>, failed: &Exchange, group: Option<&str>) -> Ve
     let cluster = topology.cluster_of(failed);
     let topics = traffic
         .index
-        .topics(failed)
+        .used_topics(failed)
         .map(|name| Subject::Topic(topology.topic(cluster, name, time)));
     let broker = topology.broker_at(failed.server(), time);
     topics

@@ -76,7 +76,7 @@ fn report(traffic: &Traffic<'_>, client: Text, code: i16, streaks: &[Streak<'_>]
         let is_target_topic = Layout::of_response(&exchange).is_some();
         match (code, is_target_topic) {
             (TOPIC_AUTHORIZATION_FAILED, false) => {
-                names.extend(traffic.index.topics(&exchange).map(str::to_owned));
+                names.extend(traffic.index.used_topics(&exchange).map(str::to_owned));
             }
             (TOPIC_AUTHORIZATION_FAILED, true) => _ = names.insert(streak.target.name.clone()),
             // Each request is decoded once, since thousands of denied partitions can share it.

@@ -62,6 +62,10 @@ impl BodyLocator {
     /// The plan of a request body; `None` if the header does not qualify for the fast path.
     #[inline(always)]
     pub(super) fn request_plan(&mut self, head: &RequestHeader) -> Option<&'static Plan> {
+        // Only the decoder tells whether a resource is a topic.
+        if ApiKey(head.api_key).is_about_configs() {
+            return None;
+        }
         let layout = self.layout(ApiKey(head.api_key), Direction::Request, head.version)?;
         let client_id_len = head.client_id.map_or(0, |(_, len)| len);
         let body_at = match layout.header_version {

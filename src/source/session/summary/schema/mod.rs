@@ -22,6 +22,7 @@ use crate::protocol::explain::{Cluster, ClusterFact, ErrorCode, FactCollector};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
 use crate::protocol::wire::Pieces;
 use crate::source::session::{
+    config_topics::ConfigTopics,
     misread::has_broken_layout,
     record_counter::{RecordCounter, UnreadBytes},
 };
@@ -89,6 +90,7 @@ impl SchemaSummariser {
             is_metadata_log: false,
             counter: RecordCounter::default(),
             unread: UnreadBytes::default(),
+            config_topics: ConfigTopics::default(),
         }
     }
 

@@ -5,12 +5,15 @@ use uuid::Uuid;
 use super::{Facts, add_if_new, content, metadata_log};
 use crate::protocol::decode::{broker_rejects_records, count_records, count_records_in_pieces};
 use crate::protocol::event::{
-    Descend, Node, Problem, RejectedAt, Role, Severity, Shape, Sink, Value,
+    Descend, Node, Problem, RejectedAt, Role, Section, Severity, Shape, Sink, Value,
 };
 use crate::protocol::explain::{Cluster, FactCollector};
 use crate::protocol::schema::{Direction, FieldContent, OtherFieldKind, Plan, Surveyor};
 use crate::protocol::wire::{BufferId, Pieces, Span};
-use crate::source::session::record_counter::{RecordCounter, UnreadBytes};
+use crate::source::session::{
+    config_topics::ConfigTopics,
+    record_counter::{RecordCounter, UnreadBytes},
+};
 
 /// A sink that collects facts from fields according to their roles.
 pub(super) struct FactSink<'d> {
@@ -21,6 +24,7 @@ pub(super) struct FactSink<'d> {
     pub(super) is_metadata_log: bool,
     pub(super) counter: RecordCounter,
     pub(super) unread: UnreadBytes,
+    pub(super) config_topics: ConfigTopics,
 }
 
 /// Collects the same facts on the fast path.
@@ -169,7 +173,10 @@ impl Sink for FactSink<'_> {
         self.unread.value(node.role, span, self.counter);
         let n_records = self.counter.value(node.role, value);
         self.facts.records = self.facts.records.saturating_add(n_records);
+        let is_resource =
+            node.section == Section::Request && self.config_topics.is_name(node, value);
         match (node.role, value) {
+            (_, Value::String(name @ [_, ..], _)) if is_resource => _ = self.facts.topic(name),
             (Role::TopicName, Value::String(name, _)) => {
                 self.topic(&String::from_utf8_lossy(name));
             }
