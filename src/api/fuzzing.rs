@@ -3,6 +3,7 @@
 
 use std::{io, ops::ControlFlow};
 
+use crate::analysis::model::RecordRow;
 use crate::analysis::query::{QueryError, RecordFilter};
 use crate::message::tree::{Secrecy, Tree};
 use crate::protocol::decode::{Anchors, Framing, Premises, Subject, costed_readings};
@@ -37,7 +38,7 @@ pub fn record_matches(session: &Session, filter: &str) -> Result<Vec<bool>, Quer
     let scanner = Scanner { history: &History::default(), secrecy: Secrecy::Hide };
     let mut matches = Vec::new();
     let mut visit = |record: &Record<'_>| {
-        matches.push(filter.matches(record));
+        matches.push(filter.decide(&RecordRow::new(record)) == Ok(true));
         ControlFlow::Continue(())
     };
     for exchange in index.exchanges() {

@@ -35,6 +35,19 @@ pub fn escape_user_input(text: &str) -> String {
     escape_unquoted(text).replace("\\\\", "\\")
 }
 
+/// Escapes the control characters of a whole text, but not its line breaks and tabs.
+pub(crate) fn escape_controls(text: &str) -> String {
+    let mut out = String::with_capacity(text.len());
+    for c in text.chars() {
+        if c.is_control() && !matches!(c, '\n' | '\r' | '\t') {
+            out.extend(c.escape_unicode());
+        } else {
+            out.push(c);
+        }
+    }
+    out
+}
+
 /// Appends `text`, escaped as by [`escape_str`].
 fn push_escaped(out: &mut String, text: &str) {
     if is_plain(text) {

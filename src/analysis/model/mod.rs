@@ -20,7 +20,7 @@ pub(crate) use detail_label::DetailLabel;
 pub(crate) use error_notes::MisreadRegion;
 pub use error_notes::{ErrorNote, error_notes};
 pub use escape::{escape, escape_str, escape_unquoted, escape_user_input};
-pub(crate) use escape::{is_hidden, is_plain};
+pub(crate) use escape::{escape_controls, is_hidden, is_plain};
 pub use exchange::{
     DEFAULT_COLUMNS, DecidedBy, ERROR_WORDS, ExchangeField, ExchangeFields, FieldType, FieldValue,
     PROBLEM_MEMBERS, Presence, error_text, exchange_problems,
@@ -33,8 +33,8 @@ pub(crate) use json::{
 pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_position};
 pub(crate) use json_item::ItemLine;
 pub(crate) use node_text::{
-    MAX_WHOLE_STRING_BYTES, fault_note, full_meaning, is_quoted, length_note_of, named_value,
-    scalar_text, value_label,
+    MAX_VALUE_CHARS, MAX_WHOLE_STRING_BYTES, MAX_WIDE_VALUE_BYTES, fault_note, full_meaning,
+    is_quoted, length_note_of, named_value, scalar_text, value_label,
 };
 pub use node_text::{NodeText, Truncation, Wording, node_text};
 pub use range::range;

@@ -12,6 +12,7 @@ use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Prefix, Role, Shape, Value, counted};
 use crate::protocol::explain::{self, ClusterLookup, DescribedValue};
 use crate::protocol::payload::{guess, is_plain_text};
+use crate::protocol::value_format::interpret::as_text;
 
 /// How long values and field descriptions ("meanings") are truncated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,12 +54,12 @@ pub struct NodeText {
 
 /// Limit on a value even with [`Truncation::Wide`]: a small batch can decompress to a value of a hundred
 /// megabytes, which is useless as one line.
-const MAX_WIDE_VALUE_BYTES: usize = 1 << 20;
+pub(crate) const MAX_WIDE_VALUE_BYTES: usize = 1 << 20;
 
 const MAX_MEANING_CHARS: usize = 78;
 /// Limit on a field's description with [`Truncation::Fit`]; longer lines are hard to read.
 const MAX_FITTED_MEANING_CHARS: usize = 160;
-const MAX_VALUE_CHARS: usize = 64;
+pub(crate) const MAX_VALUE_CHARS: usize = 64;
 /// A string of up to this many bytes may be a name, and is never truncated.
 pub(crate) const MAX_WHOLE_STRING_BYTES: usize = 255;
 const MAX_HEX_BYTES: usize = 16;
@@ -370,14 +371,13 @@ pub(crate) fn is_quoted(value: Value<'_>) -> bool {
     }
 }
 
-/// Whether bytes are best shown as text: valid UTF-8 without control characters.
+/// Whether as much of `bytes` as any output shows is text.
 fn is_text(bytes: &[u8]) -> bool {
     let bytes = match bytes.get(..MAX_WIDE_VALUE_BYTES) {
         Some(start) => complete_characters(start),
         None => bytes,
     };
-    !bytes.is_empty()
-        && std::str::from_utf8(bytes).is_ok_and(|text| !text.chars().any(char::is_control))
+    !bytes.is_empty() && as_text(bytes).is_some()
 }
 
 /// The note on the length prefix in the displayed value of node `id`; empty if there is none.

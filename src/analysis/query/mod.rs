@@ -26,7 +26,7 @@ pub(crate) use column::{ColumnSource, ListColumn, columns_from, dated_columns, d
 pub use compat::*;
 pub use error::QueryError;
 pub use filter::{Filter, conjunction, text_literal, time_literal};
-pub(crate) use filter::{RecordFilter, time_operand};
+pub(crate) use filter::{RecordFilter, Undecided, UndecidedCounts, time_operand};
 pub(crate) use info::{INFO, Info};
 pub use observed::{ObservedValues, ValueCounter};
 pub use path::complete_path;

@@ -6,7 +6,7 @@ use super::output::Output;
 use crate::analysis::history::infer_topic_names;
 use crate::analysis::model::timestamp;
 use crate::analysis::query::{
-    Filter, ObservedValues, Selection, Sort,
+    Filter, ObservedValues, Selection, Sort, UndecidedCounts,
     shorthand::{KnownNames, Rows},
 };
 use crate::cli::args::{FilterArg, RowArgs};
@@ -78,18 +78,12 @@ pub(in crate::cli) fn note_no_match(filter: Option<&Filter>, index: &Index, outp
 
 /// Warns about the exchanges that the filter could not decide. Call it after filtering.
 pub(in crate::cli) fn warn_undecided(filter: Option<&Filter>, output: &mut Output) {
-    warn_skipped(filter.map_or(0, Filter::n_undecided), "exchange", output);
+    warn_skipped(filter.map(Filter::undecided).unwrap_or_default(), "exchange", output);
 }
 
-/// Warns that a filter could not decide `count` exchanges or records, if any.
-pub(in crate::cli) fn warn_skipped(count: usize, noun: &str, output: &mut Output) {
-    if count > 0 {
-        let plural = if count == 1 { "" } else { "s" };
-        output.note(&format!(
-            "--filter: skipped {count} {noun}{plural} in which a comparison or calculation failed; \
-             if the types differ, convert with double(x) or string(x)"
-        ));
-    }
+/// Warns about the exchanges or records that a filter could not decide, if any.
+pub(in crate::cli) fn warn_skipped(counts: UndecidedCounts, noun: &str, output: &mut Output) {
+    counts.notes(noun).for_each(|note| output.note(&format!("--filter: {note}")));
 }
 
 /// Warns that a filter on `topics` cannot match some exchanges by name.

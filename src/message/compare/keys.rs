@@ -31,6 +31,9 @@ pub(crate) fn key_fields(tree: &Tree, element: NodeId) -> Vec<NodeId> {
     if tree.value(element).is_some() {
         return Vec::from_iter(is_key(tree, element).then_some(element));
     }
+    if tree.is_map_entry(element) {
+        return tree.children(element).filter(|&field| tree.name(field) == "key").collect();
+    }
     // Where a topic can have a name and an id, the one that is not used is blank.
     let candidates = tree.children(element).filter(|&field| is_key(tree, field));
     let rank = |&field: &NodeId| (is_blank(tree, field), is_topic_id(tree, field));
@@ -41,9 +44,11 @@ pub(crate) fn key_fields(tree: &Tree, element: NodeId) -> Vec<NodeId> {
     fields.filter(|&field| field == main || completes_key(tree, main, field)).collect()
 }
 
-/// Whether the same elements in another order make `array` a different value.
+/// Whether the same elements in another order make `array` a different value. That is assumed of
+/// every array in a key or value.
 pub(super) fn is_ordered(tree: &Tree, array: NodeId) -> bool {
     tree.node(array).is_some_and(|node| ORDERED_ARRAYS.contains(&node.name))
+        || tree.is_in_payload(array)
 }
 
 pub(super) fn is_topic_id(tree: &Tree, field: NodeId) -> bool {

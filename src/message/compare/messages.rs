@@ -4,6 +4,8 @@
 //! order. If elements have changed places in an array whose order has a meaning, all are paired by
 //! their order. Sizes and counts are derived from other fields and not compared.
 
+use std::collections::BTreeMap;
+
 use super::{
     align::{Side, align, pair_leftovers},
     keys::{is_ordered, is_topic_id, key_fields},
@@ -28,10 +30,19 @@ impl Difference {
 
 /// The fields that differ, in wire order.
 pub fn differences(from: &Tree, to: &Tree) -> Vec<Difference> {
-    let mut pair = Comparison { from, to, list: Vec::new() };
-    if !from.is_empty() && !to.is_empty() {
-        pair.compounds(NodeId::ROOT, NodeId::ROOT);
+    if from.is_empty() || to.is_empty() {
+        return Vec::new();
     }
+    differences_below([from, to], [NodeId::ROOT; 2])
+}
+
+/// The fields that differ below a node of each tree.
+pub(super) fn differences_below(
+    [from, to]: [&Tree; 2],
+    [first, second]: [NodeId; 2],
+) -> Vec<Difference> {
+    let mut pair = Comparison { from, to, list: Vec::new() };
+    pair.compounds(first, second);
     pair.list
 }
 
@@ -50,8 +61,8 @@ enum SideNode {
 
 /// Distinguishes a node from its siblings.
 #[derive(PartialEq, Eq, Hash)]
-enum Key {
-    Field(&'static str),
+enum Key<'t> {
+    Field(&'t str),
     /// An array element, by the values of its key.
     Identity(Vec<Vec<u8>>),
     Position(u32),
@@ -60,14 +71,38 @@ enum Key {
 impl Comparison<'_> {
     /// Compares the children of two paired compound nodes.
     fn compounds(&mut self, from: NodeId, to: NodeId) {
-        let first: Vec<SideNode> = self.from.children(from).map(SideNode::From).collect();
-        let second: Vec<SideNode> = self.to.children(to).map(SideNode::To).collect();
+        let mut lists: BTreeMap<Option<&str>, (Vec<_>, Vec<_>)> = BTreeMap::new();
+        for id in self.from.children(from) {
+            lists.entry(repeated_field(self.from, id)).or_default().0.push(SideNode::From(id));
+        }
+        for id in self.to.children(to) {
+            lists.entry(repeated_field(self.to, id)).or_default().1.push(SideNode::To(id));
+        }
+        // One version names its topics and another has their ids, so the keys cannot be compared.
+        let are_keys_comparable = has_topic_ids(self.from, from) == has_topic_ids(self.to, to);
+        for (first, second) in lists.values() {
+            self.siblings(from, [first, second], are_keys_comparable);
+        }
+        if let (Some(from), Some(to)) = (sole_element(self.from, from), sole_element(self.to, to))
+            && are_keys_comparable
+            && !self.from.is_in_payload(from)
+            && key(self.from, from) != key(self.to, to)
+        {
+            self.sole_elements(from, to);
+        }
+    }
+
+    /// Compares children of node `from` with those of its counterpart.
+    fn siblings(
+        &mut self,
+        from: NodeId,
+        [first, second]: [&[SideNode]; 2],
+        are_keys_comparable: bool,
+    ) {
         let by_key = |at| match at {
             SideNode::From(id) => key(self.from, id),
             SideNode::To(id) => key(self.to, id),
         };
-        // One version names its topics and another has their ids, so the keys cannot be compared.
-        let are_keys_comparable = has_topic_ids(self.from, from) == has_topic_ids(self.to, to);
         let pairs_in_order = |tree: &Tree, id| {
             has_index(tree, id) && (!are_keys_comparable || key_fields(tree, id).is_empty())
         };
@@ -75,12 +110,22 @@ impl Comparison<'_> {
             SideNode::From(id) => pairs_in_order(self.from, id),
             SideNode::To(id) => pairs_in_order(self.to, id),
         };
-        let mut sides = pair_leftovers(align(&first, &second, by_key), can_pair);
+        let aligned = align(first, second, by_key);
+        let mut sides = pair_leftovers(aligned.clone(), can_pair);
         if is_ordered(self.from, from) && self.has_moves(&sides) {
-            sides = align(&first, &second, |at| match at {
+            sides = align(first, second, |at| match at {
                 SideNode::From(id) => position(self.from, id),
                 SideNode::To(id) => position(self.to, id),
             });
+            // Insertions and removals may explain a decoded array with fewer changes.
+            if self.from.is_in_payload(from) && !self.has_moves(&aligned) {
+                let runs = aligned.split_inclusive(|side| matches!(side, Side::Both(..)));
+                let edits = runs.flat_map(|run| pair_leftovers(run.to_vec(), can_pair)).collect();
+                let is_same = |side: Side<SideNode>| matches!(side, Side::Both(was, is) if by_key(was) == by_key(is));
+                sides = std::cmp::min_by_key(sides, edits, |sides| {
+                    sides.iter().filter(|&&side| !is_same(side)).count()
+                });
+            }
         }
         for side in sides {
             match side {
@@ -94,18 +139,14 @@ impl Comparison<'_> {
                 _ => {}
             }
         }
-        if let (Some(from), Some(to)) = (sole_element(self.from, from), sole_element(self.to, to))
-            && are_keys_comparable
-            && key(self.from, from) != key(self.to, to)
-        {
-            self.sole_elements(from, to);
-        }
     }
 
     /// Whether the elements that both arrays have are in another order. `sides` has that of the second.
     fn has_moves(&self, sides: &[Side<SideNode>]) -> bool {
         let indexes = sides.iter().filter_map(|side| match *side {
-            Side::Both(SideNode::From(id), _) => self.from.node(id)?.index,
+            Side::Both(SideNode::From(id), _) if !self.from.is_map_entry(id) => {
+                self.from.node(id)?.index
+            }
             _ => None,
         });
         !indexes.is_sorted()
@@ -129,6 +170,8 @@ impl Comparison<'_> {
 
     fn nodes(&mut self, from: NodeId, to: NodeId) {
         let is_deferred = self.from.deferred(from).or(self.to.deferred(to)).is_some();
+        let has_other_type =
+            is_array(self.from, from) != is_array(self.to, to) && self.from.is_in_payload(from);
         let differ = match (self.from.value(from), self.to.value(to)) {
             (None, None) if is_deferred => {
                 self.from.bytes(self.from.span(from)) != self.to.bytes(self.to.span(to))
@@ -137,6 +180,7 @@ impl Comparison<'_> {
                 !are_equal(was, is) && carries_data(self.to, to)
                     || is_wrong_checksum(self.from, from) != is_wrong_checksum(self.to, to)
             }
+            (None, None) if has_other_type => true,
             (None, None) => {
                 self.compounds(from, to);
                 // Null and empty both have no children, so compare them explicitly.
@@ -211,6 +255,17 @@ fn has_index(tree: &Tree, id: NodeId) -> bool {
     tree.node(id).is_some_and(|node| node.index.is_some())
 }
 
+fn is_array(tree: &Tree, id: NodeId) -> bool {
+    tree.node(id).is_some_and(|node| matches!(node.shape, Shape::Array { .. }))
+}
+
+/// The repeated Protobuf field that has element `id`. The elements of several can be siblings.
+fn repeated_field(tree: &Tree, id: NodeId) -> Option<&str> {
+    let is_repeated =
+        has_index(tree, id) && !is_array(tree, tree.parent(id)?) && tree.is_in_payload(id);
+    is_repeated.then(|| tree.name(id))
+}
+
 /// The element of an array that has exactly one.
 fn sole_element(tree: &Tree, array: NodeId) -> Option<NodeId> {
     let mut elements = tree.children(array).filter(|&child| has_index(tree, child));
@@ -224,28 +279,35 @@ fn has_topic_ids(tree: &Tree, array: NodeId) -> bool {
 }
 
 /// The name of a field or the index of an element.
-fn position(tree: &Tree, id: NodeId) -> Key {
-    match tree.node(id).map(|node| (node.index, node.name)) {
+fn position(tree: &Tree, id: NodeId) -> Key<'_> {
+    match tree.node(id).map(|node| (node.index, tree.name(id))) {
         Some((Some(index), _)) => Key::Position(index),
         Some((None, name)) => Key::Field(name),
         None => Key::Position(0),
     }
 }
 
-/// The name of a field or the identity of an element.
-fn key(tree: &Tree, id: NodeId) -> Key {
+/// The name of a field or the identity of an element, which in a key or value is all its data.
+fn key(tree: &Tree, id: NodeId) -> Key<'_> {
     if has_index(tree, id) && tree.value(id).is_some() {
         return Key::Identity(vec![content(tree, id)]);
     }
-    let values = Vec::from_iter(key_fields(tree, id).into_iter().map(|it| content(tree, it)));
+    let mut fields = key_fields(tree, id);
+    if fields.is_empty() && has_index(tree, id) && tree.is_in_payload(id) {
+        let is_data = |&it: &NodeId| tree.value(it).is_some() && carries_data(tree, it);
+        fields.extend(tree.descendants(id).filter(is_data));
+    }
+    let values = Vec::from_iter(fields.into_iter().map(|it| content(tree, it)));
     if values.is_empty() { position(tree, id) } else { Key::Identity(values) }
 }
 
-/// The bytes of a value without its length prefix.
+/// The bytes of a value without its length prefix or punctuation.
 fn content(tree: &Tree, id: NodeId) -> Vec<u8> {
     match tree.value(id) {
         Some(Value::String(text, _)) => text.to_vec(),
         Some(Value::Bytes(bytes, _)) => bytes.to_vec(),
+        Some(Value::Int64(number)) => number.to_be_bytes().to_vec(),
+        Some(Value::Float64(number)) => number.to_be_bytes().to_vec(),
         _ => tree.bytes(tree.span(id)).to_vec(),
     }
 }

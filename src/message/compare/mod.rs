@@ -7,6 +7,7 @@ mod compat;
 mod keys;
 mod messages;
 mod parts;
+mod payloads;
 mod versions;
 
 pub use bytes::{FieldLocation, LocationPair, location_pairs};
@@ -14,4 +15,5 @@ pub use compat::*;
 pub(crate) use keys::key_fields;
 pub use messages::{Difference, differences};
 pub(crate) use parts::differences_in_parts;
+pub(crate) use payloads::PayloadComparison;
 pub use versions::{Change, Encoding, FieldSignature, changes};

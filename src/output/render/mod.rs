@@ -28,8 +28,8 @@ pub use message::{
     notes, object_tree, problems, provenance, sections,
 };
 pub(crate) use message::{
-    EQUALS, NeededWidths, RowText, TreeColumn, TreeFormat, ValueText, fitted_grid, number_line,
-    problem_label, reading_lines, receiver_lines,
+    EQUALS, NeededWidths, RowText, TreeColumn, TreeFormat, ValueText, fitted_grid, message_about,
+    number_line, problem_label, reading_lines, receiver_lines,
 };
 pub(crate) use names::{CellRoom, ColumnContent, NameScan, NameSets, Names};
 pub(crate) use reference::{Nesting, Prose, layout_tree, wire_text};
@@ -48,7 +48,7 @@ pub(crate) use report::{
 };
 pub(crate) use report::{
     DifferenceText, TimelineStyle, coverage_json, coverage_lines, enclosing_keys, groups_text,
-    wording,
+    inline_value, wording,
 };
 pub use report::{
     Glyphs, LineWidth, RowLimit, StatsLine, changes_text, differences_text, encoding_changes,

@@ -6,7 +6,7 @@ use super::limits::{self, MAX_DEPTH};
 use crate::protocol::event::{n_bytes, only_n_remain};
 use crate::protocol::wire::{Cursor, Fault};
 
-/// Why the data does not match its format.
+/// Why the data does not match its format, or was not read to its end.
 #[derive(Debug)]
 pub(super) struct WalkError {
     /// Offset in the key or value.
@@ -14,11 +14,36 @@ pub(super) struct WalkError {
     /// Path of the field, with a leading dot.
     path: String,
     message: String,
+    exceeds_limit: bool,
+}
+
+/// Why a key or value has no fields.
+#[derive(Clone, Debug)]
+pub(super) struct Undecoded {
+    pub why: String,
+    /// Whether the data may be valid, but is too large or too deep.
+    pub exceeds_limit: bool,
+}
+
+impl From<String> for Undecoded {
+    fn from(why: String) -> Undecoded {
+        Undecoded { why, exceeds_limit: false }
+    }
+}
+
+impl From<WalkError> for Undecoded {
+    fn from(error: WalkError) -> Undecoded {
+        Undecoded { why: error.to_string(), exceeds_limit: error.exceeds_limit }
+    }
 }
 
 impl WalkError {
     pub(super) fn new(at: usize, message: impl Into<String>) -> WalkError {
-        WalkError { at, path: String::new(), message: message.into() }
+        WalkError { at, path: String::new(), message: message.into(), exceeds_limit: false }
+    }
+
+    pub(super) fn beyond_limit(at: usize, message: String) -> WalkError {
+        WalkError { exceeds_limit: true, ..WalkError::new(at, message) }
     }
 
     /// Prepends the name of an enclosing field to the path.
@@ -99,7 +124,7 @@ impl Budget {
             None if depth > MAX_DEPTH => format!("nesting exceeds the limit of {MAX_DEPTH} levels"),
             None => format!("data exceeds the limit of {} fields", self.max_fields),
         };
-        Err(WalkError::new(at, message))
+        Err(WalkError::beyond_limit(at, message))
     }
 
     /// Like [`Budget::spend`], without the reason for a failure.

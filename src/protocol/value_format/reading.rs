@@ -6,6 +6,7 @@ use flate2::bufread::ZlibDecoder;
 
 use super::{
     Header,
+    error::Undecoded,
     field::{Content, Field},
     framing::{Framing, FramingKind, Rest, SchemaId, indexed_protobuf},
     json, limits,
@@ -38,6 +39,8 @@ pub(crate) struct Decoded {
     pub is_stated: bool,
     /// Whether only the look of the bytes suggests the format or the framing.
     pub is_guess: bool,
+    /// Whether a limit, and not the data, is why there are no fields.
+    pub exceeds_limit: bool,
     /// The fields, or the reason why there are none.
     pub data: Result<Field, String>,
 }
@@ -56,6 +59,7 @@ impl Decoded {
             has_schema: false,
             is_stated: false,
             is_guess: false,
+            exceeds_limit: false,
             data: Err(why),
         }
     }
@@ -115,7 +119,7 @@ pub(super) struct Reading<'a> {
     subject: Subject<'a>,
     pub framing: Option<Framing<'a>>,
     pub is_stated: bool,
-    inflated: Result<Option<Arc<Vec<u8>>>, String>,
+    inflated: Result<Option<Arc<Vec<u8>>>, Undecoded>,
 }
 
 impl<'a> Reading<'a> {
@@ -154,9 +158,14 @@ impl<'a> Reading<'a> {
         if selector.is_ok() {
             decoded.data_at = data.at();
         }
-        let selector = selector.map_err(|error| error.to_string());
+        let selector = selector.map_err(Undecoded::from);
         let walk = |selector| schema.walk(self.framing, &selector, self.subject.projection, data);
-        decoded.data = selector.and_then(walk).map_err(|why| match (schema, file, self.framing) {
+        let walked = selector.and_then(walk);
+        if let Err(Undecoded { why, exceeds_limit: true }) = walked {
+            let data = Err(format!("{} {why}", format.name()));
+            return Decoded { exceeds_limit: true, data, ..decoded };
+        }
+        decoded.data = walked.map_err(|Undecoded { why, .. }| match (schema, file, self.framing) {
             (Schema::Json | Schema::ProtobufWire, ..) | (_, None, None) => {
                 format!("invalid {}: {why}", format.name())
             }
@@ -168,14 +177,16 @@ impl<'a> Reading<'a> {
 
     /// A failure to decompress takes precedence over `why`.
     pub(super) fn failure(&self, why: String) -> Decoded {
+        let Undecoded { why, exceeds_limit } = self.inflated.clone().err().unwrap_or(why.into());
         Decoded {
+            exceeds_limit,
             framing: self.framing.map_or(FramingKind::None, |found| found.kind),
             schema_id: self.framing.map(|framing| framing.id),
             id_len: self.after_prefix().map_or(0, |data| data.at()),
             inflated: self.inflated.clone().unwrap_or_default(),
             data_at: self.content().at(),
             is_stated: self.is_stated,
-            ..Decoded::refused(self.inflated.clone().err().unwrap_or(why))
+            ..Decoded::refused(why)
         }
     }
 
@@ -202,7 +213,7 @@ impl<'a> Reading<'a> {
             let decoded = without_schema(Schema::Json);
             // Text such as `[INFO] started` is not damaged JSON.
             let is_guess = decoded.data.is_err();
-            if !is_guess || data.starts_with(b"{\"") {
+            if !is_guess || decoded.exceeds_limit || data.starts_with(b"{\"") {
                 return Some(Decoded { is_guess, ..decoded });
             }
         }
@@ -252,7 +263,7 @@ impl<'a> Reading<'a> {
     }
 }
 
-fn inflate(compressed: &[u8]) -> Result<Arc<Vec<u8>>, String> {
+fn inflate(compressed: &[u8]) -> Result<Arc<Vec<u8>>, Undecoded> {
     let limit = limits::MAX_INFLATED_BYTES;
     let mut decoder = ZlibDecoder::new(compressed).take(limit as u64 + 1);
     let mut bytes = Vec::new();
@@ -263,5 +274,6 @@ fn inflate(compressed: &[u8]) -> Result<Arc<Vec<u8>>, String> {
         (Ok(_), 0) => return Ok(Arc::new(bytes)),
         (Ok(_), left) => n_trailing_bytes(left),
     };
-    Err(format!("cannot decompress the zlib stream: {why}"))
+    let why = format!("cannot decompress the zlib stream: {why}");
+    Err(Undecoded { why, exceeds_limit: bytes.len() > limit })
 }

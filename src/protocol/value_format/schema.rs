@@ -5,6 +5,7 @@ use serde_json::Value as Json;
 use super::{
     avro::{self, AvroSchema},
     comments::without_comments,
+    error::Undecoded,
     field::Field,
     framing::{Framing, FramingKind, SchemaId},
     json,
@@ -95,14 +96,14 @@ impl Schema {
         selector: &Selector,
         kept: &Projection,
         data: Cursor<'_>,
-    ) -> Result<Field, String> {
+    ) -> Result<Field, Undecoded> {
         if let Some(found @ SchemaId::Fingerprint(_)) = framing.map(|framing| framing.id) {
             let Schema::Avro(schema) = self else {
-                return Err("the single-object encoding needs an Avro schema".to_owned());
+                return Err("the single-object encoding needs an Avro schema".to_owned().into());
             };
             let expected = SchemaId::Fingerprint(schema.fingerprint);
             if found != expected {
-                return Err(format!("the fingerprint is {found}, expected {expected}"));
+                return Err(format!("the fingerprint is {found}, expected {expected}").into());
             }
         }
         let is_confluent = framing.is_some_and(|framing| framing.kind == FramingKind::Confluent);
@@ -115,7 +116,7 @@ impl Schema {
             Schema::ProtobufWire => protobuf::walk(None, kept, data),
             Schema::Json => json::walk(kept, data),
         };
-        walked.map_err(|error| error.to_string())
+        Ok(walked?)
     }
 }
 

@@ -186,6 +186,9 @@ impl Sources {
         }
         match (framed.or(bare)?.guess(subject.payload), found) {
             (Some(guess), None) => Some(guess),
+            (Some(guess), Some(failure)) if guess.exceeds_limit => {
+                Some(Decoded { is_guess: failure.is_guess, ..guess })
+            }
             (Some(guess), Some(_)) if guess.data.is_ok() && guess.format == Some(Format::Json) => {
                 Some(guess)
             }

@@ -19,11 +19,16 @@ use crate::tui::{
 const ROW_CHOICES: [(char, &str, &str); 2] = [('c', "CSV", "csv"), ('n', "JSON lines", "json")];
 const TEXT_CHOICE: (char, &str, &str) = ('t', "text", "txt");
 
+const PAYLOAD_KEY: char = 'v';
+
 impl App {
     /// Asks for the message's file name in the tree and the grid, and opens the menu elsewhere
-    /// and for a finding.
+    /// and for a finding, a key or a value.
     pub(super) fn on_save_key(&mut self) {
-        if self.row_noun().is_some() || self.shown_finding().is_some() {
+        if self.row_noun().is_some()
+            || self.shown_finding().is_some()
+            || self.shown_payload().is_some()
+        {
             self.open_save_menu()
         } else {
             self.prompt_for_message()
@@ -39,6 +44,15 @@ impl App {
             None => return None,
         };
         (self.can_save_capture() && id != ROUTINE).then(|| id.clone())
+    }
+
+    /// The name of the key or value that is selected in a visible tree.
+    fn shown_payload(&self) -> Option<&str> {
+        if self.screen().covers_panes() {
+            return None;
+        }
+        let message = self.panes.message()?;
+        Some(message.tree.name(message.selected_payload()?))
     }
 
     pub(super) fn can_save_capture(&self) -> bool {
@@ -67,6 +81,12 @@ impl App {
         let at =
             if screen == Screen::Exchanges || listed.finding.is_some() { menu.len() } else { 0 };
         menu.splice(at..at, rows);
+        if let Some(name) = self.shown_payload() {
+            menu.push((PAYLOAD_KEY, format!("the selected {name}, as its exact bytes")));
+            if self.row_noun().is_none() && listed.finding.is_none() {
+                menu.sort_by_key(|&(key, _)| (key != PAYLOAD_KEY, key != MESSAGE_KEY));
+            }
+        }
         self.overlay = Some(Overlay::save_menu(menu));
     }
 
@@ -79,6 +99,8 @@ impl App {
                 _ => self.current_tab().labels().0,
             };
             self.open_prompt(PromptKind::SaveAs, &format!("{name}.{extension}"));
+        } else if key == PAYLOAD_KEY {
+            self.prompt_for_payload();
         } else if key == MESSAGE_KEY {
             self.list.follows = false;
             self.prompt_for_message();
@@ -93,14 +115,30 @@ impl App {
         let Some(message) = self.panes.message() else {
             return self.notify("cannot save: no message is open");
         };
-        let name = message.name().replace(' ', "-");
-        let name = match self.wanted_message() {
-            Some((idx, _)) if self.shows_capture() => format!("{}-{name}.txt", idx + 1),
-            _ => format!("{name}.txt"),
-        };
+        let name = self.numbered(format!("{}.txt", message.name().replace(' ', "-")));
         self.open_prompt(PromptKind::SaveAs, &name);
         if self.can_save_capture() {
             self.annotate_prompt("↑ saves a capture or a redacted excerpt instead".to_owned());
+        }
+    }
+
+    fn prompt_for_payload(&mut self) {
+        let selected = self.panes.message().and_then(|it| Some((it, it.selected_payload()?)));
+        let Some((message, id)) = selected else {
+            return self.notify("cannot save: no key or value is selected");
+        };
+        let name = self.numbered(format!("{}.bin", message.tree.name(id)));
+        match self.saver.choose_payload(message, id) {
+            Ok(()) => self.open_prompt(PromptKind::SavePayload, &name),
+            Err(reason) => self.notify(reason),
+        }
+    }
+
+    /// A file name after the number of the open exchange, if there is one.
+    fn numbered(&self, name: String) -> String {
+        match self.wanted_message() {
+            Some((idx, _)) if self.shows_capture() => format!("{}-{name}", idx + 1),
+            _ => name,
         }
     }
 
@@ -161,6 +199,7 @@ impl App {
         {
             monitor.set_saved();
         }
+        let is_payload = self.saver.is_saving_payload();
         match self.saver.finish(name, result) {
             SaveOutcome::Finished(notice) => self.notify(notice),
             SaveOutcome::ReadyToQuit(notice) => {
@@ -174,6 +213,7 @@ impl App {
                 if self.prompt.is_none() {
                     match self.saver.choice {
                         Some(_) => self.prompt_for_capture(name),
+                        None if is_payload => self.open_prompt(PromptKind::SavePayload, name),
                         None => self.open_prompt(PromptKind::SaveAs, name),
                     }
                     if let Some(prompt) = &mut self.prompt {

@@ -9,12 +9,12 @@ use serde::de::IgnoredAny;
 
 use super::{literal::Notation, osc52::MAX_CLIPBOARD_BYTES};
 use crate::analysis::model::{
-    FieldJson, Truncation, data_children, escape, hex, is_quoted, json_message,
+    FieldJson, Truncation, data_children, escape, escape_controls, hex, is_quoted, json_message,
 };
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{Palette, Parts, message, write_json};
 use crate::protocol::event::{Role, Shape, Value};
-use crate::protocol::value_format::Format;
+use crate::protocol::value_format::{Format, interpret::as_text};
 use crate::protocol::wire::{BufferId, Span};
 use crate::tui::message::OpenMessage;
 
@@ -121,8 +121,8 @@ fn text(message: &OpenMessage, format: CopyFormat) -> Result<String, &'static st
     }
 }
 
-/// The value of a field on one line: text without quotes, a number, hex for bytes, or else JSON.
-/// Control characters, which could drive the terminal that shows it, are escaped.
+/// The value of a field: text without quotes, a number, hex for bytes, or else JSON.
+/// Control characters other than line breaks and tabs, which could drive a terminal, are escaped.
 ///
 /// # Errors
 /// The field is a hidden secret, is missing, or was not captured.
@@ -150,11 +150,11 @@ pub(crate) fn field_value(tree: &Tree, id: NodeId) -> Result<String, &'static st
         matches!(node.shape, Shape::Content { ty, .. } if ty == Format::Json.name())
             && serde_json::from_str::<IgnoredAny>(text).is_ok()
     };
-    match (tree.value(id), printable(&bytes)) {
+    match (tree.value(id), as_text(&bytes)) {
         (Some(value @ (Value::String(text, _) | Value::Bytes(text, _))), _) if is_quoted(value) => {
             Ok(unquoted(text))
         }
-        (None, Some(text)) if is_opaque || is_json(text) => Ok(text.to_owned()),
+        (None, Some(text)) if is_opaque || is_json(text) => Ok(escape_controls(text)),
         (None, None) if is_opaque => Ok(hex(&bytes).to_string()),
         _ => {
             let mut json = Vec::new();
@@ -166,12 +166,8 @@ pub(crate) fn field_value(tree: &Tree, id: NodeId) -> Result<String, &'static st
     }
 }
 
-fn printable(bytes: &[u8]) -> Option<&str> {
-    str::from_utf8(bytes).ok().filter(|text| !text.chars().any(char::is_control))
-}
-
 fn unquoted(text: &[u8]) -> String {
-    printable(text).map_or_else(|| escape(text), str::to_owned)
+    as_text(text).map_or_else(|| escape(text), escape_controls)
 }
 
 fn literal(open: &OpenMessage, span: Span, notation: Notation) -> Result<String, &'static str> {
@@ -189,7 +185,7 @@ fn literal(open: &OpenMessage, span: Span, notation: Notation) -> Result<String,
 }
 
 /// Whether `span` overlaps a hidden secret, or compressed bytes that hold one.
-fn reveals_secret(tree: &Tree, span: Span) -> bool {
+pub(super) fn reveals_secret(tree: &Tree, span: Span) -> bool {
     let source = |inner: &Span| tree.buffers().get(usize::from(inner.buffer.0))?.source;
     let mut secrets = tree.hidden().iter().flat_map(|&at| iter::successors(Some(at), source));
     secrets.any(|secret| {

@@ -1,4 +1,4 @@
-//! Saves packets as a capture, rows as CSV or JSON, or a message as bytes, text or HTML.
+//! Saves packets as a capture, rows as CSV or JSON, a message as bytes, text or HTML, or a key or value.
 //!
 //! A worker thread writes the file and can be cancelled. An existing file is replaced only after
 //! confirmation.
@@ -12,13 +12,13 @@ use std::{
 
 use super::{
     capture::{CaptureChoice, CaptureContent, ListedExchanges, is_capture_name},
-    copy::{SECRET_ERROR, write_annotated},
+    copy::{SECRET_ERROR, reveals_secret, write_annotated},
     rows::{ListedRows, RowFormat, RowsContent},
 };
 use crate::analysis::model::Truncation;
 use crate::files::OutputFile;
 use crate::message::annotate::Interpretation;
-use crate::message::tree::Tree;
+use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{
     MessageSection,
     html::{self, page},
@@ -63,6 +63,7 @@ enum SaveContent {
     Message(Box<MessageContent>),
     Capture(CaptureContent),
     Rows(RowsContent),
+    Payload(Arc<[u8]>),
 }
 
 #[derive(Clone, Debug)]
@@ -91,6 +92,8 @@ pub(crate) struct Saver {
     pub input_files: InputFiles,
     /// The packets that are being named or saved; `None` for a message.
     pub choice: Option<CaptureChoice>,
+    /// The key or value that was chosen last.
+    payload: Arc<[u8]>,
     pub quits_when_saved: bool,
     /// Whether the traffic is in no file but those that are saved here.
     pub is_volatile: bool,
@@ -150,6 +153,41 @@ impl Saver {
         };
         (self.choice, self.quits_when_saved) = (None, false);
         Ok(self.track(request))
+    }
+
+    /// Takes a copy of the selected key or value for [`Self::start_payload`].
+    pub(crate) fn choose_payload(
+        &mut self,
+        message: &OpenMessage,
+        id: NodeId,
+    ) -> Result<(), &'static str> {
+        let (tree, span) = (&message.tree, message.tree.span(id));
+        if !message.is_decoded() {
+            return Err("the edited message is still being decoded");
+        }
+        if reveals_secret(tree, span) {
+            return Err(SECRET_ERROR);
+        }
+        if tree.overlaps_gap(span) {
+            return Err("cannot save: some of these bytes were not captured");
+        }
+        self.payload = tree.bytes(tree.value_span(id)).into();
+        Ok(())
+    }
+
+    /// Like [`Self::start`], for the chosen key or value.
+    pub(crate) fn start_payload(&mut self, name: &str) -> Result<SaveRequest, String> {
+        self.ensure_idle()?;
+        if name.is_empty() {
+            return Err("expected a file name".to_owned());
+        }
+        let (name, content) = (self.output_path(name)?, SaveContent::Payload(self.payload.clone()));
+        (self.choice, self.quits_when_saved) = (None, false);
+        Ok(self.track(SaveRequest { name, existing: Existing::Keep, content }))
+    }
+
+    pub(crate) fn is_saving_payload(&self) -> bool {
+        self.last_request.as_ref().is_some_and(|it| matches!(it.content, SaveContent::Payload(_)))
     }
 
     /// Selects the packets for [`Self::start_capture`].
@@ -331,6 +369,7 @@ impl SaveRequest {
             SaveContent::Message(message) => message.write(&mut out),
             SaveContent::Capture(capture) => capture.write(exchanges.session(), &mut out, stop),
             SaveContent::Rows(rows) => rows.write(exchanges, &mut out, stop),
+            SaveContent::Payload(bytes) => out.write_all(bytes),
         };
         if stop() {
             return Err(ErrorKind::Interrupted.into());
@@ -344,7 +383,7 @@ impl SaveContent {
         match self {
             SaveContent::Message(message) => Recording::detect(&message.bytes),
             SaveContent::Capture(_) => Some(Recording::Capture),
-            SaveContent::Rows(_) => None,
+            SaveContent::Rows(_) | SaveContent::Payload(_) => None,
         }
     }
 }

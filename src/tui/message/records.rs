@@ -2,7 +2,7 @@
 
 use super::open_message::OpenMessage;
 use crate::message::tree::NodeId;
-use crate::protocol::event::Role;
+use crate::protocol::event::{Role, Value};
 use crate::protocol::wire::BufferId;
 use crate::source::record_scan::record_node;
 
@@ -19,6 +19,21 @@ impl OpenMessage {
         // A compressed message only wraps records.
         let mut fields = self.tree.children(record);
         (!fields.any(|id| role(id) == Some(Role::Compressed))).then_some(record)
+    }
+
+    /// The key, value or header value at the cursor, unless it is null. A record stands for its value.
+    pub(crate) fn selected_payload(&self) -> Option<NodeId> {
+        let (tree, selected) = (&self.tree, self.selected());
+        let record = self.record_around(selected)?;
+        let id = if record == selected { self.field_of(record, "value")? } else { selected };
+        let fields = ["key", "value"].map(|name| self.field_of(record, name));
+        let is_payload = |&id: &NodeId| {
+            fields.contains(&Some(id)) || tree.node(id).is_some_and(|it| it.role == Role::Payload)
+        };
+        let enclosing =
+            std::iter::once(id).chain(tree.ancestors(id)).take_while(|&it| it != record);
+        let payload = enclosing.filter(is_payload).last()?;
+        (!matches!(tree.value(payload), Some(Value::Null(_)))).then_some(payload)
     }
 
     /// The ordinal of the record at the cursor, as [`record_node`] counts.

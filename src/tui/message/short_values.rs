@@ -3,6 +3,7 @@
 use crate::analysis::model::{MAX_WHOLE_STRING_BYTES, escape, hex};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::cut_to_width;
+use crate::protocol::value_format::interpret::as_text;
 use crate::protocol::wire::Span;
 
 /// Width of one value.
@@ -27,13 +28,13 @@ pub(super) fn payload_text(tree: &Tree, id: NodeId) -> Option<String> {
     Some(cut_to_width(&escape(text).replace("\\\"", "\""), MAX_VALUE_WIDTH))
 }
 
-/// As much of `bytes` as a summary can show, if that is UTF-8 without control characters.
+/// As much of `bytes` as a summary can show, if that is text.
 fn text_start(bytes: &[u8]) -> Option<&[u8]> {
     let start = bytes.get(..4 * MAX_VALUE_WIDTH).unwrap_or(bytes);
     let text = start.utf8_chunks().next().map_or("", |chunk| chunk.valid());
     // The limit may split a character.
     let is_whole = text.len() == start.len() || text.len() + 4 > 4 * MAX_VALUE_WIDTH;
-    (is_whole && !text.chars().any(char::is_control)).then_some(text.as_bytes())
+    (is_whole && as_text(text.as_bytes()).is_some()).then_some(text.as_bytes())
 }
 
 /// A name is whole here, and is shortened only when the line is fitted. A sentence is cut.

@@ -1,9 +1,7 @@
 //! The text of the pop-up that shows one field in full.
 
 use super::row_details::displayed;
-use crate::analysis::model::{
-    Truncation, Wording, escape_unquoted, escape_user_input, is_hidden, node_text,
-};
+use crate::analysis::model::{Truncation, Wording, escape_unquoted, node_text};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{problem_label, provenance};
 use crate::protocol::event::{Code, Role, Value};
@@ -20,7 +18,7 @@ pub(super) fn describe(message: &OpenMessage) -> Option<(String, Vec<String>)> {
     }
     paragraphs.extend(explanations(message, id));
     if let Some(value) = full_value(&message.tree, id).or(columns.value) {
-        // Indented JSON comes last, or it would push a diagnosis off the screen.
+        // Several lines come last, or they would push a diagnosis off the screen.
         let at = if value.contains('\n') { paragraphs.len() } else { 0 };
         paragraphs.insert(at, value);
     }
@@ -44,7 +42,7 @@ fn full_value(tree: &Tree, id: NodeId) -> Option<String> {
         return None;
     }
     let value = field_value(tree, id).ok().filter(|value| !value.is_empty())?;
-    Some(displayed(&if value.contains(is_hidden) { escape_user_input(&value) } else { value }))
+    Some(displayed(&value))
 }
 
 /// The meaning of and advice for an error code, the field's problems, and the diagnosis.

@@ -5,6 +5,8 @@ mod help;
 mod legend;
 mod row_details;
 
+use std::sync::{Arc, Mutex};
+
 use ratatui::{
     buffer::Buffer,
     crossterm::event::{KeyCode, KeyEvent, KeyModifiers},
@@ -20,7 +22,7 @@ use super::{
     message::OpenMessage,
     widgets::{DrawContext, text_at, wrap_anywhere},
 };
-use crate::analysis::model::escape_unquoted;
+use crate::analysis::model::{escape_unquoted, escape_user_input};
 use crate::output::render::cut_to_width;
 pub(crate) use help::Help;
 
@@ -41,7 +43,11 @@ pub(crate) struct Overlay {
     scroll: usize,
     /// Whether a key that does not scroll closes the pop-up and has its usual effect.
     is_notice: bool,
+    /// The lines of a field for a screen of this width, since a large value takes long to wrap.
+    wrapped: Arc<Mutex<Option<(u16, Lines)>>>,
 }
+
+type Lines = Arc<[(String, Style)]>;
 
 #[derive(Clone, Debug)]
 enum Content {
@@ -82,7 +88,7 @@ pub(crate) enum OverlayEvent {
 
 impl Overlay {
     fn new(content: Content) -> Overlay {
-        Overlay { content, scroll: 0, is_notice: false }
+        Overlay { content, scroll: 0, is_notice: false, wrapped: Arc::default() }
     }
 
     pub(crate) fn help(help: Help) -> Overlay {
@@ -112,7 +118,7 @@ impl Overlay {
                 c.is_ascii_alphabetic() && !"jkq".contains(*c) && rows.iter().all(|it| it.0 != *c)
             };
             let start = text.chars().take_while(|&c| c != '\n').take(MENU_WIDTH.into());
-            let label = format!("{name}: {}", start.collect::<String>());
+            let label = format!("{name}: {}", escape_user_input(&start.collect::<String>()));
             let key = keys.find(is_free).unwrap_or(' ');
             rows.push((key, label, OverlayEvent::CopyText { name, text }));
         }
@@ -292,7 +298,17 @@ impl Overlay {
         }
     }
 
-    fn lines(&self, ui: DrawContext<'_>) -> Vec<(String, Style)> {
+    fn lines(&self, ui: DrawContext<'_>) -> Lines {
+        let (Content::Field { .. }, Ok(mut wrapped)) = (&self.content, self.wrapped.lock()) else {
+            return self.format_lines(ui).into();
+        };
+        wrapped.take_if(|(width, _)| *width != ui.screen.width);
+        let (_, lines) =
+            wrapped.get_or_insert_with(|| (ui.screen.width, self.format_lines(ui).into()));
+        Arc::clone(lines)
+    }
+
+    fn format_lines(&self, ui: DrawContext<'_>) -> Vec<(String, Style)> {
         match &self.content {
             Content::Help(help) => help.styled_lines(ui),
             Content::Menu(menu) => menu_lines(ui, menu),

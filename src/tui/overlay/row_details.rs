@@ -3,8 +3,14 @@
 use serde::de::IgnoredAny;
 use unicode_width::UnicodeWidthStr;
 
-/// Maximum number of characters shown of a value, which is about a hundred screens.
-const MAX_VALUE_CHARS: usize = 256 << 10;
+use crate::analysis::model::escape_user_input;
+
+/// Maximum number of characters shown of a value, which suffices for Kafka's default limit of 1 MB
+/// as indented JSON.
+const MAX_VALUE_CHARS: usize = 4 << 20;
+
+/// What stands for a tab.
+const TAB: &str = "    ";
 
 /// Levels of nesting that are indented, so that the text grows only in proportion.
 const MAX_INDENT: usize = 16;
@@ -24,14 +30,14 @@ pub(super) fn lines(fields: &[(String, String)]) -> Vec<(String, String)> {
     lines
 }
 
-/// A value with any JSON indented, cut at [`MAX_VALUE_CHARS`].
+/// The escaped lines of a value with any JSON indented, cut at [`MAX_VALUE_CHARS`].
 pub(super) fn displayed(text: &str) -> String {
     let mut value = indented(text).unwrap_or_else(|| text.to_owned());
     if let Some((end, _)) = value.char_indices().nth(MAX_VALUE_CHARS) {
         value.truncate(end);
         value.push('…');
     }
-    value
+    Vec::from_iter(value.lines().map(|line| escape_user_input(&line.replace('\t', TAB)))).join("\n")
 }
 
 /// Indents the JSON object or array that `text` ends with. Only white space changes, so numbers,

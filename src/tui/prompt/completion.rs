@@ -132,6 +132,7 @@ impl Completer {
             PromptKind::RecordFilter => record_filter(before, &self.occurring),
             PromptKind::Command => command(before, self, tree),
             PromptKind::SaveAs | PromptKind::SaveCapture => file(before, self, is_savable),
+            PromptKind::SavePayload => file(before, self, |_| true),
             PromptKind::DecodeAs => decode_as(before),
             _ => (0, Vec::new()),
         }
@@ -256,7 +257,7 @@ fn start_of(text: &str, is_part: impl Fn(char) -> bool) -> usize {
 /// The file name being typed, if the prompt expects one.
 fn typed_file_name(kind: PromptKind, before: &str) -> Option<&str> {
     match kind {
-        PromptKind::SaveAs | PromptKind::SaveCapture => Some(before),
+        PromptKind::SaveAs | PromptKind::SavePayload | PromptKind::SaveCapture => Some(before),
         PromptKind::Command => {
             let (name, rest) = before.split_once(' ')?;
             matches!(find_command(name)?.name, "open" | "save").then_some(rest)

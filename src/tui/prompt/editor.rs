@@ -16,6 +16,8 @@ pub(crate) enum PromptKind {
     Note,
     /// The file to save to.
     SaveAs,
+    /// The file to save a key or value to.
+    SavePayload,
     /// The file to save packets to.
     SaveCapture,
     /// Offers to save the traffic before quitting.
@@ -40,7 +42,7 @@ impl PromptKind {
             PromptKind::Command => ":",
             PromptKind::Start => "> ",
             PromptKind::Note => "note: ",
-            PromptKind::SaveAs | PromptKind::SaveCapture => "save as: ",
+            PromptKind::SaveAs | PromptKind::SavePayload | PromptKind::SaveCapture => "save as: ",
             PromptKind::OfferSave => "save the captured traffic before quitting? (y/n) ",
             PromptKind::ConfirmOverwrite => "file exists; overwrite? (y/n) ",
             PromptKind::DecodeAs => "decode as: ",
@@ -67,6 +69,7 @@ impl PromptKind {
                 ".bin for raw bytes, .txt for tree and grid, .html for a web page"
             }
             PromptKind::SaveCapture => "a .pcap or .pcapng file; Enter saves, Esc cancels",
+            PromptKind::SavePayload => "any file name; Enter saves, Esc cancels",
             PromptKind::OfferSave => "Esc goes back",
             PromptKind::ConfirmOverwrite | PromptKind::ConfirmQuit | PromptKind::ConfirmRemove => {
                 ""

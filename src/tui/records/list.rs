@@ -38,6 +38,8 @@ pub(super) struct RecordList {
     pub anchor: Anchor,
     /// Number of exchanges with records that cannot be read.
     pub n_damaged: usize,
+    /// Number of records with a key or value that is too large for the filter.
+    pub n_skipped: usize,
     /// Whether to scroll the selected row to the middle.
     is_centring: bool,
     unit: Unit,
@@ -108,6 +110,7 @@ impl RecordList {
             anchor,
             scan: Scan::Idle(Box::new(ScanState::new(sort, false))),
             n_damaged: 0,
+            n_skipped: 0,
             examined: 0,
             has_caught_up: false,
             is_outdated: true,
@@ -223,6 +226,7 @@ impl RecordList {
         let default = index.sorted.is_some().then_some(RecordSort::TIME);
         self.table.sorted = self.sort.or(default).map(header_mark);
         (self.examined, self.n_damaged) = (part.examined, part.n_damaged);
+        self.n_skipped = part.n_skipped;
         let len = self.index.len();
         self.table.set_len(len);
         // A scan in another order keeps the columns until it has caught up with the previous one.

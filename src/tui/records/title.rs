@@ -27,6 +27,9 @@ pub(super) fn title(list: &RecordList, n_exchanges: usize) -> Text {
         0 => {}
         n => title.push_str(&format!(", {} with unreadable records", counted(n, "message"))),
     }
+    if list.n_skipped > 0 {
+        title.push_str(&format!(", {} skipped as too large to decode", list.n_skipped));
+    }
     if list.overview.has_hidden_routine {
         title.push_str(", routine hidden");
     }

@@ -15,7 +15,8 @@ use crate::support::{
     random::Random,
     sweep,
     tui_session::Session,
-    tui_shop::{hex, source},
+    tui_shop::{hex, produce, source},
+    tui_tree::Tui,
 };
 
 const SECRET: &str = "ZZZZZZZZZZZZ";
@@ -211,4 +212,20 @@ fn decoding_as_something_else_reveals_nothing() {
         let screen = session.screen(160, 120);
         assert!(screen.contains("****") && !leaks(&screen), "{interpretation}: {screen}");
     }
+}
+
+#[test]
+fn they_are_neither_compared_nor_saved_unless_shown() {
+    let values = [config(), config().replace(SECRET, "ZZZZZZYYYYYY")];
+    let mut traffic = Traffic::new();
+    for value in values {
+        produce(&mut traffic, 9, &batch("connector-cdc", &value).bytes(), 0, 0);
+    }
+    for flag in ["--request", "--wide", "--json", "--show-secrets"] {
+        let output = kafscope(&["diff", "-", "1", "2", flag], traffic.file()).stdout;
+        assert_eq!(leaks(&output), flag == "--show-secrets", "{output}");
+    }
+    let mut tui = Tui::open(&traffic, 120, 40);
+    tui.press("<enter> w v").find("show secrets first");
+    tui.press("s w v").find("save as: 1-value.bin");
 }

@@ -102,9 +102,9 @@ fn a_page_keeps_the_cited_rows_of_its_first_findings_and_stays_bounded() {
     let links = all.windows(2).filter(|pair| has_class(&pair[0], "evidence")).map(|pair| &pair[1]);
     let links = Vec::from_iter(links);
     assert_eq!(links.len(), 2 * n_offline);
-    for (idx, link) in links.into_iter().enumerate() {
-        assert!(link.text.ends_with("LeaderId"), "{}", link.text);
-        assert_eq!(link.attributes["href"].contains("-n"), idx < 1_000, "link {idx}");
-    }
+    assert!(links.iter().all(|link| link.text.ends_with("LeaderId")));
+    // Some later partitions have a row too, because of their error code.
+    let has_row = Vec::from_iter(links.iter().map(|link| link.attributes["href"].contains("-n")));
+    assert!(!has_row[..1_000].contains(&false) && has_row.contains(&false));
     assert!(all.iter().filter(|it| it.name == "tr").count() < 45_000);
 }

@@ -41,6 +41,18 @@ pub(crate) fn produce(
     traffic.exchange(1, "shop", ("Produce", version), &request, &response);
 }
 
+/// A compressed Produce request for each of `values`, with the key `doc` and the header `trace=4bf9`.
+pub(crate) fn produced<V: AsRef<[u8]>>(values: &[V]) -> Traffic {
+    let mut traffic = Traffic::new();
+    for value in values {
+        let headers = [("trace", Some(&b"4bf9"[..]))];
+        let batch =
+            Batch::new(0, TIMESTAMP).record(0, Some(b"doc"), Some(value.as_ref()), &headers);
+        produce(&mut traffic, 9, &batch.compressed(Codec::Gzip).bytes(), 0, 0);
+    }
+    traffic
+}
+
 pub(crate) fn fetch_request() -> Json {
     json!({"Topics": [{"Topic": "orders", "Partitions": [{"Partition": 2}]}]})
 }

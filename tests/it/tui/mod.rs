@@ -41,3 +41,4 @@ mod tree;
 mod tree_format;
 mod trouble;
 mod usability;
+mod values;

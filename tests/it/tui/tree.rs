@@ -103,9 +103,9 @@ fn records_and_batches_are_summarised() {
     tui.run("path Partitions[0].Records[1]").press("h");
     let line = tui.line("▸ RecordBatch[1]");
     assert!(line.contains("offsets 102-104, 3 records, gzip"), "{line}");
-    // Bytes that are not text never reach the terminal.
+    // Control characters never reach the terminal.
     tui.run("5").press("r");
-    tui.run("path records[0]").find("key=0xff00 value=0x1b5b");
+    tui.run("path records[0]").find(r#"key=0xff00 value="\u{1b}[2J\u{202e}\n""#);
 }
 
 #[test]

@@ -1,6 +1,9 @@
 //! A record whose key and value are decoded into fields on first use.
 
-use std::sync::OnceLock;
+use std::sync::{
+    OnceLock,
+    atomic::{AtomicBool, Ordering::Relaxed},
+};
 
 use serde_json::Value as Json;
 
@@ -31,6 +34,7 @@ pub(crate) struct RecordRow<'a> {
     parts: [OnceLock<(usize, Option<Box<Decoded>>)>; 2],
     /// The key and value as tables show them.
     interpreted: [OnceLock<Option<Box<Json>>>; 2],
+    has_met_limit: AtomicBool,
 }
 
 /// A decoded key or value.
@@ -57,6 +61,7 @@ impl<'a> RecordRow<'a> {
             projections,
             parts: Default::default(),
             interpreted: Default::default(),
+            has_met_limit: AtomicBool::new(false),
             key: OnceLock::new(),
             value: OnceLock::new(),
         }
@@ -116,9 +121,27 @@ impl<'a> RecordRow<'a> {
         if record.marks.has(Mark::Control) || self.is_internal() {
             return None;
         }
-        let topic = record.provenance.topic.as_deref();
-        let decoded = value_format::decode(topic, payload, bytes, record.headers.iter(), kept)?;
-        decoded.data.ok()
+        self.decode_data(payload, bytes, kept)?.data.ok()
+    }
+
+    /// Whether a key or value that has been asked for exceeds a limit on decoding.
+    pub(crate) fn has_met_limit(&self) -> bool {
+        self.has_met_limit.load(Relaxed)
+    }
+
+    fn decode_data(
+        &self,
+        payload: Payload,
+        bytes: &[u8],
+        kept: &Projection,
+    ) -> Option<value_format::Decoded> {
+        let (topic, headers) =
+            (self.record.provenance.topic.as_deref(), self.record.headers.iter());
+        let decoded = value_format::decode(topic, payload, bytes, headers, kept)?;
+        if decoded.exceeds_limit {
+            self.has_met_limit.store(true, Relaxed);
+        }
+        Some(decoded)
     }
 
     /// Whether the bytes or the fields of the key or value can contain `literal`. Nothing is decoded.
@@ -201,9 +224,7 @@ impl<'a> RecordRow<'a> {
                 control_value_format(&Part { payload, is_control, key: record.key, bytes })
             }
             (Topic::Ordinary, _) => {
-                let topic = record.provenance.topic.as_deref();
-                let headers = record.headers.iter();
-                let decoded = value_format::decode(topic, payload, bytes, headers, kept)?;
+                let decoded = self.decode_data(payload, bytes, kept)?;
                 return Some(decoded.data.map(|field| Value {
                     ty: field.ty,
                     fields: ExactJson::of(field.content),

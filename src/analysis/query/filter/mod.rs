@@ -30,15 +30,17 @@ mod source_map;
 mod syntax;
 mod topic_names;
 mod typecheck;
+mod undecided;
 mod variables;
 mod window;
 
 pub(crate) use literal::time_operand;
 pub use literal::{conjunction, text_literal, time_literal};
 pub(crate) use record::RecordFilter;
+pub(crate) use undecided::{Undecided, UndecidedCounts};
 
 use std::{
-    collections::HashSet,
+    collections::HashMap,
     sync::{Arc, Mutex},
 };
 
@@ -77,8 +79,8 @@ pub struct Filter {
     window: Window,
     required_topics: Vec<String>,
     warnings: Vec<QueryError>,
-    /// The exchanges that were rejected because of a [`Failure::Unusable`].
-    undecided: Mutex<HashSet<u32>>,
+    /// The exchanges that were rejected although they might match.
+    undecided: Mutex<HashMap<u32, Undecided>>,
 }
 
 impl Filter {
@@ -139,9 +141,19 @@ impl Filter {
         &self.warnings
     }
 
-    /// How many exchanges have been rejected because a value could not be compared.
-    pub(crate) fn n_undecided(&self) -> usize {
-        self.undecided.lock().map_or(0, |undecided| undecided.len())
+    /// How many exchanges have been rejected although they might match.
+    pub(crate) fn undecided(&self) -> UndecidedCounts {
+        let mut counts = UndecidedCounts::default();
+        if let Ok(undecided) = self.undecided.lock() {
+            undecided.values().for_each(|&reason| counts.count(reason));
+        }
+        counts
+    }
+
+    /// Whether the filter quotes `topic`, the name that is inferred for it, or one of its partitions.
+    pub(crate) fn names_topic(&self, topic: &str, index: &Index) -> bool {
+        let mut names = [topic].into_iter().chain(index.inferred_name(topic));
+        names.any(|name| self.reads.quoted.has_topic(name))
     }
 
     /// Whether the filter compares a timestamp.
@@ -237,11 +249,17 @@ impl Filter {
                 .filter(|&direction| exchange.message(direction).is_some())
                 .any(|direction| result(&state, Some(direction)) == Ok(true)),
         };
+        let sides = [Direction::Request, Direction::Response];
+        let reason = if sides.into_iter().any(|side| state.content(side).has_met_limit()) {
+            Some(Undecided::BeyondLimit)
+        } else {
+            is_unusable.then_some(Undecided::Unusable)
+        };
         if !is_match
-            && is_unusable
+            && let Some(reason) = reason
             && let Ok(mut undecided) = self.undecided.lock()
         {
-            undecided.insert(exchange.n);
+            undecided.insert(exchange.n, reason);
         }
         is_match
     }

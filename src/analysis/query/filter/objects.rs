@@ -27,6 +27,7 @@ pub(super) struct LazyContent {
     tree: OnceLock<Option<Arc<Tree>>>,
     body: OnceLock<Box<dyn Val>>,
     embedded: OnceLock<Box<dyn Val>>,
+    has_met_limit: OnceLock<bool>,
 }
 
 impl LazyContent {
@@ -36,6 +37,7 @@ impl LazyContent {
             tree: OnceLock::new(),
             body: OnceLock::new(),
             embedded: OnceLock::new(),
+            has_met_limit: OnceLock::new(),
         }
     }
 
@@ -52,10 +54,17 @@ impl LazyContent {
             Some(tree) => {
                 let mut tree = Tree::clone(tree);
                 tree.decode_payload_parts(&state.reads.embedded);
-                to_cel(embedded_values(&tree))
+                let values = to_cel(embedded_values(&tree));
+                self.has_met_limit.get_or_init(|| tree.has_met_payload_limit());
+                values
             }
             None => to_cel(Vec::<()>::new()),
         })
+    }
+
+    /// Whether `embedded` lacks a key or value because that exceeds a limit.
+    pub(super) fn has_met_limit(&self) -> bool {
+        self.has_met_limit.get() == Some(&true)
     }
 
     fn tree(&self, state: &EvalState<'_>) -> Option<&Arc<Tree>> {

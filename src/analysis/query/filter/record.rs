@@ -19,7 +19,7 @@ use cel::{
 };
 
 use super::{
-    Failure,
+    Failure, Undecided,
     aliases::{expand_aliases, record_alias, visit_scoped},
     clock::{self, TimeOfDay},
     comparisons,
@@ -46,7 +46,6 @@ use crate::analysis::query::{
 };
 use crate::protocol::records::Payload;
 use crate::protocol::value_format::{Content, Field};
-use crate::source::record_scan::Record;
 
 /// A compiled, type-checked filter of records.
 pub(crate) struct RecordFilter {
@@ -114,16 +113,11 @@ impl RecordFilter {
         &self.warnings
     }
 
-    /// Whether `record` matches. A missing value makes the expression false.
-    pub(crate) fn matches(&self, record: &Record<'_>) -> bool {
-        self.decide(&RecordRow::new(record)) == Some(true)
-    }
-
-    /// Whether the record of `row` matches; `None` if that depends on a value that cannot be
-    /// compared. A key or value that the filter decodes in full stays cached in `row`.
-    pub(crate) fn decide(&self, row: &RecordRow<'_>) -> Option<bool> {
+    /// Whether the record of `row` matches. A missing value makes the expression false. A key or value
+    /// that the filter decodes in full stays cached in `row`.
+    pub(crate) fn decide(&self, row: &RecordRow<'_>) -> Result<bool, Undecided> {
         if self.requirement.as_ref().is_some_and(|requirement| !requirement.holds(row)) {
-            return Some(false);
+            return Ok(false);
         }
         let RecordPaths { key, value, .. } = &self.paths;
         let projected = RecordRow::projected(row.record, [key, value]);
@@ -141,7 +135,11 @@ impl RecordFilter {
             }
             variables.has_result(&self.expr, true)
         };
-        with_evaluator_stack(self.depth, decide)
+        let decision = with_evaluator_stack(self.depth, decide);
+        if decision != Some(true) && self.paths.has_fields && row.has_met_limit() {
+            return Err(Undecided::BeyondLimit);
+        }
+        decision.ok_or(Undecided::Unusable)
     }
 }
 

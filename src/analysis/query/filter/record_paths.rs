@@ -12,6 +12,8 @@ use crate::protocol::value_format::{ExactPart, Projection};
 pub(super) struct RecordPaths {
     pub(super) key: Projection,
     pub(super) value: Projection,
+    /// Whether the filter reads any field of either.
+    pub(super) has_fields: bool,
     /// The paths of the variables `#0`, `#1` and so on, which cannot appear in source text.
     variables: Vec<(Payload, Vec<Step>)>,
 }
@@ -30,6 +32,7 @@ impl RecordPaths {
                 Payload::Value => &mut paths.value,
             };
             keep(root, &steps, usage);
+            paths.has_fields = true;
             if usage != Usage::Presence && !steps.contains(&Step::Any) {
                 expr.expr = Expr::Ident(format!("#{}", paths.variables.len()));
                 paths.variables.push((payload, steps));

@@ -26,6 +26,15 @@ impl QuotedNames {
         QuotedNames(names)
     }
 
+    /// Whether one of them is `topic`, or a partition of it.
+    pub(super) fn has_topic(&self, topic: &str) -> bool {
+        let is_partition = |name: &String| {
+            name.rsplit_once('-')
+                .is_some_and(|(own, index)| own == topic && index.parse::<u32>().is_ok())
+        };
+        self.0.contains(topic) || self.0.iter().any(is_partition)
+    }
+
     /// What the filter sees of a topic: the inferred name if it quotes that name and not the id, and
     /// otherwise the topic as JSON lists it.
     pub(super) fn topic<'t>(&self, listed: &'t str, inferred: Option<&'t str>) -> &'t str {

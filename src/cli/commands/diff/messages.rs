@@ -5,7 +5,7 @@
 
 use std::{
     collections::HashMap,
-    fmt::Write,
+    fmt::{self, Write},
     path::{Path, PathBuf},
 };
 
@@ -20,12 +20,18 @@ use crate::cli::{
         indexing, input, input_kind::Sniffed, output::Output, paste_input::PasteInput, screen,
     },
 };
-use crate::message::compare::{Difference, differences_in_parts};
+use crate::message::compare::{Difference, PayloadComparison, differences_in_parts};
 use crate::message::tree::{NodeId, Secrecy, Tree, TreeBudget};
-use crate::output::render::{ExchangeRow, differences_text, enclosing_keys, reflowed};
+use crate::output::render::{
+    ExchangeRow, Palette, differences_text, enclosing_keys, inline_value, reflowed,
+};
+use crate::protocol::event::counted;
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::source::session::{Exchange, Session};
 use crate::text::paste::{ItemKind, PasteOptions, flags::DecodeFlags};
+
+/// The changed fields of one key or value that are listed without `--wide`.
+const MAX_FIELDS: usize = 20;
 
 /// One side of the comparison.
 enum Operand {
@@ -152,9 +158,10 @@ fn compare(
         if part.differences.is_empty() {
             continue;
         }
+        let payloads = PayloadComparison::new(trees);
         if args.json {
             for difference in &part.differences {
-                output.json(&difference_json(names, trees, difference))?;
+                output.json(&difference_json(names, trees, difference, &payloads))?;
             }
         } else {
             let (palette, cut) = (output.palette(), screen::truncation(args.wide));
@@ -166,7 +173,10 @@ fn compare(
                             .iter()
                             .try_for_each(|name| writeln!(out, "{title}{name}{title:#}"))?;
                     }
-                    differences_text(out, trees, &part.differences, cut, palette)
+                    part.differences.iter().try_for_each(|&it| match payloads.fields(&it) {
+                        Some((trees, fields)) => fields_text(out, trees, &fields, cut, palette),
+                        None => differences_text(out, trees, &[it], cut, palette),
+                    })
                 })
             })?;
         }
@@ -178,19 +188,51 @@ fn compare(
     Ok(has_differences)
 }
 
+/// Writes the changed fields of one key or value.
+fn fields_text(
+    out: &mut impl Write,
+    trees: [&Tree; 2],
+    fields: &[Difference],
+    truncation: Truncation,
+    palette: Palette,
+) -> fmt::Result {
+    let limit = if truncation == Truncation::Wide { usize::MAX } else { MAX_FIELDS };
+    let (listed, rest) = fields.split_at(fields.len().min(limit));
+    differences_text(out, trees, listed, truncation, palette)?;
+    if !rest.is_empty() {
+        writeln!(
+            out,
+            "... {}; use --wide to show them",
+            counted(rest.len(), "more changed field")
+        )?;
+    }
+    Ok(())
+}
+
 fn path([from, to]: [&Tree; 2], difference: &Difference) -> Option<String> {
     difference.to.map(|id| to.path(id)).or_else(|| difference.from.map(|id| from.path(id)))
 }
 
-fn difference_json(names: [&str; 2], [from, to]: [&Tree; 2], difference: &Difference) -> Json {
+fn difference_json(
+    names: [&str; 2],
+    [from, to]: [&Tree; 2],
+    difference: &Difference,
+    payloads: &PayloadComparison<'_>,
+) -> Json {
     let side = |tree: &Tree, id: Option<NodeId>| {
         let columns = node_text(tree, id?, Wording::Counted, Truncation::Wide)?;
+        let value = inline_value(tree, id?, Truncation::Wide).or(columns.value);
         let span = tree.span(id?);
         Some(json!({
-            "value": columns.value, "buffer": tree.buffer_number(span.buffer), "offset": span.at,
+            "value": value, "buffer": tree.buffer_number(span.buffer), "offset": span.at,
             "size": span.len,
         }))
     };
+    let fields = payloads.fields(difference).map(|([from, to], fields)| {
+        Json::from_iter(fields.iter().map(|it| {
+            json!({"path": path([from, to], it), "from": side(from, it.from), "to": side(to, it.to)})
+        }))
+    });
     json!({
         "type": "difference",
         "messages": names,
@@ -198,6 +240,7 @@ fn difference_json(names: [&str; 2], [from, to]: [&Tree; 2], difference: &Differ
         "key": enclosing_keys([from, to], difference, Truncation::Wide),
         "from": side(from, difference.from),
         "to": side(to, difference.to),
+        "fields": fields,
     })
 }
 

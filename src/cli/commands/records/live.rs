@@ -62,7 +62,7 @@ pub(super) fn print_rows(
         written.report_losses(output);
         totals.n_seen += written.n_seen;
         totals.n_rows += written.n_rows;
-        totals.n_undecided += written.n_undecided;
+        totals.undecided += written.undecided;
         if has_ended || totals.n_rows >= selection.limit {
             return Ok(totals);
         }

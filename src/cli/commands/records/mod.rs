@@ -115,7 +115,7 @@ fn write(
     };
     writer.finish(output)?;
     totals.report_losses(output);
-    warn_skipped(totals.n_undecided, "record", output);
+    warn_skipped(totals.undecided, "record", output);
     if totals.n_rows > 0 || args.rows.limit == Some(0) {
         return Ok(Outcome::Success);
     }

@@ -7,7 +7,7 @@ use std::{io, ops::ControlFlow};
 
 use super::source::{Source, Window};
 use crate::analysis::model::RecordRow;
-use crate::analysis::query::{RecordFilter, RecordSort, SortKey};
+use crate::analysis::query::{RecordFilter, RecordSort, SortKey, UndecidedCounts};
 use crate::cli::support::output::Output;
 use crate::parallel::write_in_order_on;
 use crate::source::record_scan::{Loss, Mark, OwnedRecord, Record, Visitor};
@@ -46,8 +46,8 @@ pub(super) type Deliver<'d, R> = &'d mut dyn FnMut(&mut R) -> io::Result<()>;
 pub(super) struct Totals {
     pub(super) n_seen: usize,
     pub(super) n_rows: usize,
-    /// Records with a value that the filter could not compare.
-    pub(super) n_undecided: usize,
+    /// Records with a value that the filter could not decode or compare.
+    pub(super) undecided: UndecidedCounts,
     losses: Vec<Loss>,
     n_losses: usize,
 }
@@ -56,7 +56,7 @@ impl Totals {
     fn add(&mut self, more: Totals) {
         self.n_seen += more.n_seen;
         self.n_rows += more.n_rows;
-        self.n_undecided += more.n_undecided;
+        self.undecided += more.undecided;
         self.n_losses += more.n_losses;
         self.losses.extend(more.losses);
         self.losses.truncate(MAX_LOSSES);
@@ -204,9 +204,11 @@ impl<R: Rows> Visitor for Filler<'_, R> {
         if self.selection.omits_control && record.marks.has(Mark::Control) {
             return ControlFlow::Continue(());
         }
-        let decision = filter.map_or(Some(true), |filter| filter.decide(&row));
-        self.totals.n_undecided += usize::from(decision.is_none());
-        if decision != Some(true) {
+        let decision = filter.map_or(Ok(true), |filter| filter.decide(&row));
+        if let Err(reason) = decision {
+            self.totals.undecided.count(reason);
+        }
+        if decision != Ok(true) {
             return ControlFlow::Continue(());
         }
         self.rows.push(&row);

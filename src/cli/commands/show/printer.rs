@@ -18,7 +18,9 @@ use crate::cli::{
     support::output::{Output, stream},
 };
 use crate::message::tree::{Secrecy, TreeBudget};
-use crate::output::render::{ExchangeRow, Palette, message, provenance, reflowed, write_json};
+use crate::output::render::{
+    ExchangeRow, Palette, message_about, provenance, reflowed, write_json,
+};
 use crate::parallel::write_in_order_on;
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::source::session::{DecodedMessage, Exchange, Index, MAX_SEGMENTS, Session, TcpSegment};
@@ -172,7 +174,7 @@ impl Printer<'_> {
                     if args.json {
                         self.message_json(out, &opened, segments.map(Vec::as_slice))?
                     } else {
-                        self.message_text(out, &opened, segments.map(Vec::as_slice))?
+                        self.message_text(out, index, &opened, segments.map(Vec::as_slice))?
                     }
                 }
                 None if args.json => {}
@@ -239,13 +241,15 @@ impl Printer<'_> {
     fn message_text(
         &self,
         out: &mut impl Write,
+        index: &Index,
         opened: &DecodedMessage,
         segments: Option<&[TcpSegment]>,
     ) -> io::Result<()> {
         let (tree, parts) = (&opened.tree, self.args.only.into());
+        let is_named = |topic: &str| self.filter.is_some_and(|it| it.names_topic(topic, index));
         let written = stream(out, |out| {
             out.write_char('\n')?;
-            message(out, tree, parts, self.truncation, self.palette, |_| None)?;
+            message_about(out, tree, &is_named, parts, self.truncation, self.palette, |_| None)?;
             if let Some(segments) = segments {
                 reflowed(out, self.truncation, |out| {
                     provenance::text(out, self.session, &opened.gathered)

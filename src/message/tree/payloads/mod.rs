@@ -5,7 +5,10 @@
 
 mod splicer;
 
-use std::sync::Arc;
+use std::sync::{
+    Arc,
+    atomic::{AtomicBool, Ordering::Relaxed},
+};
 
 use super::{Builder, Entry, NodeId, Stored, Tree};
 use crate::protocol::event::{Prefix, Role, Section, Shape, Value, Walker};
@@ -28,6 +31,8 @@ pub(super) struct Payloads {
     is_final: bool,
     /// What the pass has decoded, for the batches of an outline that are opened later.
     request: Option<(Arc<Projection>, Purpose)>,
+    /// For a filter, whether a key or value exceeds a limit. The batches of an outline share it.
+    has_met_limit: Option<Arc<AtomicBool>>,
     /// The topic of records that follow no topic field.
     topic: Option<String>,
     /// Sorted by node.
@@ -56,6 +61,7 @@ pub(super) struct Detail {
     name: Option<Box<str>>,
     remark: Option<Box<str>>,
     is_interpreted: bool,
+    is_map_entry: bool,
     /// The value of a [`Stored::Text`] leaf.
     pub text: Option<Box<str>>,
 }
@@ -107,13 +113,20 @@ impl Tree {
     pub(super) fn decode_payloads_as_part_of(&mut self, outline: &Tree, topic: Option<&str>) {
         self.set_topic(topic.or(outline.payloads.topic.as_deref()));
         if let Some((kept, purpose)) = &outline.payloads.request {
+            self.payloads.has_met_limit.clone_from(&outline.payloads.has_met_limit);
             self.expand_payloads(kept, *purpose);
         }
     }
 
     /// The same for a filter: the fields that `kept` does not keep may be omitted.
     pub(crate) fn decode_payload_parts(&mut self, kept: &Projection) {
+        self.payloads.has_met_limit = Some(Arc::default());
         self.expand_payloads(kept, Purpose::Filter);
+    }
+
+    /// Whether that has left a key or value undecoded because of a limit, in the batches read so far.
+    pub(crate) fn has_met_payload_limit(&self) -> bool {
+        self.payloads.has_met_limit.as_ref().is_some_and(|it| it.load(Relaxed))
     }
 
     fn expand_payloads(&mut self, kept: &Projection, purpose: Purpose) {
@@ -124,6 +137,13 @@ impl Tree {
             self.payloads.request = Some((Arc::new(kept.clone()), purpose));
         }
         let found = find(self, kept, purpose);
+        if let Some(has_met_limit) = &self.payloads.has_met_limit
+            && found
+                .iter()
+                .any(|(_, it)| matches!(it, Expansion::Decoded(it, _) if it.exceeds_limit))
+        {
+            has_met_limit.store(true, Relaxed);
+        }
         if !found.is_empty() {
             self.splice(found, Splicer::expand);
         }
@@ -182,6 +202,16 @@ impl Tree {
     /// Whether the children of a key, value or header are only displayed, and have no JSON value.
     pub(crate) fn is_interpreted(&self, id: NodeId) -> bool {
         self.detail(id).is_some_and(|detail| detail.is_interpreted)
+    }
+
+    /// Whether node `id` is a decoded key or value, or one of its fields.
+    pub(crate) fn is_in_payload(&self, id: NodeId) -> bool {
+        std::iter::once(id).chain(self.ancestors(id)).any(|it| self.payload_value(it).is_some())
+    }
+
+    /// Whether node `id` is an entry of a Protobuf map.
+    pub(crate) fn is_map_entry(&self, id: NodeId) -> bool {
+        self.detail(id).is_some_and(|detail| detail.is_map_entry)
     }
 
     pub(super) fn detail(&self, id: NodeId) -> Option<&Detail> {
@@ -275,6 +305,7 @@ fn find(tree: &Tree, kept: &Projection, purpose: Purpose) -> Vec<(NodeId, Expans
                     let why = "the message exceeds the limit on decompressed data";
                     let mut refused = Decoded::refused(why.to_owned());
                     refused.is_guess = true;
+                    refused.exceeds_limit = true;
                     found.push((id, Expansion::Decoded(refused, LogicalValues::new())));
                     continue;
                 }
@@ -296,6 +327,7 @@ fn find(tree: &Tree, kept: &Projection, purpose: Purpose) -> Vec<(NodeId, Expans
                     let why =
                         format!("the message exceeds the limit of {MAX_FIELDS_PER_MESSAGE} fields");
                     decoded.data = Err(why);
+                    decoded.exceeds_limit = true;
                 }
                 n_fields += decoded.data.as_ref().map_or(0, Field::n_fields);
                 if let Some(inflated) = &decoded.inflated {

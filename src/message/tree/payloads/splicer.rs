@@ -290,6 +290,7 @@ impl Splicer {
             Slot::Element(idx) | Slot::Entry(idx) => u32::try_from(idx).ok(),
             Slot::Member | Slot::OneOf(_) | Slot::Packed => None,
         };
+        detail.is_map_entry = matches!(field.slot, Slot::Entry(_));
         let node = Node { index, ..node(name, shape, Role::Plain, field.about) };
         let id = self.push(self.entry(parent, node, stored, field.range.clone()), detail);
         if let Some(children) = children {

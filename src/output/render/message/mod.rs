@@ -65,7 +65,21 @@ pub fn message(
     palette: Palette,
     source: impl Fn(&NodeProblem) -> Option<String>,
 ) -> fmt::Result {
-    let tree = &*opened_for_rows(tree.shown(), object_tree::MAX_ROWS);
+    message_about(out, tree, &|_| false, parts, truncation, palette, source)
+}
+
+/// Like [`message`]. If rows are omitted, those of the named topics stay.
+pub(crate) fn message_about(
+    out: &mut impl Write,
+    tree: &Tree,
+    is_named: rows::IsNamed<'_>,
+    parts: Parts,
+    truncation: Truncation,
+    palette: Palette,
+    source: impl Fn(&NodeProblem) -> Option<String>,
+) -> fmt::Result {
+    let tree = rows::opened_for_topics(tree.shown(), is_named, object_tree::MAX_ROWS);
+    let tree = &*opened_for_rows(&tree, object_tree::MAX_ROWS);
     let (shown, consequences) = match truncation {
         Truncation::Wide => (Vec::from_iter(tree.problems()), None),
         _ => (tree.independent_problems().map(|(_, found)| found).collect(), tree.consequences()),
@@ -76,7 +90,7 @@ pub fn message(
     let readings = reading_lines(tree, "; --reading N shows it, and --strict the strict tree");
     reflowed(out, truncation, |out| {
         if parts != Parts::Grid {
-            object_tree(out, tree, Wording::Counted, truncation, palette)?;
+            object_tree::tree_about(out, tree, is_named, Wording::Counted, truncation, palette)?;
             problems::fitted_problems(out, tree, others, columns, palette, &source)?;
             if let Some((severity, summary)) = &consequences {
                 let style = palette.severity(*severity);

@@ -5,7 +5,7 @@ use std::fmt;
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    rows::{Row, Rows},
+    rows::{IsNamed, Row, Rows},
     tree_format::{NeededWidths, TreeColumn, TreeFormat},
     tree_row::{RowText, ValueText},
 };
@@ -35,11 +35,25 @@ pub fn object_tree(
     truncation: Truncation,
     palette: Palette,
 ) -> fmt::Result {
+    tree_about(out, tree, &|_| false, wording, truncation, palette)
+}
+
+/// Like [`object_tree`]. If rows are omitted, those of the named topics stay.
+pub(super) fn tree_about(
+    out: &mut impl fmt::Write,
+    tree: &Tree,
+    is_named: IsNamed<'_>,
+    wording: Wording,
+    truncation: Truncation,
+    palette: Palette,
+) -> fmt::Result {
     if tree.is_empty() {
         return Ok(());
     }
     let rows = match truncation {
-        Truncation::Short | Truncation::Fit(_) => Rows::select(tree, MAX_ROWS, &[]),
+        Truncation::Short | Truncation::Fit(_) => {
+            Rows::select_with_topics(tree, MAX_ROWS, &[], is_named)
+        }
         Truncation::Wide => Rows::all(tree),
     };
     let mut writer = TreeWriter {

@@ -1,11 +1,12 @@
-//! Chooses the nodes that get a row if a tree has too many: cited fields, the start of the first batch,
-//! everything outside batches, faulty and cited batches, and then the first records. Rows stay in wire
-//! order.
+//! Chooses the nodes that get a row if a tree has too many: cited fields, named topics, elements with an
+//! error code, the start of the first batch, everything outside batches, the batches that are faulty,
+//! cited or of a named topic, and then the first records. Rows stay in wire order.
 
 use std::{borrow::Cow, iter};
 
 use crate::message::tree::{NodeId, Tree};
-use crate::protocol::event::{Role, Severity, Shape, counted};
+use crate::protocol::event::{Role, Severity, Shape, Value, counted};
+use crate::protocol::explain::base64;
 
 /// The decompressed bytes of the batches that are opened are at most this base plus a multiple of the
 /// message's size.
@@ -17,6 +18,23 @@ const MAX_CONTEXT_FIELDS: usize = 32;
 
 /// Enough for the header and the first record of a batch, so that the shortest tree has a key and a value.
 const FIRST_BATCH_ROWS: usize = 40;
+
+/// Whether the user has asked about the topic with this name, or with this id in base64.
+pub(crate) type IsNamed<'a> = &'a dyn Fn(&str) -> bool;
+
+/// `tree` with the first batches of the named topics open.
+pub(super) fn opened_for_topics<'t>(
+    tree: &'t Tree,
+    is_named: IsNamed<'_>,
+    max_rows: usize,
+) -> Cow<'t, Tree> {
+    if tree.deferred_batches().next().is_none() {
+        return Cow::Borrowed(tree);
+    }
+    let nodes = named_topics(tree, is_named).flat_map(|id| tree.descendants(id));
+    let batches = tree.leading_within(max_rows, nodes.filter_map(|id| tree.deferred(id)));
+    tree.opening(&Vec::from_iter(batches.map(|batch| batch.node)))
+}
 
 /// `tree` with the batches open that [`Rows::select`] would choose for `max_rows`.
 pub(crate) fn opened_for_rows(tree: &Tree, max_rows: usize) -> Cow<'_, Tree> {
@@ -61,6 +79,15 @@ impl<'t> Rows<'t> {
 
     /// About `max_rows` nodes, and those that are `cited`.
     pub(crate) fn select(tree: &'t Tree, max_rows: usize, cited: &[NodeId]) -> Rows<'t> {
+        Rows::select_with_topics(tree, max_rows, cited, &|_| false)
+    }
+
+    pub(super) fn select_with_topics(
+        tree: &'t Tree,
+        max_rows: usize,
+        cited: &[NodeId],
+        is_named: IsNamed<'_>,
+    ) -> Rows<'t> {
         if tree.len() <= max_rows && tree.deferred_batches().next().is_none() {
             return Rows::all(tree);
         }
@@ -69,16 +96,29 @@ impl<'t> Rows<'t> {
         let cited = cited.iter().copied();
         rows.add(cited.clone().flat_map(|id| with_context(tree, id)), usize::MAX);
         let max_rows = max_rows.saturating_add(rows.n_shown);
+        let topics = Vec::from_iter(named_topics(tree, is_named));
+        let failed = Vec::from_iter(failed_elements(tree));
+        // Together they leave some rows to the header and the first record.
+        let max_preferred = max_rows - (max_rows - rows.n_shown) / 5;
+        for elements in [&topics, &failed] {
+            rows.add(elements.iter().flat_map(|&id| with_context(tree, id)), max_preferred);
+            rows.add(elements.iter().flat_map(|&id| outside_batches(tree, id)), max_preferred);
+        }
         if let Some(first) = tree.nodes().position(|id| tree.is_entry(id)) {
             rows.add(tree.nodes().take(first + FIRST_BATCH_ROWS), max_rows);
         }
-        rows.add(outside_batches(tree), max_rows);
+        rows.add(outside_batches(tree, NodeId::ROOT), max_rows);
         let faulty = Vec::from_iter(faulty_nodes(tree).filter(|&id| batch_of(tree, id).is_some()));
         rows.add(faulty.iter().flat_map(|&id| with_context(tree, id)), max_rows);
         let mut batches = Vec::from_iter(cited.chain(faulty).filter_map(|id| batch_of(tree, id)));
         batches.dedup();
-        rows.add(batches.into_iter().flat_map(|id| tree.descendants(id)), max_rows);
+        rows.add(batches.into_iter().chain(topics).flat_map(|id| tree.descendants(id)), max_rows);
         rows.add(tree.nodes(), max_rows);
+        // A large key or value must not displace the rest of its record.
+        let is_record = |&id: &NodeId| role_of(tree, id) == Role::Record && rows.has(id);
+        let records = Vec::from_iter(tree.nodes().filter(is_record));
+        let fields = records.into_iter().flat_map(|id| outside_payloads(tree, id));
+        rows.add(fields, max_rows.saturating_add(max_rows / 10));
         rows
     }
 
@@ -148,12 +188,53 @@ fn role_of(tree: &Tree, id: NodeId) -> Role {
     tree.node(id).map(|node| node.role).unwrap_or_default()
 }
 
-fn outside_batches(tree: &Tree) -> impl Iterator<Item = NodeId> {
-    let next = |&id: &NodeId| {
-        let child = if tree.is_entry(id) { None } else { tree.children(id).next() };
+/// Node `root` and its descendants, without those below a node that `is_closed`.
+fn walk(
+    tree: &Tree,
+    root: NodeId,
+    is_closed: impl Fn(NodeId) -> bool,
+) -> impl Iterator<Item = NodeId> {
+    let next = move |&id: &NodeId| {
+        let child = if is_closed(id) { None } else { tree.children(id).next() };
         child.or_else(|| tree.after(id))
     };
-    iter::successors(Some(NodeId::ROOT), next).filter(|&id| !tree.is_entry(id))
+    iter::successors(Some(root), next).take_while(move |&id| Some(id) != tree.after(root))
+}
+
+fn outside_batches(tree: &Tree, root: NodeId) -> impl Iterator<Item = NodeId> {
+    walk(tree, root, |id| tree.is_entry(id)).filter(|&id| !tree.is_entry(id))
+}
+
+fn outside_payloads(tree: &Tree, record: NodeId) -> impl Iterator<Item = NodeId> {
+    walk(tree, record, |id| role_of(tree, id) == Role::Payload)
+}
+
+/// The elements that are about a named topic or its configs.
+fn named_topics(tree: &Tree, is_named: IsNamed<'_>) -> impl Iterator<Item = NodeId> {
+    let names = outside_batches(tree, NodeId::ROOT).filter(move |&id| match tree.value(id) {
+        Some(Value::String(name, _)) => {
+            let is_topic = role_of(tree, id) == Role::TopicName || tree.name(id) == "ResourceName";
+            is_topic && str::from_utf8(name).is_ok_and(is_named)
+        }
+        Some(Value::Uuid(uuid)) if role_of(tree, id) == Role::TopicId => {
+            tree.cluster().topic(uuid).is_some_and(is_named) || is_named(&base64(uuid))
+        }
+        _ => false,
+    });
+    names.map(|id| element_of(tree, id))
+}
+
+fn failed_elements(tree: &Tree) -> impl Iterator<Item = NodeId> {
+    let has_failed = |&id: &NodeId| {
+        role_of(tree, id) == Role::ErrorCode && tree.value(id) != Some(Value::Int16(0))
+    };
+    outside_batches(tree, NodeId::ROOT).filter(has_failed).map(|id| element_of(tree, id))
+}
+
+/// The array element that has field `id`, or else the field.
+fn element_of(tree: &Tree, id: NodeId) -> NodeId {
+    let is_element = |&parent: &NodeId| tree.node(parent).is_some_and(|it| it.index.is_some());
+    tree.parent(id).filter(is_element).unwrap_or(id)
 }
 
 /// The outermost batch or message that is, or contains, node `id`.

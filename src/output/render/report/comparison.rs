@@ -2,6 +2,7 @@
 
 use std::fmt::{self, Write};
 
+use super::{excerpt::excerpts, inline_value};
 use crate::analysis::model::{NodeText, Truncation, Wording, named_value, node_text};
 use crate::message::compare::{
     Change, Difference, Encoding, FieldLocation, LocationPair, key_fields,
@@ -236,7 +237,10 @@ impl DifferenceText {
             (Some((path, text)), _) | (_, Some((path, text))) => (path.clone(), text.range.clone()),
             (None, None) => Default::default(),
         };
-        let [was, mut is] = [was, is].map(|it| it.map(|(_, text)| value(text.value)));
+        let [was, mut is] = match excerpts([from, to], difference, truncation) {
+            Some(excerpts) => excerpts.map(Some),
+            None => [was, is].map(|it| it.map(|(_, text)| value(text.value))),
+        };
         if was == is && difference.is_whole_batch([from, to]) {
             is = Some("other bytes".to_owned());
         }
@@ -279,7 +283,9 @@ fn named_values(
 /// The path and display text of a node.
 fn described(tree: &Tree, id: NodeId, truncation: Truncation) -> Option<(String, NodeText)> {
     let mut described = node_text(tree, id, Wording::Counted, truncation)?;
-    if tree.node(id)?.index.is_some() && tree.value(id).is_none() {
+    if let Some(content) = inline_value(tree, id, truncation) {
+        described.value = Some(content);
+    } else if tree.node(id)?.index.is_some() && tree.value(id).is_none() {
         described.value = identity(tree, id, truncation).or(described.value);
     }
     let path = match tree.path(id) {

@@ -3,8 +3,10 @@
 mod cluster;
 mod comparison;
 mod coverage;
+mod excerpt;
 mod findings;
 mod incidents;
+mod inline_value;
 pub(crate) mod stats;
 
 pub(crate) use cluster::cluster_lines;
@@ -19,6 +21,7 @@ pub(crate) use incidents::cluster_text;
 pub(crate) use incidents::{
     LISTED_HOSTS, entries_summary, entries_text, entry_details, entry_json,
 };
+pub(crate) use inline_value::inline_value;
 pub(crate) use stats::{
     AccountBuilder, account_text, changes_table, ending_cells, ending_text, endings_table,
     offsets_table, topic_clients_table, waits_table,

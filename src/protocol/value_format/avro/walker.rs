@@ -249,7 +249,7 @@ fn string<'a>(cursor: &mut Cursor<'a>) -> Result<&'a str, WalkError> {
 fn decimal(unscaled: Cursor<'_>, scale: i64) -> Result<Content, WalkError> {
     if unscaled.left() > limits::MAX_DECIMAL_BYTES {
         let message = format!("decimal exceeds the limit of {} bytes", limits::MAX_DECIMAL_BYTES);
-        return Err(WalkError::new(unscaled.at(), message));
+        return Err(WalkError::beyond_limit(unscaled.at(), message));
     }
     Ok(Content::Decimal(decimal::digits(unscaled.rest(), scale)))
 }

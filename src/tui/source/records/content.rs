@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use crate::analysis::model::{RecordField, RecordRow, RecordValue, escape, escape_user_input, hex};
+use crate::analysis::model::{RecordField, RecordRow, RecordValue, escape, escape_controls, hex};
 use crate::analysis::query::{ListColumn, RecordColumn, RecordDefaults};
 use crate::output::render::RecordText;
 use crate::protocol::records::Payload;
@@ -82,15 +82,12 @@ impl<'a> Content<'a> {
         text
     }
 
-    /// All of it, keeping line feeds and backslashes.
+    /// All of it, keeping line breaks, tabs and backslashes.
     pub(super) fn full(self) -> String {
         match self {
             Content::Decoded(text) => text,
             Content::Bytes(bytes) => match as_text(bytes) {
-                Some(text) => {
-                    let lines = text.split('\n').map(escape_user_input);
-                    lines.collect::<Vec<_>>().join("\n")
-                }
+                Some(text) => escape_controls(text),
                 None => format!("0x{}", hex(bytes)),
             },
         }

@@ -1,7 +1,11 @@
 //! Finds the records of a selection. A scan resumes where the previous one ended, and goes back only
 //! to exchanges that may have changed since.
 
-use std::{collections::BTreeSet, mem, time::Instant};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    mem,
+    time::Instant,
+};
 
 use super::{
     index::{RecordId, Run},
@@ -9,7 +13,8 @@ use super::{
     reader::{PROGRESS_INTERVAL, RecordReader},
     sort::{Ranking, RecordColumn, RecordSort},
 };
-use crate::analysis::query::RecordFilter;
+use crate::analysis::model::RecordRow;
+use crate::analysis::query::{RecordFilter, Undecided};
 use crate::message::tree::Secrecy;
 use crate::protocol::event::Topic;
 use crate::source::record_scan::{Mark, OwnedRecord, Record, is_same_record};
@@ -35,6 +40,8 @@ pub(crate) struct ScanState {
     pending: Vec<usize>,
     /// The exchanges with records that cannot be read.
     damaged: BTreeSet<usize>,
+    /// By exchange, the number of records with a key or value that is too large for the filter.
+    skipped: BTreeMap<usize, usize>,
     basis: Basis,
     /// `None` for the default order.
     sort: Option<RecordSort>,
@@ -67,6 +74,7 @@ impl ScanState {
     /// Adds the totals to `part`.
     fn summarise(&self, part: &mut ScanPart, examined: usize) {
         (part.examined, part.n_damaged) = (examined, self.damaged.len());
+        part.n_skipped = self.skipped.values().sum();
         part.is_in_input_order = self.is_in_input_order;
         part.overview = self.overview.clone();
     }
@@ -99,6 +107,7 @@ pub(crate) struct ScanPart {
     pub examined: usize,
     /// Number of exchanges with records that cannot be read.
     pub n_damaged: usize,
+    pub n_skipped: usize,
     pub overview: Overview,
     /// Present in the last part.
     pub state: Option<Box<ScanState>>,
@@ -124,7 +133,7 @@ pub(crate) fn scan(
     }
     // Topic names decide which records are routine, and whether all have the same topic.
     basis.topics_revision = reader.exchanges.topics_revision();
-    let is_selected = predicate(reader, selection, len, &mut basis);
+    let decide = predicate(reader, selection, len, &mut basis);
     let n_seen = state.examined;
     if state.basis != basis {
         (state.pending, state.examined, state.basis) = (Vec::new(), 0, basis);
@@ -141,6 +150,7 @@ pub(crate) fn scan(
     part.replaced = (state.n_discarded..n_discarded.min(n_seen)).collect();
     state.ranking.remove(&part.replaced);
     state.damaged = state.damaged.split_off(&n_discarded);
+    state.skipped = state.skipped.split_off(&n_discarded);
     again.retain(|&idx| idx >= n_discarded);
     (state.n_discarded, state.examined) = (n_discarded, state.examined.max(n_discarded));
     let mut last_report = Instant::now();
@@ -154,14 +164,21 @@ pub(crate) fn scan(
             state.pending.push(idx);
         }
         reader.extend_history(idx + 1);
+        state.skipped.remove(&idx);
         let has_loss = reader.visit(idx, &mut |id, record| {
             if state.hides_routine && is_routine(record) {
                 let has_hidden = &mut state.overview.has_hidden_routine;
-                *has_hidden = *has_hidden || is_selected(record);
-            } else if is_selected(record) {
-                Run::push(&mut part.runs, id);
-                state.overview.add(id, record);
-                state.rank(id, record);
+                *has_hidden = *has_hidden || decide(record) == Ok(true);
+                return true;
+            }
+            match decide(record) {
+                Ok(true) => {
+                    Run::push(&mut part.runs, id);
+                    state.overview.add(id, record);
+                    state.rank(id, record);
+                }
+                Err(Undecided::BeyondLimit) => *state.skipped.entry(idx).or_default() += 1,
+                Ok(false) | Err(Undecided::Unusable) => {}
             }
             true
         });
@@ -195,24 +212,28 @@ fn is_routine(record: &Record<'_>) -> bool {
     record.marks.has(Mark::Replica) || Topic::named(topic.as_bytes()) == Topic::ClusterMetadata
 }
 
+type Predicate = Box<dyn Fn(&Record<'_>) -> Result<bool, Undecided>>;
+
 /// The test for the records of `selection`. Adds what it depends on to `basis`.
 fn predicate(
     reader: &RecordReader<'_>,
     selection: &RecordSelection,
     len: usize,
     basis: &mut Basis,
-) -> Box<dyn Fn(&Record<'_>) -> bool> {
+) -> Predicate {
     if *selection != RecordSelection::All {
         basis.shows_secrets = reader.secrecy == Secrecy::Show;
     }
     match selection {
-        RecordSelection::All => Box::new(|_| true),
+        RecordSelection::All => Box::new(|_| Ok(true)),
         RecordSelection::Filter(text) => {
             if ["marks", "aborted", "retry"].iter().any(|name| text.contains(name)) {
                 basis.history_len = reader.extend_history(len);
             }
             let filter = RecordFilter::parse(text).ok();
-            Box::new(move |record| filter.as_ref().is_some_and(|filter| filter.matches(record)))
+            Box::new(move |record| {
+                filter.as_ref().map_or(Ok(false), |filter| filter.decide(&RecordRow::new(record)))
+            })
         }
         &RecordSelection::SameAs(wanted) => {
             reader.extend_history(wanted.idx + 1);
@@ -226,7 +247,7 @@ fn predicate(
             basis.origin_offset = origin.as_ref().and_then(|it| it.as_record().offset);
             Box::new(move |record| {
                 let origin = origin.as_ref();
-                origin.is_some_and(|origin| is_same_record(&origin.as_record(), record))
+                Ok(origin.is_some_and(|origin| is_same_record(&origin.as_record(), record)))
             })
         }
     }

@@ -1,0 +1,46 @@
+//! Reading and saving one key or value.
+
+use std::fs;
+
+use kafscope::tui::{EmptySource, perform};
+
+use crate::support::{tui_shop::produced, tui_tree::Tui};
+
+const XML: &str = "<a>\r\n\t<b>\x1b[2J</b>\r\n</a>";
+
+#[test]
+fn the_tree_and_the_records_show_text_as_lines() {
+    for keys in ["<enter> v", "2 v"] {
+        let mut tui = Tui::open(&produced(&[XML]), 120, 40);
+        assert!(tui.line("+-- value ").contains(r"<a>\r\n\t<b>"));
+        let (x, y) = tui.press(keys).find("<a> ");
+        assert_eq!(tui.find(r" <b>\u{1b}[2J</b> "), (x + 3, y + 1), "{}", tui.text());
+    }
+}
+
+#[test]
+fn a_key_or_value_is_saved_decompressed_and_exact() {
+    let json = r#"{ "price": 1.50 }"#;
+    for (value, path, expected) in [
+        (XML, "records[0].value", XML),
+        (XML, "records[0].key", "doc"),
+        (XML, "headers[0].value", "4bf9"),
+        (json, "value.price", json),
+        (json, "records[0].value", json),
+        ("", "records[0].value", ""),
+    ] {
+        let directory = tempfile::tempdir().unwrap();
+        let file = directory.path().join("saved.json");
+        let mut tui = Tui::open(&produced(&[value]), 120, 40);
+        let effect =
+            tui.run(&format!("path {path}")).session.enter("w <enter>", file.to_str().unwrap());
+        perform(&EmptySource, effect, &|| false, &mut drop);
+        assert_eq!(fs::read_to_string(file).unwrap(), expected, "{path}");
+    }
+}
+
+#[test]
+fn the_title_counts_the_values_that_a_filter_could_not_decode() {
+    let mut tui = Tui::open(&produced(&["[".repeat(200) + &"]".repeat(200)]), 120, 40);
+    tui.run("records value[0] != null").find("1 skipped as too large to decode");
+}
