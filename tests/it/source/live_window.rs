@@ -148,7 +148,7 @@ fn the_tui_discards_the_oldest_traffic_and_saves_the_rest() {
     terminal.wait_for("discarded (window 4 MiB)");
     terminal.send("G");
     terminal.wait_for("exchange 151 of 151");
-    terminal.wait_for("= 90075 bytes");
+    terminal.wait_for(r#"key="k49""#);
     terminal.send(":1\r");
     terminal.wait_for("exchange 1 was discarded");
     terminal.send(&format!(":save {saved}\r"));
