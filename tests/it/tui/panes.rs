@@ -177,9 +177,10 @@ fn errors_and_timestamps_are_whole_in_straight_columns() {
     let columns =
         tree_rows(&tui).into_iter().map(|row| row.split("[0x").next().unwrap().chars().count());
     assert_eq!(columns.clone().min(), columns.max());
-    assert!(tui.run("7").line("+-- ErrorCode").contains("= TOPIC_DELETION_DISABLED"));
+    assert!(tui.run("7").line("+-- ErrorCode").contains(" TOPIC_DELETION_DISABLED "));
     tui.resize(120, 40).run("1").run("path base_timestamp");
     assert!(tui.line("+-- base_timestamp").contains("T12:00:00.000Z)"), "{}", tui.text());
+    assert!(tui.run("path client_id").line("+-- client_id").contains(" string "), "{}", tui.text());
 }
 
 #[test]

@@ -138,7 +138,7 @@ fn commit_rows(n_partitions: usize, width: u16) -> Vec<String> {
 
 #[test]
 fn one_of_many_partitions_is_a_row_with_its_index_and_facts() {
-    for (width, summary) in [(76, " #37 at 4185219837 "), (80, " partition 37 at 4185219837 ")] {
+    for (width, summary) in [(80, " #37 at 4185219837 "), (120, " partition 37 at 4185219837 ")] {
         let rows = commit_rows(8, width);
         assert!(rows.iter().any(|row| row.contains(summary)), "{rows:#?}");
         assert!(

@@ -27,7 +27,7 @@ const MIN_VALUE_WIDTH: usize = 14;
 
 /// From each of these widths of a tree, the values have room for a timestamp, and for the name of an
 /// error of 24 letters. They are those of 120 and 80 columns, without a scrollbar.
-const ESSENTIAL_VALUE_WIDTHS: [(usize, usize); 2] = [(118, 42), (78, 26)];
+const ESSENTIAL_VALUE_WIDTHS: [(usize, usize); 2] = [(118, 42), (78, 24)];
 
 /// Less of a description than this says nothing.
 const MIN_MEANING_WIDTH: usize = 20;

@@ -165,8 +165,8 @@ impl ValueText {
         }
         let start = forms.pop().unwrap_or_default();
         if let Some((code, name)) = named_error(tree, id) {
-            let shorter = [format!("{code} {name}"), name.to_owned()].map(|it| shown(&it));
-            let forms = Vec::from_iter([start.clone()].into_iter().chain(shorter));
+            let forms =
+                vec![start.clone(), shown(&format!("{code} {name}")), shown(name), name.into()];
             let essential_width = EQUALS.len() + name.len();
             return ValueText { essential_width, ..ending_in(forms, start, Text::default()) };
         }
@@ -295,10 +295,10 @@ fn cut_field_name(name: &str, width: usize) -> String {
     }
 }
 
-/// Shortens a type to `width` cells. Of `message v13`, the version says most.
+/// Shortens a type to `width` cells. Of `message v13` and `nullable_string`, the end says most.
 fn cut_type(ty: &str, width: usize) -> String {
-    let version = ty.strip_prefix("message ").filter(|_| ty.len() > width);
-    cut_to_width(version.unwrap_or(ty), width)
+    let end = ty.strip_prefix("message ").or_else(|| ty.strip_prefix("nullable_"));
+    cut_to_width(if ty.len() > width { end.unwrap_or(ty) } else { ty }, width)
 }
 
 /// Drops the space, and then the brackets, of an offset and size before any digit.
