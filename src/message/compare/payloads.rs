@@ -15,8 +15,8 @@ pub(crate) struct PayloadComparison<'t> {
 
 struct DecodedTree {
     tree: Tree,
-    /// The keys and values that have fields, by where they start.
-    payloads: HashMap<(BufferId, usize), NodeId>,
+    /// The keys and values that have fields, by where they start, and whether each is an object.
+    payloads: HashMap<(BufferId, usize), (NodeId, bool)>,
 }
 
 impl<'t> PayloadComparison<'t> {
@@ -25,7 +25,7 @@ impl<'t> PayloadComparison<'t> {
     }
 
     /// The changed fields within `difference`, and the trees that have them. It is `None` unless both
-    /// sides are decoded and a field differs, which it does not if only white space has changed.
+    /// sides are of one kind and a field differs, which it does not if only white space has changed.
     pub(crate) fn fields(&self, difference: &Difference) -> Option<([&Tree; 2], Vec<Difference>)> {
         let start = |tree: &Tree, id: NodeId| {
             let span = tree.span(id);
@@ -34,9 +34,13 @@ impl<'t> PayloadComparison<'t> {
         let [from, to] = self.trees;
         let (first, second) = (start(from, difference.from?)?, start(to, difference.to?)?);
         let [from, to] = self.decoded.get_or_init(|| self.trees.map(DecodedTree::of));
-        let nodes = [*from.payloads.get(&first)?, *to.payloads.get(&second)?];
+        let (&(was, was_object), &(is, is_object)) =
+            (from.payloads.get(&first)?, to.payloads.get(&second)?);
+        if was_object != is_object {
+            return None;
+        }
         let trees = [&from.tree, &to.tree];
-        let fields = differences_below(trees, nodes);
+        let fields = differences_below(trees, [was, is]);
         (!fields.is_empty()).then_some((trees, fields))
     }
 }
@@ -44,8 +48,10 @@ impl<'t> PayloadComparison<'t> {
 impl DecodedTree {
     fn of(tree: &Tree) -> DecodedTree {
         let tree = tree.clone().with_payloads();
-        let has_fields = |&id: &NodeId| tree.payload_value(id).is_some_and(|it| it.json.is_ok());
-        let located = |id| ((tree.span(id).buffer, tree.span(id).at), id);
-        DecodedTree { payloads: tree.nodes().filter(has_fields).map(located).collect(), tree }
+        let located = |id| {
+            let is_object = tree.payload_value(id)?.json.as_ref().ok()?.root().json.is_object();
+            Some(((tree.span(id).buffer, tree.span(id).at), (id, is_object)))
+        };
+        DecodedTree { payloads: tree.nodes().filter_map(located).collect(), tree }
     }
 }

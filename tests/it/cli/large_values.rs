@@ -24,8 +24,9 @@ fn changed_fields(values: [&str; 2]) -> Vec<String> {
 
 #[test]
 fn text_with_line_breaks_is_text() {
-    let traffic = produced(&["<a>\r\n\t\x1b[1m</a>", "a\0b"]);
+    let traffic = produced(&["<a>\r\n\t\x1b[1m</a>", "a\0b", "\n"]);
     let shown = traffic.run(&["show", "--filter=true", "--only=tree"]).stdout;
+    assert!(shown.contains("= 0x0a "), "{shown}");
     assert!(
         shown.contains(r#"= "<a>\r\n\t\u{1b}[1m</a>""#) && shown.contains("= 0x610062"),
         "{shown}"
@@ -52,6 +53,8 @@ fn diff_shows_the_content_of_an_object_that_one_value_lacks() {
     let text = diff(values, &[]).stdout;
     assert!(text.contains(r#".a  null -> {city: "Oslo", n: [1, 2]}"#), "{text}");
     assert!(text.contains(".b  [] -> {}"), "{text}");
+    let text = diff(["[]", "{}"], &[]).stdout;
+    assert!(text.lines().any(|it| it.contains(r#""[]""#) && it.contains(r#""{}""#)), "{text}");
     assert!(diff(values, &["--json"]).stdout.contains(r#"{city: \"Oslo\""#));
 }
 

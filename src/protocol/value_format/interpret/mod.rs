@@ -105,8 +105,11 @@ fn timestamp(millis: i64) -> Content {
     Content::Time(millis, TimeUnit::SinceEpoch(MILLIS))
 }
 
-/// `None` for invalid UTF-8, or control characters that text does not use.
+/// `None` for invalid UTF-8, control characters that text does not use, or a lone one, which is a number.
 pub(crate) fn as_text(bytes: &[u8]) -> Option<&str> {
+    if let [0..b' '] = bytes {
+        return None;
+    }
     let is_binary = |byte: &u8| *byte < b' ' && !b"\t\n\r\x1b".contains(byte);
     str::from_utf8(bytes).ok().filter(|_| !bytes.iter().any(is_binary))
 }
