@@ -86,25 +86,24 @@ impl Chart<'_> {
     /// The row of findings, with worse findings drawn over lesser ones. A note is drawn only if it
     /// is `selected`.
     pub(crate) fn findings_row(&self, selected: Option<usize>) -> ChartRow {
+        const BLANK: (char, Tone) = (' ', Tone::Normal);
         let selected = selected.and_then(|span_idx| self.timeline.spans.get(span_idx));
-        let mut cells = vec![(' ', Tone::Normal); self.axis.n_cells];
-        if let Some(span) = selected {
-            self.draw_selected(span, &mut cells);
-        }
-        // A bar around the selected one would seem to be its label.
-        let is_free = |period: &Period| {
-            let covered = cells.get(self.axis.cells_of(*period)).unwrap_or_default();
-            covered.iter().all(|&(symbol, _)| symbol == ' ')
-        };
-        let spans = Vec::from_iter(self.timeline.alarms().map(|(_, span)| Span {
-            periods: span.periods.iter().copied().filter(is_free).collect(),
-            ..span.clone()
-        }));
+        let mut cells = vec![BLANK; self.axis.n_cells];
+        let spans = Vec::from_iter(self.timeline.alarms().map(|(_, span)| span));
         let mut owners = vec![None; self.axis.n_cells];
         for (span_idx, span) in spans.iter().enumerate().rev() {
             for &period in &span.periods {
                 self.draw_period(period, tone(span.severity), &mut cells);
                 owners.get_mut(self.axis.cells_of(period)).unwrap_or_default().fill(Some(span_idx));
+            }
+        }
+        if let Some(span) = selected {
+            let mut top = vec![BLANK; cells.len()];
+            self.draw_selected(span, &mut top);
+            for ((cell, owner), drawn) in cells.iter_mut().zip(&mut owners).zip(top) {
+                if drawn != BLANK {
+                    (*cell, *owner) = (drawn, None);
+                }
             }
         }
         let mut kinds = BTreeSet::from_iter(selected.map(|span| span.kind));
@@ -115,7 +114,7 @@ impl Chart<'_> {
                 self.name_beside(span, &mut cells);
             }
         }
-        let first = selected.or(spans.first()).and_then(|span| span.periods.first());
+        let first = selected.or(spans.first().copied()).and_then(|span| span.periods.first());
         let start = first.map(|period| clock(period.start, SECOND));
         self.row(&FINDINGS.into(), Tone::Normal, cells, &start.unwrap_or_default())
     }
