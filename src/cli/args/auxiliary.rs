@@ -8,10 +8,10 @@ use crate::traffic::capture::InputFiles;
 /// Auxiliary files for a capture: TLS secrets and topic names.
 #[derive(Clone, Debug, Default, clap::Args)]
 pub(in crate::cli) struct AuxiliaryArgs {
-    /// Decrypt TLS with a key log in SSLKEYLOGFILE format; secrets embedded in a pcapng file are
-    /// always used
+    /// Decrypt TLS with a key log in SSLKEYLOGFILE format; may be given several times; secrets
+    /// embedded in a pcapng file are always used
     #[arg(long, value_name = "FILE")]
-    pub keylog: Option<PathBuf>,
+    pub keylog: Vec<PathBuf>,
 
     /// Resolve topic ids with the saved output of kafka-topics.sh --describe, or with a broker's
     /// log directory; may be given several times

@@ -191,7 +191,7 @@ impl Args {
             Some("an input")
         } else if !self.input.port.is_empty() {
             Some("--port")
-        } else if self.input.auxiliary.keylog.is_some() {
+        } else if !self.input.auxiliary.keylog.is_empty() {
             Some("--keylog")
         } else if !self.input.auxiliary.topic_ids.is_empty() {
             Some("--topic-ids")

@@ -18,7 +18,7 @@ use super::{
 use crate::analysis::query::Filter;
 use crate::cli::args::InputArgs;
 use crate::source::session::{
-    Capture, Exchange, Finder, Index, KeyLogFile, Options, Session, read_topic_ids,
+    Capture, Exchange, Finder, Index, KeyLogError, KeyLogFile, Options, Session, read_topic_ids,
 };
 use crate::traffic::capture::{Error, WindowSize};
 
@@ -116,13 +116,21 @@ pub(super) fn new_session(
     output: &mut Output,
     open_capture: impl FnOnce() -> anyhow::Result<Capture>,
 ) -> anyhow::Result<Session> {
-    let keylog = args.auxiliary.keylog.as_deref().map(KeyLogFile::open_unfinished);
-    let (keylog, error_unless_live) = keylog.transpose().context("--keylog")?.unzip();
+    let opened = args.auxiliary.keylog.iter().map(|path| KeyLogFile::open_unfinished(path));
+    let (keylogs, errors_unless_live): (Vec<_>, Vec<_>) =
+        opened.collect::<Result<_, _>>().context("--keylog")?;
+    let keylog = keylogs.into_iter().reduce(KeyLogFile::and);
     let options = Options { ports: args.port.clone(), keylog, ..Options::default() };
     let cluster = read_topic_ids(&args.auxiliary.topic_ids).context("--topic-ids")?;
     let capture = open_capture()?;
     output.inputs.add(capture.limit_report());
-    if let Some(error) = error_unless_live.flatten().filter(|_| !capture.is_live()) {
+    // The key log of an idle broker is empty.
+    let has_secrets = errors_unless_live.iter().any(Option::is_none);
+    let is_fatal =
+        |error: &KeyLogError| !has_secrets || !matches!(error, KeyLogError::Nothing { .. });
+    if !capture.is_live()
+        && let Some(error) = errors_unless_live.into_iter().flatten().find(is_fatal)
+    {
         return Err(error).context("--keylog");
     }
     Ok(Session::new(capture, options).with_cluster(cluster))

@@ -411,7 +411,10 @@ impl<'a> RecordDecryptor<'a> {
         };
         let DecryptedRecord { kind, seq } = decrypted;
         let phase = new_epoch.as_ref().map(|(epoch, _)| epoch.phase.clone());
-        let stream = self.state.stream(self.from);
+        let stream = self.state.stream_mut(self.from);
+        if kind == ContentType::APPLICATION_DATA {
+            stream.note_overhead(at.end - at.start - (self.output.plain.len() - from) as u64);
+        }
         let loss = stream.loss_before(self.from, expected, seq, at.start, phase);
         self.output.events.extend(loss);
         let selected = self.state.negotiated.selected();

@@ -133,6 +133,17 @@ impl KeyLog {
         let _ = self.parse_line(&self.partial_line.clone());
     }
 
+    /// Moves the secrets of `other` into this log.
+    pub(crate) fn take_secrets(&mut self, other: &mut KeyLog) {
+        for (random, secrets) in other.sessions.drain() {
+            let known = &mut self.sessions.entry(random).or_default().secrets;
+            for (slot, secret) in known.iter_mut().zip(secrets.secrets) {
+                *slot = secret.or(slot.take());
+            }
+        }
+        self.by_session_id.extend(other.by_session_id.drain());
+    }
+
     /// Number of sessions with at least one secret.
     pub fn n_sessions(&self) -> usize {
         self.sessions.len() + self.by_session_id.len()

@@ -73,7 +73,7 @@ pub enum Event {
     /// Application data is missing at this point.
     Lost {
         from: Peer,
-        /// The number of bytes: exact if every missing record held unpadded data, and an upper
+        /// The number of bytes: exact if every missing record held data with the usual padding, and an upper
         /// bound for undecryptable records. `None` if it cannot be derived from record lengths.
         len: Option<u64>,
     },

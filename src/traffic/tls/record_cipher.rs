@@ -171,16 +171,8 @@ impl RecordCipher {
         Some(RecordCipher { cipher: protection.cipher(key)?, layout })
     }
 
-    /// Bytes that a record adds to its content; `None` if padding makes that vary.
-    pub(super) fn overhead(&self) -> Option<u64> {
-        let expansion = match self.layout {
-            RecordLayout::ExplicitNonce { .. } => 8 + TAG_LEN,
-            RecordLayout::Tls12 { .. } => TAG_LEN,
-            // One byte for the content type. Padding is allowed but not known to be used.
-            RecordLayout::Tls13 { .. } => 1 + TAG_LEN,
-            RecordLayout::Cbc { .. } => return None,
-        };
-        Some((RecordHeader::LEN + expansion) as u64)
+    pub(super) fn is_cbc(&self) -> bool {
+        matches!(self.layout, RecordLayout::Cbc { .. })
     }
 
     /// Tries each sequence number in `seqs`. If one authenticates the record, appends its content

@@ -23,6 +23,8 @@ pub(super) struct RecordStream {
     pub(super) decrypted_end: u64,
     /// Application data has been decrypted.
     pub(super) has_data: bool,
+    /// The least and the most bytes that those records added to their data.
+    overheads: Option<(u64, u64)>,
     /// Consecutive records that could not be decrypted.
     pub(super) n_failed: u32,
     /// Decryption of this direction has been abandoned.
@@ -158,6 +160,19 @@ impl RecordStream {
         self.start_search();
     }
 
+    /// Notes that a record of application data was `overhead` bytes longer than its data.
+    pub(super) fn note_overhead(&mut self, overhead: u64) {
+        let (least, most) = self.overheads.unwrap_or((overhead, overhead));
+        self.overheads = Some((least.min(overhead), most.max(overhead)));
+    }
+
+    /// What every record so far has added to its data. TLS 1.3 lets a sender pad as it likes: the JDK
+    /// always adds 16 bytes, and most libraries none.
+    fn constant_overhead(&self) -> Option<u64> {
+        let (least, most) = self.overheads?;
+        (least == most).then_some(least)
+    }
+
     /// The event for any data lost before the record with number `seq` at offset `start`,
     /// given that number `expected` was due. `new_phase` is set if the record is the first under
     /// new keys.
@@ -177,10 +192,10 @@ impl RecordStream {
                 // Record 0 is the TLS 1.2 Finished message.
                 Phase::Tls12 { .. } if expected == 0 && n_lost == 1 => return None,
                 // A TLS 1.3 server sends session tickets first, so the lost records may not be
-                // data.
-                _ if !self.has_data => None,
+                // data. The padding of CBC depends on each record's length.
+                _ if !self.has_data || epoch.cipher.is_cbc() => None,
                 // Under unchanged keys, the plaintext length follows from the ciphertext length.
-                _ => epoch.cipher.overhead().and_then(|overhead| {
+                _ => self.constant_overhead().and_then(|overhead| {
                     let lost = start.checked_sub(self.decrypted_end)?;
                     lost.checked_sub(overhead.checked_mul(n_lost)?)
                 }),

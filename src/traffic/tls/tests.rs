@@ -1,6 +1,8 @@
 //! Recorded OpenSSL sessions for every cipher suite, split, corrupted and with gaps. The output
 //! must be the plaintext that was sent, with any missing part reported as lost.
 
+mod padding;
+
 use std::ops::Range;
 use std::sync::OnceLock;
 

@@ -24,7 +24,6 @@ const OTHER_NAMES: &[&str] = &[
     "List",
     "Ms",
     "RebalanceInProgress",
-    "KeyLogFile",
     // Functions of CEL.
     "endsWith",
     "startsWith",

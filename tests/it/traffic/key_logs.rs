@@ -119,3 +119,28 @@ fn a_short_master_key_is_reported() {
     let expected = "line 1: found a secret of 4 characters for Master-Key, expected 96";
     assert!(run.status == 2 && run.stderr.contains(expected), "{}", run.stderr);
 }
+
+#[test]
+fn several_key_logs_are_combined_and_each_names_its_own_bad_line() {
+    let dir = tempfile::tempdir().unwrap();
+    let text = String::from_utf8(fixture("tls13.keylog")).unwrap();
+    let (client, server): (Vec<_>, Vec<_>) =
+        text.lines().partition(|line| line.starts_with("CLIENT"));
+    let first = stored(dir.path(), "first.keys", client.join("\n").as_bytes());
+    let second =
+        stored(dir.path(), "second.keys", format!("oops\n{}", server.join("\n")).as_bytes());
+    let idle = stored(dir.path(), "idle.keys", b"");
+    let capture = fixture_path("tls13_kafka.pcap");
+    let run = kafscope(
+        &["list", &capture, "--json", "--keylog", &first, "--keylog", &idle, "--keylog", &second],
+        "",
+    );
+    let whole = stored(dir.path(), "whole.keys", text.as_bytes());
+    assert_eq!(run.stdout, kafscope(&["list", &capture, "--json", "--keylog", &whole], "").stdout);
+    assert_eq!(run.stdout.lines().count(), 114);
+    assert!(
+        run.stderr.contains("second.keys, line 1:") && !run.stderr.contains("first"),
+        "{}",
+        run.stderr
+    );
+}

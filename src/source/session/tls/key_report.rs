@@ -22,15 +22,16 @@ impl KeyReport {
     pub(super) fn add_notes(&self, keyring: &Keyring, capture: &Capture, index: &mut Index) {
         let has_secrets = !keyring.is_empty() || !capture.secrets().is_empty();
         mark_missing_handshakes(index, has_secrets);
-        let (lines, n_bad) = keyring.log().bad_lines();
-        if let Some(line) = lines.first() {
-            index.add_capture_note(Subject::BadKeyLog {
-                name: keyring.name(),
-                line: line.clone(),
-                n_more: n_bad - 1,
-            });
+        for (name, parser) in keyring.parsers() {
+            if let ([line, ..], n_bad) = parser.bad_lines() {
+                index.add_capture_note(Subject::BadKeyLog {
+                    name,
+                    line: line.clone(),
+                    n_more: n_bad - 1,
+                });
+            }
         }
-        if self.n_without_secrets > 0 && !keyring.is_empty() || keyring.file_problem().is_some() {
+        if self.n_without_secrets > 0 && !keyring.is_empty() || keyring.are_files_empty() {
             index.add_capture_note(Subject::NotInKeyLog {
                 name: keyring.name(),
                 n_unknown: self.n_without_secrets,

@@ -1,4 +1,4 @@
-//! The available TLS secrets: a key log file, and key logs embedded in pcapng inputs.
+//! The available TLS secrets: key log files, and key logs embedded in pcapng inputs.
 
 use std::collections::HashSet;
 use std::io;
@@ -12,8 +12,11 @@ use crate::traffic::capture::{Capture, PacketReader, Step};
 use crate::traffic::tls::{BadLine, KeyLog};
 
 /// An opened TLS key log. Clones share what is read from it later.
+#[derive(Clone, Debug)]
+pub struct KeyLogFile(Vec<SharedFile>);
+
 #[derive(Clone)]
-pub struct KeyLogFile(Arc<Mutex<Content>>);
+struct SharedFile(Arc<Mutex<Content>>);
 
 struct Content {
     file: TextFile,
@@ -77,11 +80,13 @@ impl KeyLogFile {
             (_, 0, None) => Some(KeyLogError::Nothing { name, n_lines }),
             _ => None,
         };
-        Ok((KeyLogFile(Arc::new(Mutex::new(Content { file, text }))), error))
+        Ok((KeyLogFile(vec![SharedFile(Arc::new(Mutex::new(Content { file, text })))]), error))
     }
 
-    fn content(&self) -> MutexGuard<'_, Content> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    /// The key log that consists of both.
+    pub(crate) fn and(mut self, other: KeyLogFile) -> KeyLogFile {
+        self.0.extend(other.0);
+        self
     }
 
     /// The lines for the sessions with these client randoms or session ids.
@@ -93,9 +98,19 @@ impl KeyLogFile {
             let id = id.trim_start_matches("Session-ID:");
             !id.is_empty() && wanted.contains(&id.to_ascii_lowercase())
         };
-        let text = &self.content().text;
-        let lines = text.split('\n').filter(is_wanted);
-        String::from_iter(lines.flat_map(|line| [line, "\n"])).into_bytes()
+        let mut lines = String::new();
+        for file in &self.0 {
+            lines.extend(
+                file.content().text.split('\n').filter(is_wanted).flat_map(|line| [line, "\n"]),
+            );
+        }
+        lines.into_bytes()
+    }
+}
+
+impl SharedFile {
+    fn content(&self) -> MutexGuard<'_, Content> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -116,17 +131,19 @@ fn can_prescan(capture: &Capture) -> bool {
 #[derive(Debug, Default)]
 pub(super) struct Keyring {
     log: KeyLog,
-    file: Option<FollowedFile>,
+    files: Vec<FollowedFile>,
     /// Number of Decryption Secrets Blocks already loaded.
     n_blocks: usize,
     /// Whether the inputs may contain further secrets.
     may_have_embedded: bool,
 }
 
-/// The key log file, from which later additions are read.
+/// A key log file, from which later additions are read.
 #[derive(Debug)]
 struct FollowedFile {
-    log: KeyLogFile,
+    file: SharedFile,
+    /// Has the unfinished line and the invalid ones. The secrets move to the keyring.
+    parser: KeyLog,
     /// The length of its text that has been parsed.
     n_parsed: usize,
     /// Whether to check for additions: the key log is not a pipe and the capture is live.
@@ -142,44 +159,50 @@ impl Keyring {
     pub(super) fn new(file: Option<&KeyLogFile>, capture: &Capture) -> Keyring {
         let mut keyring =
             Keyring { may_have_embedded: capture.may_carry_secrets(), ..Keyring::default() };
-        if let Some(file) = file {
+        for file in file.into_iter().flat_map(|log| &log.0) {
             let Content { file: source, text } = &*file.content();
-            keyring.log.extend(text.as_bytes());
+            let mut parser = KeyLog::new();
+            parser.extend(text.as_bytes());
             let grows = capture.is_live() && (source.path().is_file() || !source.path().exists());
             if grows {
-                keyring.log.try_partial_line()
+                parser.try_partial_line();
             } else {
-                keyring.log.end()
+                parser.end();
             }
-            keyring.file =
-                Some(FollowedFile { log: file.clone(), n_parsed: text.len(), grows, error: None });
+            keyring.log.take_secrets(&mut parser);
+            keyring.files.push(FollowedFile {
+                file: file.clone(),
+                parser,
+                n_parsed: text.len(),
+                grows,
+                error: None,
+            });
         }
         keyring
     }
 
     /// Whether there is neither a key log file nor any embedded secret.
     pub(super) fn is_empty(&self) -> bool {
-        self.file.is_none() && self.log.n_sessions() == 0
+        self.files.is_empty() && self.log.n_sessions() == 0
     }
 
     pub(super) fn log(&self) -> &KeyLog {
         &self.log
     }
 
-    /// The path of the key log file for messages, with the reason if it gave no secrets.
+    /// The paths of the key log files for messages, each with the reason if it gave no secrets.
     pub(super) fn name(&self) -> Option<String> {
-        let problem = self.file_problem().map(|problem| format!(" ({problem})"));
-        let content = self.file.as_ref()?.log.content();
-        Some(content.file.path().display().to_string() + &problem.unwrap_or_default())
+        self.files.iter().map(FollowedFile::name).reduce(|all, name| format!("{all}, {name}"))
     }
 
-    /// Why nothing has been read from the key log file, if that is so.
-    pub(super) fn file_problem(&self) -> Option<String> {
-        Some(match self.file.as_ref().filter(|file| file.n_parsed == 0)?.error {
-            Some(io::ErrorKind::NotFound) => "never appeared".to_owned(),
-            Some(error) => error.to_string(),
-            None => "stayed empty".to_owned(),
-        })
+    /// Whether there are key log files, and nothing has been read from any.
+    pub(super) fn are_files_empty(&self) -> bool {
+        !self.files.is_empty() && self.files.iter().all(|file| file.n_parsed == 0)
+    }
+
+    /// What has parsed each file, with its name, and then the embedded key logs.
+    pub(super) fn parsers(&self) -> impl Iterator<Item = (Option<String>, &KeyLog)> {
+        self.files.iter().map(|file| (Some(file.name()), &file.parser)).chain([(None, &self.log)])
     }
 
     /// Whether more secrets may still appear.
@@ -187,9 +210,9 @@ impl Keyring {
         self.may_have_embedded || self.is_following()
     }
 
-    /// Whether the key log file may still grow.
+    /// Whether a key log file may still grow.
     pub(super) fn is_following(&self) -> bool {
-        self.file.as_ref().is_some_and(|file| file.grows)
+        self.files.iter().any(|file| file.grows)
     }
 
     /// Whether a session has all its secrets. If not, reloads the sources first.
@@ -221,25 +244,34 @@ impl Keyring {
         self.n_blocks = secrets.len();
     }
 
-    /// Reads the additions to the key log file.
+    /// Reads the additions to the key log files.
     pub(super) fn read_file(&mut self) {
-        let Some(followed) = self.file.as_mut().filter(|file| file.grows) else {
-            return;
-        };
-        let Content { file, text } = &mut *followed.log.content();
-        let read = file.read_appended().map(|new| text.push_str(&new));
-        followed.error = read.err().map(|error| error.kind());
-        let new = text.get(followed.n_parsed..).unwrap_or_default();
-        self.log.extend(new.as_bytes());
-        followed.n_parsed = text.len();
+        for followed in self.files.iter_mut().filter(|file| file.grows) {
+            let Content { file, text } = &mut *followed.file.content();
+            let read = file.read_appended().map(|new| text.push_str(&new));
+            followed.error = read.err().map(|error| error.kind());
+            followed.parser.extend(text.get(followed.n_parsed..).unwrap_or_default().as_bytes());
+            followed.n_parsed = text.len();
+            self.log.take_secrets(&mut followed.parser);
+        }
+    }
+}
+
+impl FollowedFile {
+    fn name(&self) -> String {
+        let path = self.file.content().file.path().display().to_string();
+        match (self.n_parsed, self.error) {
+            (1.., _) => path,
+            (0, Some(io::ErrorKind::NotFound)) => format!("{path} (never appeared)"),
+            (0, Some(error)) => format!("{path} ({error})"),
+            (0, None) => format!("{path} (stayed empty)"),
+        }
     }
 }
 
 /// Omits the secrets.
-impl std::fmt::Debug for KeyLogFile {
+impl std::fmt::Debug for SharedFile {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("KeyLogFile")
-            .field("path", &self.content().file.path())
-            .finish_non_exhaustive()
+        std::fmt::Debug::fmt(self.content().file.path(), f)
     }
 }
