@@ -55,6 +55,21 @@ fn main() {
             memory / (150.0 + 6.0 * megabytes as f64),
         );
     }
+    compare_headers();
+}
+
+/// With equal captured bytes, responses that claim ten times the size are to take at most twice the time.
+fn compare_headers() {
+    println!("\nheaders only      5 MB     50 MB  ratio");
+    let files = [5, 50].map(full_fetch::headers);
+    let redact = ["export", "--redact", "--force", "-o", "target/bench/redacted.pcap"];
+    for args in [&["check"][..], &redact] {
+        let [small, large] = files.each_ref().map(|file| {
+            let run = |_| command::time(&command::kafscope(), &[args, &[file]].concat());
+            command::least_and_median((0..RUNS).map(run))[0]
+        });
+        println!("{:<12} {small:6.1} ms {large:6.1} ms {:6.2}", args[0], large / small);
+    }
 }
 
 fn run(file: &str) -> Run {

@@ -4,7 +4,7 @@ use bytes::BufMut;
 use serde_json::json;
 
 use super::{
-    Exchange,
+    Capture, Direction, Exchange,
     busy::{batch, record},
     cached, write_exchanges,
 };
@@ -27,6 +27,21 @@ pub fn capture(megabytes: usize, is_compressed: bool) -> String {
             file,
             exchanges.into_iter().map(|(it, id)| [it.request(id), it.response(id)]),
         );
+    })
+}
+
+/// The path of a capture of sixty responses of about `megabytes`, with the first 200 bytes of each.
+pub fn headers(megabytes: usize) -> String {
+    cached(format!("target/bench/fetch-headers-{megabytes}.pcap"), |file| {
+        let exchange = exchange(megabytes * 1_000_000 / N_PARTITIONS as usize, false);
+        let mut capture = Capture::create(file);
+        for id in 0..60 {
+            let response = exchange.response(id);
+            let (captured, missing) = response.split_at(200);
+            capture.send(0, Direction::Request, &exchange.request(id));
+            capture.send(0, Direction::Response, captured);
+            capture.next.get_mut(&0).unwrap()[1] += missing.len() as u32;
+        }
     })
 }
 

@@ -6,7 +6,7 @@ use std::{
     fmt, io,
 };
 
-use super::{Entry, Evidence, Extent, Incident, Options, Root, check_with_incidents};
+use super::{Entry, Evidence, Extent, Incident, Options, Root, Severity, check_with_incidents};
 use crate::source::session::{Exchange, Index, RedactedCopy, Selection, Session, WriteOptions};
 
 /// Identifies a finding in both a capture and its redacted copy. The subject is not escaped.
@@ -21,7 +21,9 @@ pub(crate) struct Headline {
 pub(crate) struct Differences {
     /// Findings about the selected exchanges that the redacted capture does not show.
     pub(crate) lost: Vec<Headline>,
-    /// Findings that only the redacted capture has.
+    /// Warnings and errors that it shows only as notes.
+    pub(crate) demoted: Vec<Headline>,
+    /// Findings that only the redacted capture has, or warns of.
     pub(crate) added: Vec<Headline>,
 }
 
@@ -127,7 +129,12 @@ impl Original {
     fn compare(&self, redacted: &[Entry]) -> Differences {
         Differences {
             lost: absent_from(redacted, self.relevant()),
-            added: absent_from(&self.entries, redacted.iter()),
+            demoted: notes_in(redacted, self.relevant()),
+            added: [
+                absent_from(&self.entries, redacted.iter()),
+                notes_in(&self.entries, redacted.iter()),
+            ]
+            .concat(),
         }
     }
 }
@@ -163,6 +170,19 @@ pub(super) fn absent_from<'e>(
         others.iter().flat_map(parts).map(|(headline, _)| headline).collect();
     let roots = entries.filter(|entry| entry.is_notable()).map(Headline::of);
     roots.filter(|headline| known.insert(headline.clone())).collect()
+}
+
+/// The warnings and errors among `entries` that the report `others` has only within notes.
+pub(super) fn notes_in<'e>(
+    others: &[Entry],
+    entries: impl Iterator<Item = &'e Entry>,
+) -> Vec<Headline> {
+    let is_alarm = |entry: &&Entry| entry.severity() > Severity::Note;
+    let mut notes: BTreeSet<Headline> = others.iter().flat_map(parts).map(|(it, _)| it).collect();
+    for (headline, _) in others.iter().filter(is_alarm).flat_map(parts) {
+        notes.remove(&headline);
+    }
+    entries.filter(is_alarm).map(Headline::of).filter(|headline| notes.remove(headline)).collect()
 }
 
 /// The cause and the symptoms of an entry, each with its occurrences.

@@ -16,6 +16,7 @@ use crate::protocol::decode::{
 };
 use crate::protocol::event::{Context, Shape};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
+use crate::protocol::wire::gaps;
 
 /// How to decode a byte sequence.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -118,7 +119,9 @@ pub(crate) fn decode_message_given(
     budget: TreeBudget<'_>,
     bytes: &[u8],
 ) -> (Tree, Decoded) {
-    Builder::new(Vec::new()).decode_within(budget, bytes.to_vec(), |bytes, sink| match claim {
+    let holes = if let Framing::Cut { holes } = framing { holes } else { &[] };
+    let bytes = gaps::copy(bytes, 0..bytes.len(), holes);
+    Builder::new(Vec::new()).decode_within(budget, bytes, |bytes, sink| match claim {
         DecodeAs::Requests => request(catalogue, framing, bytes, sink),
         DecodeAs::Responses { api, version } => {
             response_given(catalogue, framing, bytes, (api, version), context, sink)

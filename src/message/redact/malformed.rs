@@ -1,7 +1,10 @@
 //! Finds the parts of a malformed message whose decoding cannot be trusted. After a wrong length,
 //! record data can appear in any field, numbers included.
 
-use super::Identification;
+use super::{
+    Identification,
+    partial::{after_misread_name, unconfirmed_numbers},
+};
 use crate::message::tree::{NodeId, NodeProblem, Tree};
 use crate::protocol::event::{Code, FieldRef, Role, Section, Severity, Shape, Value};
 
@@ -24,10 +27,11 @@ pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Ve
         mark(tree.children(NodeId::ROOT).collect());
         return untrusted;
     }
-    // The rest of the body remains: in a truncated copy, filler would pass for its values.
     if tree.has_gaps() {
         mark(tree.numbers_with_text(NodeId::ROOT));
         mark(misread_secrets(tree));
+        mark(unconfirmed_numbers(tree));
+        mark(after_misread_name(tree));
     }
     // A body that decodes without error is aligned, whatever follows it.
     let only_trailing = tree.hidden().is_empty()

@@ -7,10 +7,12 @@
 //! are copied into them.
 
 mod malformed;
+mod partial;
 mod policy;
 mod rebuild;
 mod report;
 mod serialize;
+mod uncaptured;
 
 pub(crate) use malformed::is_intact;
 pub(crate) use policy::is_public_text;
@@ -20,7 +22,10 @@ pub(crate) use serialize::Serialized;
 use std::{io, sync::Arc};
 
 use crate::message::tree::Tree;
-use crate::protocol::{decode::Decoded, wire::BufferId};
+use crate::protocol::{
+    decode::Decoded,
+    wire::{BufferId, gaps},
+};
 use policy::Action;
 use rebuild::{Rebuilt, rebuild, redacted_buffers};
 
@@ -56,7 +61,13 @@ pub(crate) fn redact(
         {
             let inner = actions(&batch, Identification::Certain, report);
             let buffers = redacted_buffers(&batch, &inner, BufferId::FRAME);
-            buffers.first().inspect(|bytes| target.copy_from_slice(bytes));
+            let redacted = buffers.first().map_or(&[][..], Vec::as_slice);
+            for part in gaps::captured(0..span.len, batch.gaps_in(BufferId::FRAME)) {
+                if let Some((target, source)) = target.get_mut(part.clone()).zip(redacted.get(part))
+                {
+                    target.copy_from_slice(source);
+                }
+            }
         }
     }
     let Rebuilt { tree: mut redacted, batches } =

@@ -1,13 +1,13 @@
 //! Decides which fields of a message are safe to publish.
 
+use super::partial::kept_lengths;
 use crate::message::tree::{NodeId, Tree};
-use crate::protocol::event::{Node, Role, Section, Shape, Value};
+use crate::protocol::event::{Node, Role, Shape, Value};
 use crate::protocol::payload::{METRICS, Token, group_type_of};
 use crate::protocol::schema::{
     error_codes::*,
     secrets::{Sensitivity, is_credential_config, is_public_config, secret_fields},
 };
-use crate::protocol::wire::Cursor;
 
 /// What happens to a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,13 +45,20 @@ const QUOTING_ERRORS: [i16; 3] = [CORRUPT_MESSAGE, INVALID_CONFIG, POLICY_VIOLAT
 
 /// The action for each node, by index.
 pub(super) fn actions(tree: &Tree, untrusted: &[bool]) -> Vec<Action> {
+    let kept_lengths = kept_lengths(tree);
+    let prefix_len = |id| {
+        kept_lengths
+            .get(&id)
+            .copied()
+            .unwrap_or_else(|| tree.span(id).len - tree.value_span(id).len)
+    };
     let mut actions: Vec<Action> = Vec::with_capacity(tree.len());
     for (id, &is_untrusted) in tree.nodes().zip(untrusted) {
         let parent = tree.parent(id).and_then(|parent| actions.get(parent.idx()));
         let action = match tree.node(id) {
             _ if parent.is_some_and(|&parent| parent != Action::Keep) => Action::Skip,
             Some(node) if !is_untrusted => match private_data(tree, id, node) {
-                Some(data) => Action::Overwrite { prefix: prefix_len(tree, id, node), data },
+                Some(data) => Action::Overwrite { prefix: prefix_len(id), data },
                 None => Action::Keep,
             },
             _ => Action::Discard,
@@ -161,19 +168,4 @@ fn may_quote_private_data(tree: &Tree, message: NodeId) -> bool {
     matches!(code, Some(Value::Int16(code)) if QUOTING_ERRORS.contains(&code))
         // An envelope is judged by the message in it.
         || requests.any(|(_, sensitivity)| sensitivity != Sensitivity::IfUndecoded)
-}
-
-/// The size of the length prefix of a node.
-fn prefix_len(tree: &Tree, id: NodeId, node: &Node) -> usize {
-    let span = tree.span(id);
-    // A record that a capture gap interrupts is not decoded. Its length leads to the next record.
-    let starts_truncated_record = node.role == Role::Undecoded
-        && node.section == Section::Record
-        && tree.gap_at(span.buffer, span.end()).is_some()
-        && tree.gap_at(span.buffer, span.at.wrapping_sub(1)).is_none();
-    if starts_truncated_record {
-        let mut cursor = Cursor::new(tree.bytes(span), span.buffer);
-        return cursor.varint().map_or(0, |_| cursor.at());
-    }
-    span.len - tree.value_span(id).len
 }

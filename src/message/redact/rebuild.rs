@@ -1,11 +1,11 @@
 //! Builds the redacted tree by replaying the approved nodes over buffers of filler.
 
-use std::{collections::HashMap, sync::Arc};
+use std::{collections::HashMap, ops::Range, sync::Arc};
 
 use super::{FILLER, policy::Action, serialize::checksum};
 use crate::message::tree::{Builder, NodeId, Tree};
 use crate::protocol::event::{Code, Meaning, Node, Prefix, Problem, Role, Shape, Sink, Value};
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::wire::{BufferId, Span, gaps};
 
 /// A redacted tree, and the node in it of each deferred batch that remains.
 pub(super) struct Rebuilt {
@@ -25,7 +25,7 @@ pub(super) fn rebuild(
     let problems = problems(tree, actions);
     let mut replay = Replay { tree, actions, buffers, problems, batches: HashMap::new() };
     replay.node(NodeId::ROOT, &mut sink);
-    let mut redacted = sink.finish();
+    let mut redacted = sink.finish_copy_of(tree);
     // Filler can match a schema, and would show as made-up fields.
     redacted.keep_payloads_opaque();
     Rebuilt { tree: redacted, batches: replay.batches }
@@ -34,11 +34,14 @@ pub(super) fn rebuild(
 /// The redacted bytes of the buffers from `first` on. Every CRC is replaced, because a short value could
 /// be guessed from it.
 pub(super) fn redacted_buffers(tree: &Tree, actions: &[Action], first: BufferId) -> Vec<Vec<u8>> {
-    let originals = tree.buffers().iter().skip(first.0.into());
-    let mut buffers: Vec<_> = originals.map(|buffer| vec![FILLER; buffer.bytes.len()]).collect();
+    let originals = tree.buffers().iter().zip((0..=u16::MAX).map(BufferId)).skip(first.0.into());
+    let mut buffers =
+        Vec::from_iter(originals.map(|(it, id)| filler(it.bytes.len(), tree.gaps_in(id))));
     for (id, &action) in tree.nodes().zip(actions) {
         let span = match action {
-            Action::Keep if tree.value(id).is_some() => tree.span(id),
+            Action::Keep if tree.value(id).is_some() && !tree.overlaps_gap(tree.span(id)) => {
+                tree.span(id)
+            }
             Action::Overwrite { prefix, .. } => Span { len: prefix, ..tree.span(id) },
             _ => continue,
         };
@@ -53,16 +56,27 @@ pub(super) fn redacted_buffers(tree: &Tree, actions: &[Action], first: BufferId)
     buffers
 }
 
+fn filler(len: usize, missing: &[Range<usize>]) -> Vec<u8> {
+    let mut bytes = gaps::zeroed(len, gaps::n_captured(0..len, missing));
+    for part in gaps::captured(0..len, missing) {
+        bytes.get_mut(part).unwrap_or_default().fill(FILLER);
+    }
+    bytes
+}
+
 fn slice_mut(buffers: &mut [Vec<u8>], first: BufferId, span: Span) -> Option<&mut [u8]> {
     buffers.get_mut(usize::from(span.buffer.0.checked_sub(first.0)?))?.get_mut(span.at..span.end())
 }
 
-/// If node `id` is a CRC, the bytes from it to the end of its batch.
+/// If node `id` is a CRC, the bytes from it to the end of its batch, if that is complete.
 fn checksummed(tree: &Tree, id: NodeId) -> Option<Span> {
-    let Role::Checksum { .. } = tree.node(id)?.role else {
+    let Role::Checksum { computed } = tree.node(id)?.role else {
         return None;
     };
     let field = tree.span(id);
+    if computed.is_none() {
+        return Some(field);
+    }
     Some(Span::new(field.buffer, field.at, tree.span(tree.parent(id)?).end()))
 }
 
@@ -183,7 +197,16 @@ impl Replay<'_> {
             section: parent.section,
             about: "redacted, because these bytes could not be decoded reliably",
         };
-        sink.value(&node, Value::Bytes(self.bytes(span), Prefix::None), span);
+        let missing = self.tree.gaps_in(span.buffer);
+        let gap = Node::not_captured(parent.section);
+        let mut parts =
+            Vec::from_iter(gaps::captured(span.at..span.end(), missing).map(|it| (it, &node)));
+        parts.extend(gaps::missing(span.at..span.end(), missing).map(|it| (it, &gap)));
+        parts.sort_unstable_by_key(|(range, _)| range.start);
+        for (range, node) in parts {
+            let span = Span::new(span.buffer, range.start, range.end);
+            sink.value(node, Value::Bytes(self.bytes(span), Prefix::None), span);
+        }
     }
 
     fn bytes(&self, span: Span) -> &[u8] {

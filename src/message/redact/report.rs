@@ -2,9 +2,12 @@
 
 use std::fmt;
 
-use super::policy::{Action, Data};
+use super::{
+    partial::is_unverified,
+    policy::{Action, Data},
+};
 use crate::message::tree::Tree;
-use crate::protocol::event::counted;
+use crate::protocol::{event::counted, wire::gaps};
 
 /// Totals over the redacted messages. Displays as a comma-separated list.
 #[derive(Clone, Debug, Default)]
@@ -15,6 +18,8 @@ pub(crate) struct RedactionReport {
     secrets: usize,
     opaque_fields: usize,
     undecoded_bytes: usize,
+    /// Partly captured messages in which a fault could have gone unnoticed.
+    pub(crate) n_unverified: usize,
 }
 
 impl RedactionReport {
@@ -25,9 +30,11 @@ impl RedactionReport {
         self.secrets += other.secrets;
         self.opaque_fields += other.opaque_fields;
         self.undecoded_bytes += other.undecoded_bytes;
+        self.n_unverified += other.n_unverified;
     }
 
     pub(super) fn add(&mut self, tree: &Tree, actions: &[Action]) {
+        self.n_unverified += usize::from(is_unverified(tree));
         for (id, action) in tree.nodes().zip(actions) {
             let data = match *action {
                 Action::Keep | Action::Skip => continue,
@@ -40,7 +47,11 @@ impl RedactionReport {
                 Data::HeaderValue => self.header_values += 1,
                 Data::Secret => self.secrets += 1,
                 Data::Opaque => self.opaque_fields += 1,
-                Data::Undecoded => self.undecoded_bytes += tree.span(id).len,
+                Data::Undecoded => {
+                    let span = tree.span(id);
+                    self.undecoded_bytes +=
+                        gaps::n_captured(span.at..span.end(), tree.gaps_in(span.buffer));
+                }
                 Data::Compressed => {}
             }
         }

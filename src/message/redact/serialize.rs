@@ -4,16 +4,19 @@
 
 use std::{borrow::Cow, io, ops::Range};
 
-use super::policy::Action;
+use super::{policy::Action, uncaptured::uncaptured};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::encode::Writer;
 use crate::protocol::event::{Role, Shape, Value};
 use crate::protocol::records::{Codec, Polynomial, compress};
-use crate::protocol::wire::BufferId;
+use crate::protocol::wire::{BufferId, Span, gaps};
 
 /// The wire bytes of a redacted message.
 pub(crate) struct Serialized {
+    /// All but the `uncaptured` bytes.
     pub(crate) bytes: Vec<u8>,
+    /// Ranges of the original message that the copy lacks, in order.
+    pub(crate) uncaptured: Vec<Range<usize>>,
     /// Ranges of the original message whose size changed, in order, each with its new size.
     pub(crate) resized: Vec<(Range<usize>, usize)>,
 }
@@ -27,11 +30,19 @@ pub(super) fn serialize(
     buffers: &[Vec<u8>],
     redact_batch: RedactBatch<'_>,
 ) -> io::Result<Serialized> {
-    let mut serializer = Serializer { tree, actions, buffers, redact_batch, resized: Vec::new() };
+    let mut serializer = Serializer {
+        tree,
+        actions,
+        buffers,
+        redact_batch,
+        omitted: &uncaptured(tree, actions),
+        uncaptured: Vec::new(),
+        resized: Vec::new(),
+    };
     let bytes = serializer.node(NodeId::ROOT)?.into_owned();
     let mut resized = serializer.resized;
     resized.sort_unstable_by_key(|(range, _)| range.start);
-    Ok(Serialized { bytes, resized })
+    Ok(Serialized { bytes, uncaptured: serializer.uncaptured, resized })
 }
 
 /// If `id` is a CRC field, rewrites it at the start of `bytes`, which extend to the end of its
@@ -58,6 +69,10 @@ struct Serializer<'a> {
     actions: &'a [Action],
     buffers: &'a [Vec<u8>],
     redact_batch: RedactBatch<'a>,
+    /// What to omit outside deferred batches.
+    omitted: &'a [Range<usize>],
+    /// What has been omitted so far.
+    uncaptured: Vec<Range<usize>>,
     resized: Vec<(Range<usize>, usize)>,
 }
 
@@ -68,18 +83,17 @@ impl<'a> Serializer<'a> {
         if self.is(id, Action::Keep)
             && let Some(batch) = tree.batch_alone(id)
         {
-            let Serialized { bytes, resized } = (self.redact_batch)(&batch)?;
-            let shifted =
-                |(it, len): (Range<usize>, _)| (span.at + it.start..span.at + it.end, len);
-            self.resized.extend(resized.into_iter().map(shifted));
+            let Serialized { bytes, uncaptured, resized } = (self.redact_batch)(&batch)?;
+            let shifted = |it: Range<usize>| span.at + it.start..span.at + it.end;
+            self.uncaptured.extend(uncaptured.into_iter().map(shifted));
+            self.resized.extend(resized.into_iter().map(|(range, len)| (shifted(range), len)));
             return Ok(bytes.into());
         }
         let is_in_buffer = |id| tree.span(id).buffer == span.buffer && tree.deferred(id).is_none();
         if tree.descendants(id).all(|inner| is_in_buffer(inner) || self.is(inner, Action::Skip)) {
-            let buffer = self.buffers.get(usize::from(span.buffer.0));
-            let bytes = buffer.and_then(|buffer| buffer.get(span.at..span.end()));
-            return Ok(bytes.unwrap_or_default().into());
+            return Ok(self.unchanged(span));
         }
+        let n_earlier_gaps = self.uncaptured.len();
         let mut parts: Vec<(NodeId, Cow<'a, [u8]>)> = Vec::new();
         for child in tree.children(id) {
             let bytes = self.node(child)?;
@@ -93,7 +107,9 @@ impl<'a> Serializer<'a> {
             }
         }
         let len: usize = parts.iter().map(|(_, bytes)| bytes.len()).sum();
-        let growth = i32::try_from(len as i64 - span.len as i64).map_err(io::Error::other)?;
+        let n_omitted: usize = self.uncaptured.iter().skip(n_earlier_gaps).map(Range::len).sum();
+        let growth =
+            i32::try_from((len + n_omitted) as i64 - span.len as i64).map_err(io::Error::other)?;
         let mut bytes = Vec::with_capacity(len);
         let mut starts = Vec::new();
         for (child, part) in parts {
@@ -108,6 +124,17 @@ impl<'a> Serializer<'a> {
             checksum(tree, child, bytes.get_mut(start..).unwrap_or_default());
         }
         Ok(bytes.into())
+    }
+
+    /// The bytes of a span in which no size changes.
+    fn unchanged(&mut self, span: Span) -> Cow<'a, [u8]> {
+        let buffer = self.buffers.get(usize::from(span.buffer.0));
+        let bytes = |range: Range<usize>| buffer.and_then(|it| it.get(range)).unwrap_or_default();
+        if span.buffer != BufferId::FRAME || self.omitted.is_empty() {
+            return bytes(span.at..span.end()).into();
+        }
+        self.uncaptured.extend(gaps::missing(span.at..span.end(), self.omitted));
+        Vec::from_iter(gaps::captured(span.at..span.end(), self.omitted).map(bytes)).concat().into()
     }
 
     fn is(&self, id: NodeId, action: Action) -> bool {

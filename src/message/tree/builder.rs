@@ -127,6 +127,12 @@ impl Builder {
         (builder.finish(), result)
     }
 
+    /// Finishes a copy of `original`, whose deferred batches may have gaps that no event has told of.
+    pub(crate) fn finish_copy_of(mut self, original: &Tree) -> Tree {
+        self.tree.gaps.clone_from(&original.gaps);
+        self.finish()
+    }
+
     /// Returns the tree of the events received so far.
     pub fn finish(mut self) -> Tree {
         self.tree.secrets = secrets::find(&self.tree);
@@ -257,7 +263,7 @@ impl Sink for Builder {
         };
         self.push(*node, stored, span);
         match node.role {
-            Role::NotCaptured => self.tree.gaps.push(span),
+            Role::NotCaptured => self.tree.gaps.push(span.at..span.end()),
             role => {
                 if let Some(fact) = self.listener.value(role, value) {
                     Arc::make_mut(&mut self.tree.own_cluster).learn(fact);

@@ -1,5 +1,5 @@
-//! Finds text that was decoded as numbers in a partly captured message. The decoder blames a length that
-//! is too large on the gap, so this can be the only sign that the message is malformed.
+//! Finds text that was decoded as numbers in a partly captured message. A wrong length may still fit in
+//! the gap, so this can be the only sign that the message is malformed.
 
 use super::{NodeId, Tree};
 use crate::protocol::event::{Role, Shape, Value};

@@ -85,7 +85,7 @@ pub struct Tree {
     /// Secret bytes, sorted by buffer and offset.
     secrets: Vec<Span>,
     /// Byte ranges that were not captured, in order.
-    gaps: Vec<Span>,
+    gaps: Vec<Range<usize>>,
     secrecy: Secrecy,
     /// Remarks on how the bytes were obtained or identified, which are not problems.
     notes: Vec<String>,
@@ -361,16 +361,21 @@ impl Tree {
 
     /// The uncaptured range that contains byte `at`; `None` if that byte was captured.
     pub fn gap_at(&self, buffer: BufferId, at: usize) -> Option<Span> {
-        // Gaps are sorted and occur only in the first buffer.
-        let idx = self.gaps.partition_point(|gap| gap.end() <= at);
-        let gap = self.gaps.get(idx).copied();
-        gap.filter(|gap| gap.contains(buffer, at))
+        let gaps = self.gaps_in(buffer);
+        let gap = gaps.get(gaps.partition_point(|gap| gap.end <= at))?;
+        gap.contains(&at).then(|| Span::new(buffer, gap.start, gap.end))
     }
 
     /// Whether any byte of `span` was not captured.
     pub fn overlaps_gap(&self, span: Span) -> bool {
-        let idx = self.gaps.partition_point(|gap| gap.end() <= span.at);
-        self.gaps.get(idx).is_some_and(|gap| gap.buffer == span.buffer && gap.at < span.end())
+        let gaps = self.gaps_in(span.buffer);
+        gaps.get(gaps.partition_point(|gap| gap.end <= span.at))
+            .is_some_and(|gap| gap.start < span.end())
+    }
+
+    /// The uncaptured ranges of a buffer, in order. Only the frame has any.
+    pub(crate) fn gaps_in(&self, buffer: BufferId) -> &[Range<usize>] {
+        if buffer == BufferId::FRAME { &self.gaps } else { &[] }
     }
 
     /// Whether any byte of the message was not captured.

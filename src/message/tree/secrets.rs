@@ -15,7 +15,7 @@ use crate::protocol::schema::{
     },
     token_secrets,
 };
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::wire::{BufferId, Span, gaps::Condensed};
 
 const METADATA_TOPIC: &[u8] = b"__cluster_metadata";
 const METADATA_TOPIC_ID: Uuid = Uuid::from_u128(1);
@@ -47,12 +47,10 @@ impl Damage {
     /// Notes a leaf that is in no tree.
     #[inline]
     pub(super) fn note(&mut self, node: &Node, value: Value<'_>, span: Span) {
-        match (node.role, value) {
-            (Role::NotCaptured, _) => self.has_gaps = true,
-            (Role::Undecoded, Value::Bytes(bytes, _)) if span.buffer == BufferId::FRAME => {
-                self.in_frame.has_fragment |= connect_secrets::is_config_fragment(bytes);
-            }
-            _ => {}
+        if let (Role::Undecoded, Value::Bytes(bytes, _), BufferId::FRAME) =
+            (node.role, value, span.buffer)
+        {
+            self.in_frame.has_fragment |= connect_secrets::is_config_fragment(bytes);
         }
     }
 
@@ -71,13 +69,19 @@ impl Damage {
 
 impl ConfigTraces {
     fn of(tree: &Tree, buffer: BufferId) -> ConfigTraces {
-        let bytes = tree.buffers.get(usize::from(buffer.0)).map_or(&[][..], |it| &it.bytes);
+        let searched = condensed(tree, buffer);
         let mut contents = undecoded_in(tree, buffer).filter_map(|id| tree.text_or_bytes(id));
         ConfigTraces {
-            first_secret: connect_secrets::first_secret_value(bytes),
+            first_secret: connect_secrets::first_secret_value(&searched.bytes)
+                .map(|at| searched.original(at)),
             has_fragment: contents.any(connect_secrets::is_config_fragment),
         }
     }
+}
+
+fn condensed(tree: &Tree, buffer: BufferId) -> Condensed<'_> {
+    let bytes = tree.buffers.get(usize::from(buffer.0)).map_or(&[][..], |it| &it.bytes);
+    Condensed::new(bytes, tree.gaps_in(buffer))
 }
 
 /// Whether a leaf of a batch can lead [`find`] to a secret there, outside the metadata log and
@@ -270,21 +274,28 @@ fn in_misidentified(tree: &Tree) -> Option<Span> {
         return None;
     }
     let frame = &tree.buffers.first()?.bytes;
-    // The uncaptured end is all zeros, and a wrong size makes it many megabytes long.
-    let final_gap = tree.gap_at(BufferId::FRAME, frame.len().saturating_sub(1));
-    let captured = frame.get(..final_gap.map_or(frame.len(), |gap| gap.at))?;
     let start = secret_request_start(frame).or_else(|| {
-        config_secrets::has_configs(captured).then(|| config_secrets::first_sensitive(captured))?
+        let final_gap = tree.gap_at(BufferId::FRAME, frame.len().saturating_sub(1));
+        let searched =
+            Condensed::new(frame.get(..final_gap.map_or(frame.len(), |gap| gap.at))?, &tree.gaps);
+        if !config_secrets::has_configs(&searched.bytes) {
+            return None;
+        }
+        config_secrets::first_sensitive(&searched.bytes).map(|at| searched.original(at))
     });
     Some(Span::new(BufferId::FRAME, start?, frame.len()))
 }
 
 /// Whatever has the form of a token in a frame whose fields may be misread, unless it is record data.
-fn in_stray_tokens(tree: &Tree) -> impl Iterator<Item = Span> {
-    let has_records = has_role(tree, &[Role::Batch, Role::Message, Role::Payload]);
-    let frame = tree.buffers.first().filter(|_| !has_records);
-    let ranges = frame.into_iter().flat_map(|frame| token_secrets::secret_ranges(&frame.bytes));
-    ranges.map(|range| Span::new(BufferId::FRAME, range.start, range.end))
+fn in_stray_tokens(tree: &Tree) -> Vec<Span> {
+    if has_role(tree, &[Role::Batch, Role::Message, Role::Payload]) {
+        return Vec::new();
+    }
+    let frame = condensed(tree, BufferId::FRAME);
+    let ranges = token_secrets::secret_ranges(&frame.bytes);
+    ranges
+        .map(|it| Span::new(BufferId::FRAME, frame.original(it.start), frame.original(it.end)))
+        .collect()
 }
 
 fn has_role(tree: &Tree, roles: &[Role]) -> bool {
@@ -327,7 +338,7 @@ impl Tree {
         if matches!(root, Some((_, Sensitivity::Always))) {
             return;
         }
-        let mut spans = Vec::from_iter(in_stray_tokens(self));
+        let mut spans = in_stray_tokens(self);
         if awaited == Awaited::Secret && !has_role(self, &[Role::Batch, Role::Message]) {
             for (id, entry) in self.nodes().zip(&self.entries) {
                 let is_text = self.text_or_bytes(id).is_some();

@@ -2,6 +2,7 @@
 //! gaps and converts read errors to problems.
 
 mod buffers;
+mod overrun;
 pub(crate) mod record_set;
 
 use std::ops::Range;
@@ -10,7 +11,7 @@ use uuid::Uuid;
 
 use super::{
     Code, Context, Descend, FieldRef, Meaning, Node, Prefix, Problem, RejectedAt, Role, Section,
-    Severity, Shape, Sink, Value, n_bytes, only_n_remain,
+    Severity, Shape, Sink, Value,
 };
 use crate::protocol::wire::{BufferId, Cursor, Fault, Span};
 pub(super) use buffers::DecompressionUsage;
@@ -27,6 +28,8 @@ pub struct Walker<'s, S> {
     is_truncated: bool,
     /// The ranges missing from the capture, in order. They contain zeros and are never read.
     gaps: Vec<Range<usize>>,
+    /// Where the truncated message or batch ends by its own size. Without it, any overrun is excused.
+    declared_end: Option<usize>,
     /// The role given to undecoded bytes.
     undecoded_role: Role,
     /// The number of open compounds at or below the one that the sink skips.
@@ -50,6 +53,21 @@ pub struct Walker<'s, S> {
     is_forwarded: bool,
 }
 
+impl Node {
+    /// The leaf for a gap.
+    pub(crate) fn not_captured(section: Section) -> Node {
+        Node {
+            name: "not_captured",
+            index: None,
+            shape: Shape::Leaf { ty: "bytes" },
+            role: Role::NotCaptured,
+            meaning: Meaning::Plain,
+            section,
+            about: "bytes missing from the capture",
+        }
+    }
+}
+
 impl<'s, S: Sink> Walker<'s, S> {
     /// Starts a decode into `sink`.
     pub fn new(sink: &'s mut S) -> Walker<'s, S> {
@@ -57,6 +75,7 @@ impl<'s, S: Sink> Walker<'s, S> {
             sink,
             is_truncated: false,
             gaps: Vec::new(),
+            declared_end: None,
             undecoded_role: Role::Undecoded,
             skip_depth: 0,
             section: None,
@@ -290,7 +309,7 @@ impl<'s, S: Sink> Walker<'s, S> {
     /// Runs `content` with truncation errors suppressed, because the truncation has been reported.
     pub(crate) fn after_truncation<T>(&mut self, content: impl FnOnce(&mut Self) -> T) -> T {
         let before = std::mem::replace(&mut self.is_truncated, true);
-        let result = content(self);
+        let result = self.ending_at(None, content);
         self.is_truncated = before;
         result
     }
@@ -369,12 +388,9 @@ impl<'s, S: Sink> Walker<'s, S> {
     ) -> Stop {
         let rest = Span::new(cursor.buffer(), cursor.at(), cursor.end());
         match fault {
-            Fault::Short { needed, found } => self.error(
-                Code::Short,
-                place,
-                rest,
-                format!("{ty} needs {}, but {}", n_bytes(needed), only_n_remain(found)),
-            ),
+            Fault::Short { needed, found } => {
+                self.overrun(place.into(), rest, format_args!("{ty} needs"), needed, found)
+            }
             Fault::LongVarint { limit } => self.error(
                 Code::LongVarint,
                 place,
@@ -390,15 +406,7 @@ impl<'s, S: Sink> Walker<'s, S> {
         let Ok(bytes) = cursor.take(len) else {
             return;
         };
-        let node = Node {
-            name: "not_captured",
-            index: None,
-            shape: Shape::Leaf { ty: "bytes" },
-            role: Role::NotCaptured,
-            meaning: Meaning::Plain,
-            section,
-            about: "bytes missing from the capture",
-        };
+        let node = Node::not_captured(section);
         self.value(&node, Value::Bytes(bytes, Prefix::None), cursor.since(from));
     }
 

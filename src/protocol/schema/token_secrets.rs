@@ -29,7 +29,7 @@ const MIN_NAME_LEN: usize = 12;
 
 /// The secrets in `bytes`. They may overlap.
 pub(crate) fn secret_ranges(bytes: &[u8]) -> impl Iterator<Item = Range<usize>> {
-    // No form has a zero as its second byte, and a snap length can leave megabytes of zeros.
+    // No form has a zero as its second byte.
     let next_start = |at: usize| Some(at + bytes.get(at + 1..)?.iter().position(|&it| it != 0)?);
     iter::successors(next_start(0), move |at| next_start(at + 1)).filter_map(|at| {
         let (before, rest) = bytes.split_at_checked(at)?;

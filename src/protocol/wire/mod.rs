@@ -6,6 +6,7 @@
 
 mod compat;
 mod cursor;
+pub(crate) mod gaps;
 mod name;
 mod pieces;
 mod prefetch;

@@ -276,22 +276,26 @@ impl CaptureContent {
         if let Some(loss) = excerpt.loss {
             return Err(io::Error::other(format!("{kind} would be lost: {loss}")));
         }
-        if excerpt.changes_conclusion() {
+        if excerpt.is_demoted() {
+            self.caveat.get_or_init(|| format!("but it has only a note for {kind}"));
+        } else if excerpt.changes_conclusion() {
             self.caveat.get_or_init(|| format!("but check explains its {kind} differently"));
         }
-        self.note(&Differences { lost: Vec::new(), added: excerpt.added });
+        self.note(&Differences { added: excerpt.added, ..Differences::default() });
         match excerpt.packets {
             Packets::Redacted(copy) => copy.write_to(out),
             Packets::Original(packets) => packets.write(out, CarriedSecrets::LeaveOut),
         }
     }
 
-    fn note(&self, Differences { lost, added }: &Differences) {
-        let caveat = match (lost.is_empty(), added.is_empty()) {
-            (false, _) => format!("but it does not show {}", kinds(lost)),
-            (_, false) => format!("but unlike the original it shows {}", kinds(added)),
-            _ => return,
-        };
-        self.caveat.get_or_init(|| caveat);
+    fn note(&self, Differences { lost, demoted, added }: &Differences) {
+        let caveats = [
+            (lost, "it does not show"),
+            (demoted, "it has only a note for"),
+            (added, "unlike the original it shows"),
+        ];
+        if let Some((headlines, text)) = caveats.iter().find(|(it, _)| !it.is_empty()) {
+            self.caveat.get_or_init(|| format!("but {text} {}", kinds(headlines)));
+        }
     }
 }

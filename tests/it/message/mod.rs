@@ -4,6 +4,7 @@ mod comparison;
 mod innocent_masks;
 mod malformed_secrets;
 mod masked_columns;
+mod partial_redaction;
 mod readings;
 mod recovered;
 mod redaction;

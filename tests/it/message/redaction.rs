@@ -132,8 +132,22 @@ fn truncated(mut traffic: Traffic, direction: Direction, frame: &[u8], n_lost: u
     traffic.file()
 }
 
+fn assert_only_header_remains(original: &[u8], redacted: &[u8]) {
+    assert_eq!(raised(original)[0][1], "malformed");
+    assert!(
+        !leaks(redacted) && raised(redacted).iter().eq(&raised(original)[1..]),
+        "{:?}",
+        raised(redacted)
+    );
+    let shown = kafscope(&["show", "-", "2", "--response"], redacted).stdout;
+    assert!(
+        shown.lines().any(|it| it.contains("not_captured") && it.contains("[0x0008,")),
+        "{shown}"
+    );
+}
+
 #[test]
-fn a_truncated_malformed_body_keeps_its_real_numbers() {
+fn a_truncated_malformed_body_is_exported_as_uncaptured() {
     // ThrottleTimeMs is omitted, so the start of the name is read as the count of topics.
     let created = b"\0\0\0\x01\0\x06orders\0\0\xff\xff".to_vec();
     // Version 0 has no Synonyms, so the start of the second name is read as their count.
@@ -146,10 +160,10 @@ fn a_truncated_malformed_body_keeps_its_real_numbers() {
     // After a little-endian count, every field is still aligned.
     let mut swapped = described.clone();
     swapped[4..8].reverse();
-    for (api, body, n_kept) in [
-        (("CreateTopics", 2), created, 16),
-        (("DescribeConfigs", 1), described, 54),
-        (("DescribeConfigs", 0), swapped, 54),
+    for (api, body) in [
+        (("CreateTopics", 2), created),
+        (("DescribeConfigs", 1), described),
+        (("DescribeConfigs", 0), swapped),
     ] {
         let response = framed(&[b"\0\0\0\x02", &body]);
         for n_lost in 1..=8 {
@@ -157,9 +171,7 @@ fn a_truncated_malformed_body_keeps_its_real_numbers() {
             traffic.ask(1, "app", api, &json!({}));
             let original = truncated(traffic, Direction::Response, &response, n_lost);
             let (redacted, _) = export(&original, "pcap", &["--redact"]);
-            let is_kept = redacted.windows(n_kept).any(|bytes| bytes == &response[..n_kept]);
-            assert!(is_kept && !leaks(&redacted), "{api:?} {n_lost}");
-            assert_eq!(raised(&redacted), raised(&original), "{api:?} {n_lost}");
+            assert_only_header_remains(&original, &redacted);
         }
     }
 }
@@ -194,26 +206,24 @@ fn records_that_a_truncated_response_has_as_numbers_are_removed() {
     let body = encoded("FetchResponse", 4, &topics);
     // AbortedTransactions is omitted, so the size of the records is read as its count.
     let response = framed(&[b"\0\0\0\x02", &body[..37], &body[41..]]);
-    // The rule needs 12 characters of the first key.
     for n_lost in (1..=64).step_by(7) {
         let mut traffic = connected();
         traffic.ask(1, "app", ("Fetch", 4), &json!({}));
         let original = truncated(traffic, Direction::Response, &response, n_lost);
         let (redacted, _) = export(&original, "pcap", &["--redact"]);
-        assert!(leaks(&original) && !leaks(&redacted), "{n_lost}");
-        assert!(redacted.windows(49).any(|bytes| bytes == &response[..49]), "{n_lost}");
-        assert_eq!(raised(&redacted), raised(&original), "{n_lost}");
+        assert!(leaks(&original), "{n_lost}");
+        assert_only_header_remains(&original, &redacted);
     }
 }
 
 #[test]
 fn real_numbers_that_look_like_text_remain() {
     let aborted = json!({"ProducerId": i64::from_be_bytes(*b"producer"), "FirstOffset": 0x41_4243});
-    let partitions = json!([{"AbortedTransactions": [aborted, aborted]}]);
+    let partitions = json!([{"AbortedTransactions": [aborted, aborted]}, {}]);
     let fetched = json!({"Responses": [{"Topic": "t", "Partitions": partitions}]});
     let ids = [*b"east", *b"west", *b"core"].map(i32::from_be_bytes);
     let partition = json!({"LeaderId": ids[0], "ReplicaNodes": ids, "IsrNodes": ids});
-    let metadata = json!({"Topics": [{"Name": "t", "Partitions": [partition, partition]}]});
+    let metadata = json!({"Topics": [{"Name": "t", "Partitions": [partition, partition, {}]}]});
     for (api, values) in [("Fetch", fetched), ("Metadata", metadata)] {
         let response = framed(&[b"\0\0\0\x02", &encoded(&format!("{api}Response"), 4, &values)]);
         let mut traffic = connected();

@@ -10,7 +10,7 @@ use std::{collections::BTreeMap, fmt, io};
 
 use super::{
     Entry, Kind, Root,
-    redacted::{Headline, absent_from, check_all, parts, with_index},
+    redacted::{Headline, absent_from, check_all, notes_in, parts, with_index},
 };
 use crate::source::session::{Excerpt, Index, RedactedCopy, Selection, Session, WriteOptions};
 pub(crate) use cut::cited_exchanges;
@@ -63,6 +63,8 @@ pub(crate) enum Loss {
 struct Fidelity {
     is_reported: bool,
     invents_nothing: bool,
+    /// A warning or error has not become a note.
+    keeps_severity: bool,
     /// The excerpt reports the finding as a cause, not a symptom, and with the same advice.
     has_same_conclusion: bool,
     /// How many of the finding's counts and durations are unchanged in the excerpt.
@@ -102,6 +104,11 @@ pub(crate) fn excerpt_of<'s>(
 }
 
 impl FindingExcerpt<'_> {
+    /// Whether a warning or error is reported only as a note.
+    pub(crate) fn is_demoted(&self) -> bool {
+        !self.fidelity.keeps_severity
+    }
+
     /// Whether the finding is reported, but with another diagnosis or as a symptom.
     pub(crate) fn changes_conclusion(&self) -> bool {
         self.fidelity.is_reported && !self.fidelity.has_same_conclusion
@@ -139,6 +146,7 @@ impl<'s> ExcerptSearch<'s, '_> {
         let full = Fidelity {
             is_reported: true,
             invents_nothing: true,
+            keeps_severity: true,
             has_same_conclusion: true,
             n_same_figures: figures(self.wanted).len(),
             has_same_words: true,
@@ -202,8 +210,11 @@ impl<'s> ExcerptSearch<'s, '_> {
             return Err(io::ErrorKind::Interrupted.into());
         }
         let added = absent_from(self.findings, entries.iter());
-        let fidelity =
-            Fidelity { invents_nothing: added.is_empty(), ..fidelity(self.wanted, &entries) };
+        let fidelity = Fidelity {
+            invents_nothing: added.is_empty(),
+            keeps_severity: notes_in(&entries, [self.wanted].into_iter()).is_empty(),
+            ..fidelity(self.wanted, &entries)
+        };
         let excerpt = FindingExcerpt {
             packets,
             exchanges: cut.exchanges.clone(),
@@ -266,6 +277,7 @@ fn fidelity(wanted: &Entry, entries: &[Entry]) -> Fidelity {
         Fidelity {
             is_reported: wanted.about.error_code == entry.about.error_code,
             invents_nothing: false,
+            keeps_severity: false,
             has_same_conclusion,
             n_same_figures: n_same_figures(wanted, entry),
             has_same_words: words(wanted) == words(entry),

@@ -5,7 +5,7 @@ use std::io::Write;
 use super::ExchangeFields;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::source::session::{Exchange, Index, Message, Status};
+use crate::source::session::{Exchange, Index, Status};
 
 /// The text of the `error` column; empty if nothing is wrong.
 pub fn error_text(index: &Index, exchange: &Exchange) -> String {
@@ -34,12 +34,14 @@ pub(crate) fn push_error(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) 
 pub(crate) fn trouble_words(exchange: &Exchange) -> impl Iterator<Item = &'static str> {
     let messages = [&exchange.request, &exchange.response].into_iter().flatten();
     let mut incomplete = messages.filter(|message| !message.is_fully_captured()).peekable();
-    let problem = match (exchange.problems, incomplete.peek().is_some()) {
-        (0, false) => None,
-        (_, false) => Some(problem_term(exchange)),
-        _ if incomplete.all(|message| message.ended.is_some()) => Some(word::CONNECTION_ENDED),
-        _ => Some(word::BYTES_MISSING),
+    let loss = if incomplete.peek().is_none() {
+        None
+    } else if incomplete.all(|message| message.ended.is_some()) {
+        Some(word::CONNECTION_ENDED)
+    } else {
+        Some(word::BYTES_MISSING)
     };
+    let problem = (exchange.problems > 0).then(|| problem_term(exchange));
     let status = match exchange.status {
         Status::Answered | Status::NoResponseExpected => None,
         Status::Unanswered => Some(word::NO_RESPONSE),
@@ -49,17 +51,13 @@ pub(crate) fn trouble_words(exchange: &Exchange) -> impl Iterator<Item = &'stati
         Status::Unexpected => Some(word::UNEXPECTED),
         Status::RequestNotCaptured => Some(word::REQUEST_NOT_CAPTURED),
     };
-    [problem, status].into_iter().flatten()
+    [problem, loss, status].into_iter().flatten()
 }
 
 impl ExchangeFields<'_> {
     /// Whether the `error` column says that a message is malformed.
     pub(crate) fn is_malformed(&self) -> bool {
-        let exchange = self.exchange;
-        let mut messages = exchange.request.iter().chain(&exchange.response);
-        exchange.problems > 0
-            && messages.all(Message::is_fully_captured)
-            && problem_term(exchange) == word::MALFORMED
+        self.exchange.problems > 0 && problem_term(self.exchange) == word::MALFORMED
     }
 }
 

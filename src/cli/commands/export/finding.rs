@@ -73,6 +73,9 @@ impl SelectedFinding {
                 "warning: the export does not show this finding: {headline}; {loss}, so only its \
                  evidence is written"
             ),
+            None if excerpt.is_demoted() => {
+                format!("warning: the export shows this finding only as a note: {headline}")
+            }
             None if excerpt.changes_conclusion() => {
                 format!("warning: the export shows {headline}, but check explains it differently")
             }
@@ -88,7 +91,7 @@ impl SelectedFinding {
                 pcap::write_excerpt(args, session, packets, &excerpt.exchanges, output)?;
             }
         }
-        let differences = Differences { lost: Vec::new(), added: excerpt.added };
+        let differences = Differences { added: excerpt.added, ..Differences::default() };
         pcap::report_differences(&differences, output);
         Ok(())
     }

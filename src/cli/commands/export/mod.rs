@@ -32,6 +32,7 @@ use crate::cli::{
 };
 use crate::message::redact::RedactionReport;
 use crate::platform::signals;
+use crate::protocol::event::counted;
 use crate::source::log_segment::{Logs, Recording};
 use target::Target;
 
@@ -166,6 +167,12 @@ fn print_redaction(report: &RedactionReport, output: &mut Output) {
         "not redacted: IP addresses and ports; host, topic, group and user names; client and \
          transactional ids; header keys; non-secret configs; errors; sizes, offsets and timestamps",
     );
+    if report.n_unverified > 0 {
+        output.report(&format!(
+            "could not verify {}; if one is malformed, some of its data may remain",
+            counted(report.n_unverified, "partly captured message")
+        ));
+    }
 }
 
 /// The note for `n` exchanges whose messages exceed the `--messages` limit.

@@ -109,6 +109,7 @@ pub(super) fn report_unconfirmed(n: usize, output: &mut Output) {
 pub(super) fn report_differences(differences: &Differences, output: &mut Output) {
     for (headlines, what) in [
         (&differences.lost, "does not show this finding"),
+        (&differences.demoted, "shows this finding only as a note"),
         (&differences.added, "has a finding that the original lacks"),
     ] {
         for headline in headlines.iter().take(MAX_NAMED_FINDINGS) {

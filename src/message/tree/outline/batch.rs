@@ -10,7 +10,7 @@ use crate::message::tree::{
 };
 use crate::protocol::decode::{StoredEntry, resume_entry};
 use crate::protocol::event::{Code, RecordSet, Section, Sink};
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::wire::{BufferId, Span, gaps};
 
 /// A batch, or a top-level entry of a message set, in an outline.
 #[derive(Clone, Debug, Default)]
@@ -136,7 +136,8 @@ impl Tree {
     pub(crate) fn batch_alone(&self, id: NodeId) -> Option<Tree> {
         let (batch, span) = (self.deferred(id)?, self.span(id));
         let records = self.node(self.parent(id)?)?;
-        let (tree, ()) = Builder::build(self.bytes(span).to_vec(), |_, sink| {
+        let bytes = gaps::copy(&self.buffers.first()?.bytes, span.at..span.end(), &self.gaps);
+        let (tree, ()) = Builder::build(bytes, |_, sink| {
             sink.enter(records, BufferId::FRAME, 0);
             self.replay_from(span.at, batch, sink);
             sink.leave(span.len);

@@ -1,7 +1,7 @@
 //! Makes an outline: one streaming pass counts the content of each batch, and a batch that may have a
 //! problem or a secret is then decoded alone to find them.
 
-use std::sync::Arc;
+use std::{ops::Range, sync::Arc};
 
 use super::{
     Outline,
@@ -81,6 +81,7 @@ impl Tree {
                 start: self.span(place.node).at,
                 is_unusual: field.is_some_and(|it| it.is_metadata_log),
                 damage,
+                gaps: Vec::new(),
                 awaits_key: false,
             };
             self.replay(&batch, &mut DynSink(&mut counter));
@@ -88,9 +89,11 @@ impl Tree {
             totals.n_buffers += counter.batch.own.n_buffers;
             totals.n_ordinals += counter.batch.own.n_ordinals;
             damage = counter.damage;
+            self.gaps.extend(counter.gaps);
             unusual.extend(counter.is_unusual.then_some((batches.len(), place.n_problems_before)));
             batches.push(counter.batch);
         }
+        self.gaps.sort_unstable_by_key(|gap| gap.start);
         (self.outline.n_buffers, self.outline.damage) = (totals.n_buffers, damage.with(&self));
         let mut findings = Findings::new(&mut self);
         for (idx, n_problems_before) in unusual.into_iter().take_while(|_| !stop()) {
@@ -105,7 +108,6 @@ impl Tree {
             frame.nodes = 0..self.entries.len() as u32;
         }
         self.outline.batches = batches;
-        self.gaps.sort_unstable_by_key(|gap| gap.at);
         self.secrets = secrets::find_given(&self, self.outline.damage, false);
         self.add_secrets(findings.secrets);
         self
@@ -132,6 +134,7 @@ struct Counter {
     /// Whether the batch may have a problem, a secret, a gap or cluster metadata.
     is_unusual: bool,
     damage: Damage,
+    gaps: Vec<Range<usize>>,
     /// Whether a message has begun that counts as a record only if it has a key field.
     awaits_key: bool,
 }
@@ -176,6 +179,9 @@ impl Sink for Counter {
         self.count(node, span.buffer, span.at);
         self.is_unusual |= secrets::may_be_secret(node, value);
         self.damage.note(node, value, span);
+        if node.role == Role::NotCaptured {
+            self.gaps.push(span.at..span.end());
+        }
     }
 
     fn leave(&mut self, _: usize) {}
@@ -248,7 +254,6 @@ impl Findings {
             push_problem(outline, NodeProblem { problem, node: batch.node }, is_rejection);
         }
         batch.paths = (!tree.problems.is_empty()).then(|| Arc::new(paths));
-        outline.gaps.extend(&tree.gaps);
         Arc::make_mut(&mut outline.own_cluster).merge(&tree.own_cluster);
         self.secrets.extend(tree.secrets.iter().filter(|span| span.buffer == BufferId::FRAME));
     }

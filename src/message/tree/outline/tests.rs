@@ -257,7 +257,7 @@ proptest! {
         let [outline, whole] = [TINY, TreeBudget::WHOLE].map(|budget| {
             let mut report = RedactionReport::default();
             let wire = redact_to_wire(&message.decode(budget), Identification::Certain, &mut report);
-            (wire.ok().map(|it| (it.bytes, it.resized)), report.to_string())
+            (wire.ok().map(|it| (it.bytes, it.resized, Vec::from_iter(it.uncaptured.into_iter().flatten()))), report.to_string())
         });
         assert_eq!(outline, whole);
         let [outline, whole] = [TINY, TreeBudget::WHOLE].map(|budget| {

@@ -4,8 +4,8 @@ use uuid::Uuid;
 
 use crate::protocol::decode::limits;
 use crate::protocol::event::{
-    Code, FieldRef, Node, Prefix, Role, Severity, Shape, Sink, Stop, Value, Walker, n_bytes,
-    only_n_remain,
+    Code, FieldRef, Node, Prefix, Role, Severity, Shape, Sink, Stop, Value, Walker, counted,
+    n_bytes,
 };
 use crate::protocol::payload::{
     topic, update_context_from_int8, update_context_from_string, update_context_from_uuid,
@@ -270,6 +270,8 @@ impl<S: Sink> Walker<'_, S> {
         cursor: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
         let mut last = count;
+        // In a whole message, the element that does not fit reports the fault more precisely.
+        let min_len = if self.is_truncated() { element.min_len() } else { 1 };
         if element.is_zero_sized() {
             if count > limits::MAX_EMPTY_ELEMENTS {
                 last = limits::MAX_EMPTY_ELEMENTS;
@@ -277,18 +279,21 @@ impl<S: Sink> Walker<'_, S> {
                 let length = cursor.since(from);
                 self.problem(Severity::Note, Code::Bound, FieldRef::Here, length, message);
             }
-        } else if count as usize > cursor.left() && !self.is_truncated() {
+        } else if (count as usize).saturating_mul(min_len) > self.room(cursor) {
+            let size =
+                if min_len > 1 { format!(" of at least {min_len} bytes") } else { String::new() };
             let message = format!(
-                "array declares {count} elements, but the remaining data is {}",
-                n_bytes(cursor.left() as u64)
+                "array declares {}{size}, but the remaining data is {}",
+                counted(count, "element"),
+                n_bytes(self.room(cursor) as u64)
             );
             let length = cursor.since(from);
-            let stop = self.error(Code::ImpossibleCount, FieldRef::Here, length, message);
+            self.problem(Severity::Error, Code::ImpossibleCount, FieldRef::Here, length, message);
             // The data may be truncated inside the array: show the elements that are present.
             if count <= limits::MAX_PARTIAL_ARRAY_COUNT && self.wants_content() {
                 self.after_truncation(|walker| walker.elements(element, from, count, cursor))?;
             }
-            return Err(stop);
+            return Err(Stop);
         }
         let mut node = element.node;
         for index in 0..last {
@@ -372,15 +377,16 @@ impl<S: Sink> Walker<'_, S> {
         length: usize,
         cursor: &mut Cursor<'_>,
     ) -> Stop {
-        let message = format!(
-            "{} declares {}, but {}",
-            type_name(node),
-            n_bytes(length as u64),
-            only_n_remain(cursor.left())
-        );
+        let found = cursor.left();
         cursor.back(from);
         let span = Span::new(cursor.buffer(), from, cursor.end());
-        self.error(Code::Short, node, span, message)
+        self.overrun(
+            node.into(),
+            span,
+            format_args!("{} declares", type_name(node)),
+            length as u64,
+            found,
+        )
     }
 }
 

@@ -19,6 +19,7 @@ impl<S: Sink> Walker<'_, S> {
     ) -> Result<(), Stop> {
         if let Framing::Cut { holes } = framing {
             self.set_truncated(holes);
+            self.read_declared_end(cursor);
         }
         let read = content(self, cursor);
         self.undecoded(cursor, section);

@@ -2,8 +2,7 @@
 
 use super::Decoded;
 use crate::protocol::event::{
-    Code, FieldRef, Meaning, Node, Prefix, Role, Section, Shape, Sink, Stop, Value, Walker,
-    n_bytes, only_n_remain,
+    Code, FieldRef, Meaning, Node, Prefix, Role, Section, Shape, Sink, Stop, Value, Walker, n_bytes,
 };
 use crate::protocol::wire::{Cursor, Span};
 
@@ -157,13 +156,9 @@ impl<S: Sink> Walker<'_, S> {
             return Err(self.error(Code::NegativeLength, &node, span, message));
         };
         let Ok(text) = ahead.take(length) else {
-            let message = format!(
-                "nullable_string declares {}, but {}",
-                n_bytes(length as u64),
-                only_n_remain(ahead.left())
-            );
             let span = Span::new(cursor.buffer(), from, cursor.end());
-            return Err(self.error(Code::Short, &node, span, message));
+            let claim = format_args!("nullable_string declares");
+            return Err(self.overrun((&node).into(), span, claim, length as u64, ahead.left()));
         };
         *cursor = ahead;
         self.value(&node, Value::String(text, Prefix::Int16), cursor.since(from));

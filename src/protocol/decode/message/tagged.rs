@@ -2,7 +2,7 @@
 
 use crate::protocol::event::{
     Code, FieldRef, Meaning, Node, Prefix, Role, Section, Severity, Shape, Sink, Stop, Value,
-    Walker, n_bytes, only_n_remain,
+    Walker, n_bytes,
 };
 use crate::protocol::schema::{Catalogue, FieldPlan, StructPlan};
 use crate::protocol::wire::{Cursor, Span};
@@ -106,13 +106,9 @@ impl<S: Sink> Walker<'_, S> {
             let value = Value::Uvarint(size);
             walker.encoding("size", "uvarint", Role::Encoding, section, value, size_span);
             let mut content = cursor.window(size as usize).map_err(|_| {
-                let message = format!(
-                    "tagged field {tag} declares {}, but {}",
-                    n_bytes(u64::from(size)),
-                    only_n_remain(cursor.left())
-                );
                 let span = Span::new(size_span.buffer, size_span.at, cursor.end());
-                walker.error(Code::Short, FieldRef::Field("size"), span, message)
+                let claim = format_args!("tagged field {tag} declares");
+                walker.overrun(FieldRef::Field("size"), span, claim, size.into(), cursor.left())
             })?;
             walker.tagged_content(field, &mut content);
             Ok(())

@@ -28,6 +28,7 @@ pub(crate) struct RecordSet {
     /// The gaps within the field.
     gaps: Vec<Range<usize>>,
     is_truncated: bool,
+    declared_end: Option<usize>,
     undecoded_role: Role,
     context: Context,
     request_version: Option<i16>,
@@ -47,6 +48,7 @@ impl<'s, S: Sink> Walker<'s, S> {
             end: content.end(),
             gaps: overlapping(&self.gaps, content.at()..content.end()).to_vec(),
             is_truncated: self.is_truncated,
+            declared_end: self.declared_end,
             undecoded_role: self.undecoded_role,
             context: self.context,
             request_version: self.request_version,
@@ -68,6 +70,7 @@ impl<'s, S: Sink> Walker<'s, S> {
         let mut walker = Walker {
             gaps: overlapping(&set.gaps, range).iter().map(shifted).collect(),
             is_truncated: set.is_truncated,
+            declared_end: set.declared_end.map(|end| end - origin),
             undecoded_role: set.undecoded_role,
             n_dropped_bytes: n_decompressed,
             context: set.context,

@@ -60,7 +60,14 @@ impl<S: Sink> EntryReader<'_, S> {
                     n_bytes(cursor.left() as u64)
                 );
                 let span = cursor.since(from);
-                return Err(walker.error(Code::ImpossibleCount, FieldRef::Here, span, message));
+                walker.problem(
+                    Severity::Error,
+                    Code::ImpossibleCount,
+                    FieldRef::Here,
+                    span,
+                    message,
+                );
+                return Err(Stop);
             }
             for index in 0..count {
                 if self.reached_node_limit(walker, "headers", index, cursor) {

@@ -202,13 +202,14 @@ impl<S: Sink> EntryReader<'_, S> {
             }
             let is_complete = self.check_extent(walker, magic, extent, window)
                 && walker.next_gap(window).is_none();
-            let result = match magic {
+            let end = matches!(extent, Extent::Whole(_)).then_some(window.end());
+            let result = walker.ending_at(end, |walker| match magic {
                 0 | 1 => walker.until_gap(window, |walker, front| {
                     self.message(walker, magic, wrapper, is_complete, front)
                 }),
                 2 => self.batch(walker, extent, is_complete, window),
                 _ => unknown_format(walker, magic, window),
-            };
+            });
             walker.undecoded(window, Section::RecordBatch);
             result
         });

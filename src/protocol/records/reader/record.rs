@@ -8,7 +8,7 @@ use super::{
 };
 use crate::protocol::event::{
     Code, FieldRef, Meaning, Node, Prefix, Role, Section, Severity, Shape, Sink, Stop, Value,
-    Walker, n_bytes, only_n_remain,
+    Walker, n_bytes,
 };
 use crate::protocol::wire::{Cursor, Fault, Span};
 
@@ -347,15 +347,10 @@ fn truncated_content<S: Sink>(
     from: usize,
     cursor: &mut Cursor<'_>,
 ) -> Stop {
-    let message = format!(
-        "{} declares {}, but {}",
-        node.name,
-        n_bytes(u64::from(stored.unsigned_abs())),
-        only_n_remain(cursor.left())
-    );
+    let (needed, found) = (stored.unsigned_abs().into(), cursor.left());
     cursor.back(from);
     let span = Span::new(cursor.buffer(), from, cursor.end());
-    walker.error(Code::Short, node, span, message)
+    walker.overrun(node.into(), span, format_args!("{} declares", node.name), needed, found)
 }
 
 /// Reports a truncated or negative length at `from`.

@@ -160,6 +160,25 @@ impl FieldPlan {
         cursor.take(fixed).map(|_| ()).map_err(|_| overrun)
     }
 
+    /// The size of the smallest value of this type.
+    pub(crate) fn min_len(&self) -> usize {
+        let prefix = |len| if self.compact { 1 } else { len };
+        match &self.ty {
+            TypePlan::Bool | TypePlan::Int8 => 1,
+            TypePlan::Int16 | TypePlan::Uint16 => 2,
+            TypePlan::Int32 | TypePlan::Uint32 => 4,
+            TypePlan::Int64 | TypePlan::Float64 => 8,
+            TypePlan::Uuid => 16,
+            TypePlan::String => prefix(2),
+            TypePlan::Bytes | TypePlan::Records | TypePlan::Array(_) => prefix(4),
+            TypePlan::Struct(_) if self.nullable => 1,
+            TypePlan::Struct(structure) => {
+                let fields: usize = structure.fields.iter().map(FieldPlan::min_len).sum();
+                fields + usize::from(structure.flexible)
+            }
+        }
+    }
+
     /// Whether values of this type occupy no bytes on the wire.
     pub fn is_zero_sized(&self) -> bool {
         match &self.ty {

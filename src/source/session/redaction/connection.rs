@@ -15,6 +15,7 @@ use super::{
     stream::StreamMap,
 };
 use crate::message::redact::Serialized;
+use crate::protocol::wire::gaps;
 use crate::source::session::{Direction, Exchange, Origin, Timeline};
 use crate::traffic::capture::{Capture, Packet, ResetCause};
 use crate::traffic::net::{Ends, Flags, Segment};
@@ -43,6 +44,9 @@ struct Stream {
     sent: i64,
     /// For TLS, the plaintext of the records that each packet completes.
     plaintext: HashMap<u64, Vec<Range<i64>>>,
+    /// For TLS, the next sequence number, and the bytes that were missed since the last plaintext.
+    next_seq: Option<u32>,
+    n_missed: i64,
     /// Present if the stream has no messages.
     skeleton: Option<Skeleton>,
 }
@@ -53,6 +57,12 @@ struct Placement {
     captured: Vec<Range<i64>>,
     /// The end, including bytes that the snap length cut off.
     end: i64,
+}
+
+impl Placement {
+    fn n_missing_from(&self, position: i64) -> usize {
+        usize::try_from(self.end - position).unwrap_or(0).min(MAX_MISSING)
+    }
 }
 
 impl Connection {
@@ -112,7 +122,7 @@ impl Connection {
         &mut self,
         direction: Direction,
         start: i64,
-        Serialized { bytes, resized }: Serialized,
+        Serialized { bytes, uncaptured, resized }: Serialized,
         origins: &[Origin],
         spool: &mut SpooledTempFile,
     ) -> io::Result<()> {
@@ -127,19 +137,25 @@ impl Connection {
                 .push(in_stream(origin.range.clone()));
         }
         let captured_end = origins.last().map_or(0, |origin| origin.range.end);
-        let spool_start = spool.stream_position()?;
-        let (mut read, mut written) = (0, 0);
+        let mut offset = spool.stream_position()?;
+        let (mut read, mut mapped) = (0, 0);
         for (range, new_len) in resized.into_iter().chain([(captured_end..captured_end, 0)]) {
-            let unchanged = read..range.start;
+            let unchanged = gaps::captured(read..range.start, &uncaptured).map(|it| (it.len(), it));
             read = range.end;
-            for (len, range) in [(unchanged.len(), unchanged), (new_len, range)] {
-                stream.map.replace(in_stream(range), len, spool_start + written as u64);
-                written += len;
+            for (len, part) in
+                unchanged.chain([(new_len, range)]).filter(|(_, part)| !part.is_empty())
+            {
+                stream.map.replace(in_stream(mapped..part.start), part.start - mapped, None);
+                mapped = part.end;
+                stream.map.replace(in_stream(part), len, Some(offset));
+                offset += len as u64;
             }
         }
-        let captured = bytes.get(..written);
-        spool
-            .write_all(captured.ok_or_else(|| io::Error::other("a redacted message is too short"))?)
+        spool.write_all(&bytes)?;
+        if spool.stream_position()? < offset {
+            return Err(io::Error::other("a redacted message is too short"));
+        }
+        Ok(())
     }
 
     /// Writes the counterpart of a segment. Returns whether it has one.
@@ -188,8 +204,16 @@ impl Connection {
                 };
                 vec![(placement.start, payload)]
             }
-            _ => stream.read(&placement, spool)?,
+            _ => stream.read(&placement, segment.missing > 0, spool)?,
         };
+        if payloads.is_empty()
+            && segment.missing > 0
+            && keeps_acks
+            && stream.map.has_started_by(placement.start)
+        {
+            let missing = placement.n_missing_from(placement.start);
+            payloads.push((placement.start, Payload { bytes: Vec::new(), missing }));
+        }
         if payloads.is_empty() && (tcp.syn || tcp.fin || tcp.rst || is_ack && keeps_acks) {
             let position = if tcp.fin { placement.end } else { placement.start };
             payloads.push((position, Payload::default()));
@@ -230,6 +254,13 @@ impl Stream {
 
     fn place_plaintext(&mut self, segment: &Segment) -> Placement {
         let mut captured = self.plaintext.remove(&segment.payload.packet).unwrap_or_default();
+        self.count_missed(segment);
+        if !captured.is_empty() {
+            self.n_missed = 0;
+        } else if segment.flags.has(Flags::FIN) && self.map.keeps_gaps() {
+            // Without this gap, a lost response would look like an unanswered request.
+            self.sent += std::mem::take(&mut self.n_missed);
+        }
         captured.sort_by_key(|range| range.start);
         for range in &mut captured {
             *range = self.map.translate(range.start)..self.map.translate(range.end);
@@ -241,10 +272,23 @@ impl Stream {
         }
     }
 
+    fn count_missed(&mut self, segment: &Segment) {
+        let n_skipped =
+            self.next_seq.map_or(0, |next| segment.seq.wrapping_sub(next).cast_signed());
+        if n_skipped >= 0 && !segment.flags.has(Flags::RST) {
+            let has_flag = segment.flags.has(Flags::SYN) || segment.flags.has(Flags::FIN);
+            let len =
+                segment.payload.len.wrapping_add(segment.missing).wrapping_add(has_flag.into());
+            self.next_seq = Some(segment.seq.wrapping_add(len));
+            self.n_missed += i64::from(n_skipped) + i64::from(segment.missing);
+        }
+    }
+
     /// The contiguous payloads of a segment, each with its position.
     fn read(
         &self,
         placement: &Placement,
+        is_truncated: bool,
         spool: &mut SpooledTempFile,
     ) -> io::Result<Vec<(i64, Payload)>> {
         let mut payloads: Vec<(i64, Payload)> = Vec::new();
@@ -260,9 +304,9 @@ impl Stream {
             }
             end = Some(part.end);
         }
-        // What remains of the segment is written as cut off by the snap length.
-        if let (Some((_, last)), Some(end)) = (payloads.last_mut(), end) {
-            last.missing = usize::try_from(placement.end - end).unwrap_or(0).min(MAX_MISSING);
+        // Bytes that are omitted from a whole segment look lost, which claims no snap length.
+        if is_truncated && let (Some((_, last)), Some(end)) = (payloads.last_mut(), end) {
+            last.missing = placement.n_missing_from(end);
         }
         Ok(payloads)
     }

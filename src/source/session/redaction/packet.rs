@@ -3,7 +3,9 @@
 
 use std::{io, net::IpAddr};
 
-use etherparse::{PacketBuilder, TcpHeader, TcpHeaderSlice, TcpOptionElement};
+use etherparse::{
+    Ethernet2Header, IpHeaders, PacketBuilder, TcpHeader, TcpHeaderSlice, TcpOptionElement,
+};
 
 use crate::traffic::capture::{CaptureWriter, Format, LinkType, Packet, WriterProfile};
 use crate::traffic::net::{Ends, Flags, Segment};
@@ -44,19 +46,18 @@ impl<W: io::Write> PacketWriter<W> {
         tcp: &TcpHeader,
         payload: Payload,
     ) -> io::Result<()> {
-        let Payload { mut bytes, missing } = payload;
-        let captured = bytes.len();
-        bytes.resize(captured + missing, 0);
-        for start in (0..bytes.len().max(1)).step_by(MAX_PAYLOAD) {
-            let end = bytes.len().min(start + MAX_PAYLOAD);
+        let Payload { bytes, missing } = payload;
+        let len = bytes.len() + missing;
+        for start in (0..len.max(1)).step_by(MAX_PAYLOAD) {
+            let end = len.min(start + MAX_PAYLOAD);
             let header = TcpHeader {
                 sequence_number: tcp.sequence_number.wrapping_add(start as u32),
-                fin: tcp.fin && end == bytes.len(),
+                fin: tcp.fin && end == len,
                 ..tcp.clone()
             };
-            let mut frame = frame(ends, header, bytes.get(start..end).unwrap_or_default())?;
-            let original_len = frame.len() as u32;
-            frame.truncate(frame.len() - (end - captured.clamp(start, end)));
+            let captured = bytes.get(start..end.min(bytes.len())).unwrap_or_default();
+            let frame = frame(ends, header, captured, end - start)?;
+            let original_len = (frame.len() - captured.len() + end - start) as u32;
             self.0.packet(&Packet { link: ETHERNET, bytes: &frame, original_len, ..*original })?;
         }
         Ok(())
@@ -67,7 +68,13 @@ impl<W: io::Write> PacketWriter<W> {
     }
 }
 
-fn frame((source, destination): Ends, tcp: TcpHeader, payload: &[u8]) -> io::Result<Vec<u8>> {
+/// A frame whose headers declare `len` bytes of payload, which start with `captured`.
+fn frame(
+    (source, destination): Ends,
+    tcp: TcpHeader,
+    captured: &[u8],
+    len: usize,
+) -> io::Result<Vec<u8>> {
     let ethernet = PacketBuilder::ethernet2([0; 6], [0; 6]);
     let ip = match (source.addr, destination.addr) {
         (IpAddr::V4(from), IpAddr::V4(to)) => ethernet.ipv4(from.octets(), to.octets(), HOP_LIMIT),
@@ -76,8 +83,14 @@ fn frame((source, destination): Ends, tcp: TcpHeader, payload: &[u8]) -> io::Res
             return Err(io::Error::other("a connection mixes IPv4 and IPv6 addresses"));
         }
     };
-    let mut frame = Vec::new();
-    ip.tcp_header(tcp).write(&mut frame, payload).map_err(io::Error::other)?;
+    let (mut frame, segment_len) = (Vec::new(), tcp.header_len() + len);
+    ip.tcp_header(tcp).write(&mut frame, captured).map_err(io::Error::other)?;
+    if captured.len() < len {
+        let mut packet = frame.get_mut(Ethernet2Header::LEN..).unwrap_or_default();
+        let (mut ip, _) = IpHeaders::from_slice(packet).map_err(io::Error::other)?;
+        ip.set_payload_len(segment_len).map_err(io::Error::other)?;
+        ip.write(&mut packet).map_err(io::Error::other)?;
+    }
     Ok(frame)
 }
 

@@ -10,8 +10,8 @@ use std::ops::Range;
 struct Run {
     original: Range<i64>,
     redacted: Range<i64>,
-    /// Where the replacement is in the spool file.
-    spool_offset: u64,
+    /// Where the replacement is in the spool file; `None` for a gap.
+    spool_offset: Option<u64>,
 }
 
 #[derive(Debug, Default)]
@@ -50,8 +50,8 @@ impl StreamMap {
         self.cursor
     }
 
-    /// Replaces `original` with `len` bytes of the spool file. Calls may come in any order.
-    pub(super) fn replace(&mut self, original: Range<i64>, len: usize, spool_offset: u64) {
+    /// Replaces `original` with `len` bytes of the spool file, or of a gap. Calls may come in any order.
+    pub(super) fn replace(&mut self, original: Range<i64>, len: usize, spool_offset: Option<u64>) {
         if !original.is_empty() {
             self.runs.push(Run { original, redacted: 0..len as i64, spool_offset });
         }
@@ -69,6 +69,15 @@ impl StreamMap {
             run.redacted = redacted_end..redacted_end + run.redacted.end;
             (original_end, redacted_end) = (run.original.end, run.redacted.end);
         }
+    }
+
+    /// Whether a redacted position is in or after the first replacement.
+    pub(super) fn has_started_by(&self, position: i64) -> bool {
+        self.runs.first().is_some_and(|first| first.redacted.start <= position)
+    }
+
+    pub(super) fn keeps_gaps(&self) -> bool {
+        self.keeps_gaps
     }
 
     pub(super) fn set_fin(&mut self, position: i64) {
@@ -104,7 +113,7 @@ impl StreamMap {
         let runs = self.runs.iter().skip(first);
         runs.take_while(move |run| run.redacted.start < range.end).filter_map(move |run| {
             let part = run.redacted.start.max(range.start)..run.redacted.end.min(range.end);
-            let offset = run.spool_offset + part.start.abs_diff(run.redacted.start);
+            let offset = run.spool_offset? + part.start.abs_diff(run.redacted.start);
             (!part.is_empty()).then_some((part, offset))
         })
     }
@@ -117,8 +126,8 @@ mod tests {
     fn map(lost_bytes: u64) -> StreamMap {
         let mut map = StreamMap::new(lost_bytes);
         map.advance(u32::MAX - 4);
-        map.replace(200..210, 10, 50);
-        map.replace(0..100, 50, 0);
+        map.replace(200..210, 10, Some(50));
+        map.replace(0..100, 50, Some(0));
         map.finish();
         map
     }

@@ -12,7 +12,7 @@ use crate::protocol::decode::{
 };
 use crate::protocol::event::{Code, Context, FieldRef, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::wire::{BufferId, Span, gaps};
 use crate::source::session::{Exchange, Kind, Message, Session, Termination};
 
 /// The number of candidate APIs listed for a response without its request.
@@ -102,7 +102,7 @@ impl Session {
         let message = exchange.message(direction)?;
         let gathered = self.bytes(message);
         let framing = gathered.framing();
-        let bytes = gathered.bytes.clone();
+        let bytes = gaps::copy(&gathered.bytes, 0..gathered.bytes.len(), &gathered.missing);
         let (mut tree, decoded) =
             self.decode_bytes(catalogue, exchange, direction, framing, budget, bytes);
         if (budget.stop)() {

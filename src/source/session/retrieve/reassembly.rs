@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::{frame::framing, nat_aliases::NatAliases};
 use crate::protocol::decode::Framing;
+use crate::protocol::wire::gaps;
 use crate::source::session::{
     index::{MAX_UNCAPTURED_BYTES, Message},
     tls::DecryptedRecords,
@@ -58,9 +59,10 @@ pub(crate) fn reassemble(
         return reassemble_decrypted(capture, decrypted, message, size);
     }
     if message.is_in_one_packet() {
-        let mut bytes = capture.bytes(message.place, captured).to_vec();
-        let range = 0..bytes.len();
-        bytes.resize(size, 0);
+        let payload = capture.bytes(message.place, captured);
+        let range = 0..payload.len();
+        let bytes =
+            gaps::copy(payload, 0..size, (range.end < size).then_some(range.end..size).as_slice());
         let mut reassembled = ReassembledMessage {
             bytes,
             missing: Vec::new(),
@@ -79,8 +81,10 @@ pub(crate) fn reassemble(
     // Absolute packet numbers are only known in advance for merged files.
     let mut walk = PacketReader::at(capture, message.place, 0, message.time);
     let mut reader = SegmentParser::new();
-    let mut reassembled =
-        ReassembledMessage { bytes: vec![0; size], ..ReassembledMessage::default() };
+    let mut reassembled = ReassembledMessage {
+        bytes: gaps::zeroed(size, message.captured as usize),
+        ..ReassembledMessage::default()
+    };
     let mut packet_log = PacketLog::default();
     let mut n_filled = 0;
     let mut n_extra = 0;
@@ -124,8 +128,10 @@ fn reassemble_decrypted(
     message: &Message,
     size: usize,
 ) -> ReassembledMessage {
-    let mut reassembled =
-        ReassembledMessage { bytes: vec![0; size], ..ReassembledMessage::default() };
+    let mut reassembled = ReassembledMessage {
+        bytes: gaps::zeroed(size, message.captured as usize),
+        ..ReassembledMessage::default()
+    };
     let Some(first) = decrypted.containing(message.place) else {
         reassembled.compute_missing();
         return reassembled;
@@ -213,7 +219,7 @@ impl ReassembledMessage {
     /// A message of which no byte is available.
     pub(in crate::source::session) fn missing(message: &Message) -> ReassembledMessage {
         let mut missing = ReassembledMessage {
-            bytes: vec![0; (message.size as usize).min(MAX_UNCAPTURED_BYTES)],
+            bytes: gaps::zeroed((message.size as usize).min(MAX_UNCAPTURED_BYTES), 0),
             ..ReassembledMessage::default()
         };
         missing.compute_missing();

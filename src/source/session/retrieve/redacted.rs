@@ -11,6 +11,7 @@ use crate::message::tree::{Builder, NodeId, Tree, TreeBudget};
 use crate::protocol::decode::{Framing, response, response_candidates};
 use crate::protocol::event::Shape;
 use crate::protocol::schema::{Catalogue, Direction};
+use crate::protocol::wire::gaps;
 use crate::source::session::{Exchange, Kind, Session};
 
 impl Session {
@@ -63,7 +64,8 @@ impl Session {
         message.tree = redact(&message.tree, identification, report);
         message.decoded =
             message.decoded.and_then(|decoded| redact_header(&decoded, &message.tree));
-        message.gathered.bytes = frame(&message.tree).to_vec();
+        let frame = frame(&message.tree);
+        message.gathered.bytes = gaps::copy(frame, 0..frame.len(), &message.gathered.missing);
         Some(message)
     }
 
@@ -93,6 +95,9 @@ fn identify(
         return Identification::Certain;
     }
     let (tree, bytes) = (&message.tree, &message.gathered.bytes);
+    if tree.has_gaps() {
+        return Identification::Ambiguous;
+    }
     // Redaction keeps numbers.
     if tree.nodes().any(|id| tree.is_hidden(id) && tree.text_or_bytes(id).is_none()) {
         return Identification::Ambiguous;

@@ -262,6 +262,7 @@ impl SelectedExchanges<'_> {
 fn difference_notes(differences: &Differences) -> impl Iterator<Item = String> {
     [
         (&differences.lost, "Findings lost to redaction"),
+        (&differences.demoted, "Findings that redaction made notes"),
         (&differences.added, "Findings caused by redaction"),
     ]
     .into_iter()

@@ -206,6 +206,11 @@ impl Summariser for SchemaSummariser {
             }
         };
         facts.is_all_counted = sink.unread.hides_nothing();
+        if facts.problems > 0 && direction == Direction::Response {
+            examine(ApiKey(api_key), direction, facts, &|sink| {
+                response(catalogue, framing, frame, ApiKey(api_key), version, &mut DynSink(sink));
+            });
+        }
         discard_unreliable_throttle(facts);
         self.learn(facts);
     }
