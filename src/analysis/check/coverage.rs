@@ -6,7 +6,7 @@ use super::{
     findings::Kind,
 };
 use crate::analysis::history::{History, periods::Period};
-use crate::analysis::stats::{encrypted, undecoded_connections};
+use crate::analysis::stats::{encrypted, encrypted_kafka, undecoded_connections};
 use crate::protocol::event::counted;
 use crate::source::session::{Connection, Index, Session};
 
@@ -24,6 +24,8 @@ pub(crate) struct Coverage {
     /// The TCP payload of connections to brokers, including the bytes that are missing.
     pub(crate) n_bytes: u64,
     pub(crate) n_encrypted_bytes: u64,
+    /// Those of them that are probably Kafka messages, unlike HTTPS.
+    pub(crate) n_encrypted_kafka_bytes: u64,
     pub(crate) n_missing_bytes: u64,
     /// Captured bytes that are in no message, such as the rest of one whose start is missing.
     pub(crate) n_skipped_bytes: u64,
@@ -112,6 +114,10 @@ impl Coverage {
                 + n_missing_bytes
                 + n_encrypted_bytes,
             n_encrypted_bytes,
+            n_encrypted_kafka_bytes: encrypted_kafka(index)
+                .iter()
+                .map(|tls| tls.client_bytes + tls.server_bytes)
+                .sum(),
             n_missing_bytes,
             n_skipped_bytes,
             n_encrypted_connections: encrypted.len(),

@@ -1,6 +1,7 @@
 //! Summarises TLS connections that were not decrypted, from what is visible without keys.
 
-use crate::source::session::{DecryptionFailure, Endpoint, Index, Protocol, Suite, Version};
+use crate::analysis::history::endings::broker_test;
+use crate::source::session::{DecryptionFailure, Endpoint, Index, Peer, Protocol, Suite, Version};
 
 /// A TLS connection that was not decrypted.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,4 +42,29 @@ pub fn encrypted(index: &Index) -> Vec<Encrypted> {
             refusal: connection.tls.and_then(|tls| tls.refusal),
         })
         .collect()
+}
+
+/// The undecrypted connections to brokers that may have carried requests.
+pub(crate) fn encrypted_kafka(index: &Index) -> Vec<Encrypted> {
+    let is_to_broker = broker_test(index);
+    let mut connections = encrypted(index);
+    connections.retain(|it| {
+        index.connection(it.connection).is_some_and(|info| {
+            info.protocol == Some(Protocol::Tls) && is_to_broker(info, it.connection)
+        }) && !is_only_handshake(index, it)
+    });
+    connections
+}
+
+/// Whether the client is known to have sent no data, as in a health check or a failed handshake.
+fn is_only_handshake(index: &Index, connection: &Encrypted) -> bool {
+    let Some(outline) = index.tls_outline(connection.connection).filter(|it| !it.is_partial) else {
+        return false;
+    };
+    let is_tls13 = connection.chosen.is_some_and(|(version, _)| version == Version::TLS13);
+    let (records, _) = outline.until_alert(is_tls13);
+    // In TLS 1.3, the first encrypted record belongs to the handshake.
+    outline.handshake().any(|(from, _)| from == Peer::Client)
+        && records.iter().filter(|record| record.from == Peer::Client).count()
+            <= usize::from(is_tls13)
 }

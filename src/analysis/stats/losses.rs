@@ -1,4 +1,4 @@
-//! Which figures of the statistics are only bounds, because the capture lacks bytes.
+//! Which figures of the statistics are only bounds, because the capture lacks bytes or keys.
 //!
 //! Invariant: a count or sum that is exact equals that of the same capture without gaps. A side of an
 //! exchange that the capture's start or end cuts off is no gap.
@@ -7,7 +7,7 @@ use std::net::IpAddr;
 
 use foldhash::{HashMap, HashSet};
 
-use super::is_unanswered;
+use super::{encrypted_kafka, is_unanswered};
 use crate::analysis::history::ExchangeFilter;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{
@@ -85,12 +85,20 @@ impl<'a> Losses<'a> {
             if connection.counts.b.lost > 0 {
                 unknown.add(Precisions::RESPONSES);
             }
-            let host = index.client_address(n).unwrap_or(connection.client.addr);
-            losses.undecoded_by_host.entry(host).or_default().add(unknown);
-            losses.undecoded_by_server.entry(connection.server).or_default().add(unknown);
+            losses.add_undecoded(n, connection.server, unknown);
+        }
+        for encrypted in encrypted_kafka(index) {
+            losses.add_undecoded(encrypted.connection, encrypted.server, Precisions::REQUESTS);
         }
         losses.add_misplaced();
         losses
+    }
+
+    fn add_undecoded(&mut self, connection: u32, server: Endpoint, unknown: Precisions) {
+        if let Some(host) = self.index.client_address(connection) {
+            self.undecoded_by_host.entry(host).or_default().add(unknown);
+        }
+        self.undecoded_by_server.entry(server).or_default().add(unknown);
     }
 
     /// Accounts for the exchanges that are in the index, but count in another row or count twice.

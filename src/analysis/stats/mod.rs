@@ -36,6 +36,7 @@ pub(crate) use attribution::Attribution;
 pub(crate) use batching::{BatchTotals, Decompress};
 pub use compat::*;
 pub use dimension::{By, Sort};
+pub(crate) use encrypted::encrypted_kafka;
 pub use encrypted::{Encrypted, encrypted};
 pub(crate) use entity_table::{EntityTable, entity_table};
 pub(crate) use group_offsets::{GroupOffsets, Owner, PartitionOffsets, group_offsets};

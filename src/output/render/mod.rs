@@ -47,8 +47,8 @@ pub(crate) use report::{
     ending_text, endings_table, offsets_table, topic_clients_table, waits_table,
 };
 pub(crate) use report::{
-    DifferenceText, TimelineStyle, coverage_json, coverage_lines, enclosing_keys, groups_text,
-    inline_value, wording,
+    DifferenceText, TimelineStyle, coverage_json, coverage_lines, enclosing_keys, encrypted_share,
+    groups_text, inline_value, wording,
 };
 pub use report::{
     Glyphs, LineWidth, RowLimit, StatsLine, changes_text, differences_text, encoding_changes,

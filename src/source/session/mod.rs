@@ -162,7 +162,7 @@ impl Session {
 
     /// A session over an open capture.
     pub fn new(capture: Capture, options: Options) -> Session {
-        let index = Index::default();
+        let index = Index::for_ports(&options.ports);
         Session {
             capture,
             options,

@@ -180,6 +180,8 @@ impl Summary<'_> {
             errors.as_ref().is_some_and(|it| it.action.is_some() && it.spans.len() == 1);
         items.extend(errors);
         items.extend(self.hidden(ui));
+        let encrypted = self.findings.and_then(|findings| findings.encrypted.clone());
+        items.extend(encrypted.map(|text| Item::text(text, ui.theme.notice())));
         items.extend(self.finding_counts(ui, width >= WIDE));
         let label = self.duration_label(area).width();
         let free =
@@ -241,6 +243,9 @@ impl Summary<'_> {
                 Some(_) => Item::text("findings".to_owned(), Style::new()),
                 // Without an exchange, there is nothing to call healthy.
                 None if self.traffic.is_some_and(|it| it.duration().is_none()) => return None,
+                None if findings.encrypted.is_some() => {
+                    Item::text("findings".to_owned(), Style::new())
+                }
                 None => Item::text(QUIET.to_owned(), ui.theme.ansi(Color::Green)),
             };
             return Some(item.with_key(ui, action));

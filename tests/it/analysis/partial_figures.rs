@@ -6,12 +6,14 @@ use serde_json::{Value as Json, json};
 
 use crate::support::{
     capture_builder::{Traffic, lines},
-    network_scene::{CLIENT, METADATA, Network, SERVER, metadata},
+    network_scene::{CLIENT, METADATA, Network, SERVER, metadata, tls_session},
     program::kafscope,
     random::Random,
     recording::{Recording, recordings},
     sweep,
 };
+#[cfg(unix)]
+use crate::support::{pty::Terminal, tls_fixtures::stored};
 
 const ZSTD: i16 = 4;
 
@@ -182,7 +184,10 @@ fn a_latency_is_an_upper_bound_if_the_last_packet_of_its_request_was_dropped() {
         net.wait(5);
         net.packet(&mut socket, SERVER, ".", &response);
         let row = &lines(&kafscope(&["list", "--json", "-"], &net.file))[1];
-        let text = kafscope(&["list", "-"], &net.file).stdout;
+        let piped = kafscope(&["list", "-"], &net.file);
+        assert!(!piped.stdout.contains('≤') && piped.stdout.contains("5.0"), "{}", piped.stdout);
+        assert_eq!(piped.stderr.matches("figures are partial").count(), usize::from(lost == 2));
+        let text = kafscope(&["export", "-", "--format=markdown"], &net.file).stdout;
         if lost == 2 {
             assert_eq!((&row["latency_ms"], &row["latency_partial"]), (&json!(15.0), &json!(true)));
             assert!(text.contains("≤15.0 ms"), "{text}");
@@ -235,4 +240,63 @@ fn the_table_of_codecs_has_batch_sizes_and_the_compression_ratio() {
         let ratio = plain["bytes"].as_f64().unwrap() / row["bytes"].as_f64().unwrap();
         assert!((row["compression_ratio"].as_f64().unwrap() - ratio).abs() < 0.01, "{row}");
     }
+}
+
+#[test]
+fn only_encrypted_requests_to_a_broker_mark_the_figures_of_their_host() {
+    for (host, port, n_requests, expected) in [
+        (1, 9093, 2, (true, true)),
+        (7, 9093, 2, (true, false)),
+        (1, 443, 2, (false, false)),
+        (1, 9093, 0, (false, false)),
+    ] {
+        let mut net = Network::new();
+        let mut socket = net.bootstrap(1, 9092);
+        net.call(&mut socket, ("Produce", 9), &produce(3, 0), &accepted());
+        let mut encrypted = net.connect_from(host, 1, port);
+        for (from, bytes) in tls_session(n_requests) {
+            net.packet(&mut encrypted, from, ".", &bytes);
+        }
+        let is_marked = |by| {
+            let rows = lines(&kafscope(&["stats", "--json", "--by", by, "-"], &net.file));
+            rows.iter().any(|row| row["by"] == by && row["records_produced_partial"] == true)
+        };
+        assert_eq!(
+            (is_marked("topic"), is_marked("client")),
+            expected,
+            "{host} {port} {n_requests}"
+        );
+        #[cfg(unix)]
+        {
+            let directory = tempfile::tempdir().unwrap();
+            let file = stored(directory.path(), "capture.pcap", &net.file);
+            let terminal = Terminal::start(&[&file], 80, 24);
+            let screen =
+                terminal.wait_for(if expected.0 { "% encrypted" } else { "no known incident" });
+            assert_ne!(
+                screen.contains("% encrypted"),
+                screen.contains("no known incident"),
+                "{screen}"
+            );
+        }
+    }
+}
+
+#[test]
+#[cfg(unix)]
+fn list_marks_a_count_only_in_a_terminal() {
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, "app", METADATA, &json!({}), &json!({}));
+    let mut request = produce(2, 0);
+    let topic = request["TopicData"][0].clone();
+    request["TopicData"] = json!([topic, {"Name": "a-topic-beyond-the-snap-length", "PartitionData": topic["PartitionData"]}]);
+    traffic.n_cut = crate::support::payload::encoded("ProduceRequest", 9, &request).len() / 2;
+    traffic.exchange(1, "app", ("Produce", 9), &request, &accepted());
+    let piped = traffic.run(&["list", "--columns=records"]);
+    assert_eq!(piped.stdout.split_whitespace().last(), Some("2"));
+    assert_eq!(piped.stderr.matches("figures are partial").count(), 1);
+    assert!(!traffic.run(&["list", "--columns=n"]).stderr.contains("figures are partial"));
+    let directory = tempfile::tempdir().unwrap();
+    let file = stored(directory.path(), "capture.pcap", &traffic.file());
+    Terminal::start(&["list", "--columns=records", &file], 80, 24).wait_for("≥2");
 }

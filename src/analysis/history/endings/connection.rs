@@ -1,5 +1,6 @@
 //! A TCP connection with its exchanges, and how it ended.
 
+use std::collections::BTreeSet;
 use std::{net::IpAddr, sync::LazyLock};
 
 use super::{ConnectionFailure, Ending, MAX_REACTION, Outcome, Reason};
@@ -32,8 +33,8 @@ pub(crate) struct TcpConnection<'a> {
     pub(crate) tcp: &'a Timeline,
     pub(crate) index: &'a Index,
     pub(crate) exchange_numbers: Vec<u32>,
-    /// Whether the connection has Kafka exchanges, or is TLS to a port or host name typical of
-    /// Kafka.
+    /// Whether the connection has Kafka exchanges, or is TLS to a broker, or to a port or host name
+    /// typical of Kafka.
     pub(crate) is_kafka: bool,
     /// Whether the connection ends at a sidecar on the client's host, and not at `info.server`.
     pub(crate) is_redirected: bool,
@@ -46,6 +47,7 @@ impl<'a> TcpConnection<'a> {
     /// All connections, without the reasons for their endings.
     pub(super) fn all(session: &Session, index: &'a Index) -> Vec<TcpConnection<'a>> {
         let redirected = session.redirected();
+        let is_to_broker = broker_test(index);
         let connection = |(info, n): (&'a Connection, u32)| TcpConnection {
             n,
             info,
@@ -54,8 +56,8 @@ impl<'a> TcpConnection<'a> {
             exchange_numbers: Vec::with_capacity(info.n_exchanges as usize),
             is_kafka: info.n_exchanges > 0
                 || info.protocol == Some(Protocol::Tls)
-                    && (session.ports().contains(&info.server.port)
-                        || is_kafka_address(index.server_name(n), info.server.port)),
+                    && (is_kafka_address(index.server_name(n), info.server.port)
+                        || is_to_broker(info, n)),
             is_redirected: redirected.contains(&(info.client, info.server)),
             is_receiving: false,
             ending: Ending::default(),
@@ -312,6 +314,28 @@ impl<'a> TcpConnection<'a> {
     pub(crate) fn client_close(&self) -> Option<i64> {
         let (time, end, _) = self.tcp.close?;
         (end == self.info.client_end()).then_some(time)
+    }
+}
+
+/// Tells whether a TLS connection with a number goes to a broker: a server or port with decrypted
+/// exchanges, or a port that was given or is typical of Kafka. A name is not enough, since HTTPS to
+/// `schema-registry.kafka.svc` has a typical one.
+pub(crate) fn broker_test(index: &Index) -> impl Fn(&Connection, u32) -> bool {
+    let decrypted =
+        index.numbered_connections().filter(|(it, _)| it.n_exchanges > 0 && it.tls.is_some());
+    let (mut ports, mut servers) = (BTreeSet::new(), BTreeSet::new());
+    for (connection, n) in decrypted {
+        ports.insert(connection.server.port);
+        servers.extend([None, index.server_name(n)].map(|name| (connection.server, name)));
+    }
+    // An ingress serves HTTPS on the same port, and under other names on the same address.
+    ports.remove(&443);
+    ports.extend(index.given_ports());
+    move |connection, n| {
+        let (server, name) = (connection.server, index.server_name(n));
+        ports.contains(&server.port)
+            || servers.contains(&(server, name))
+            || is_kafka_address(None, server.port)
     }
 }
 

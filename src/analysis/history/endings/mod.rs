@@ -17,7 +17,7 @@ use std::cell::OnceCell;
 use foldhash::HashSet;
 
 pub(crate) use brokers::{Brokers, Standing};
-pub(crate) use connection::{TcpConnection, is_kafka_address, is_kafka_name};
+pub(crate) use connection::{TcpConnection, broker_test, is_kafka_address, is_kafka_name};
 pub(crate) use failure::ConnectionFailure;
 pub(crate) use mismatch::{MAX_WELL_KNOWN_PORT, Mismatch};
 pub(crate) use reasons::{Reason, is_removed};

@@ -87,6 +87,7 @@ fn list(
     }
     rows.note_hidden_columns(output);
     rows.note_stalls(output);
+    rows.note_partial_figures(output);
     let filter = rows.selection.filter.as_ref();
     warn_undecided(filter, output);
     warn_unresolved(filter, &session, output);

@@ -2,7 +2,10 @@
 
 use std::{
     io::Write,
-    sync::{Mutex, PoisonError},
+    sync::{
+        Mutex, PoisonError,
+        atomic::{AtomicBool, Ordering},
+    },
 };
 
 use anyhow::Context;
@@ -61,6 +64,14 @@ impl RowFormat {
             RowFormat::ColumnTable(table) => {
                 table.shows(ExchangeField::LatencyMs) && !table.shows(ExchangeField::LatencyLastMs)
             }
+            RowFormat::Json(_) | RowFormat::ColumnJson(_) => false,
+        }
+    }
+
+    fn omits_mark(&self, exchange: &Exchange) -> bool {
+        match self {
+            RowFormat::Table(table) => table.0.omits_mark(exchange),
+            RowFormat::ColumnTable(table) => table.omits_mark(exchange),
             RowFormat::Json(_) | RowFormat::ColumnJson(_) => false,
         }
     }
@@ -142,6 +153,9 @@ pub(super) struct RowWriter {
     n_written: usize,
     /// The stalled responses among the written rows.
     stalls: Stalls,
+    /// Only a terminal gets marks such as `≥`, since a script would not read the number after one.
+    has_marks: bool,
+    has_omitted_mark: bool,
 }
 
 impl RowWriter {
@@ -159,6 +173,8 @@ impl RowWriter {
             has_started: false,
             n_written: 0,
             stalls: Stalls::default(),
+            has_marks: output.is_terminal(),
+            has_omitted_mark: false,
         })
     }
 
@@ -191,6 +207,14 @@ impl RowWriter {
             && let Some(text) = stalls_text(self.stalls)
         {
             output.note(&format!("{text}; use --columns +latency_last"));
+        }
+    }
+
+    pub(super) fn note_partial_figures(&self, output: &mut Output) {
+        if self.has_omitted_mark {
+            output.note(
+                "some figures are partial, because bytes were not captured; --json says which",
+            );
         }
     }
 
@@ -236,6 +260,7 @@ impl RowWriter {
             ));
         }
         let format = &self.format;
+        let has_omitted_mark = AtomicBool::new(false);
         let stalls = Mutex::new(Stalls::default());
         let fill = |format: &mut RowFormat, chunk: usize, text: &mut Vec<u8>| {
             text.clear();
@@ -245,6 +270,11 @@ impl RowWriter {
                 // Inlined, so that only the timestamps are loaded.
                 if is_table && let Some(exchange) = &index.exchange_inlined(n) {
                     found.add(exchange);
+                    if exchange.may_have_partial_figure()
+                        && index.exchange(n).is_some_and(|it| format.omits_mark(&it))
+                    {
+                        has_omitted_mark.store(true, Ordering::Relaxed);
+                    }
                 }
             }
             stalls.lock().unwrap_or_else(PoisonError::into_inner).merge(found);
@@ -256,6 +286,7 @@ impl RowWriter {
             fill,
             |text| output.raw().write_all(text),
         )?;
+        self.has_omitted_mark = has_omitted_mark.into_inner();
         self.stalls = stalls.into_inner().unwrap_or_else(PoisonError::into_inner);
         Ok(())
     }
@@ -282,6 +313,7 @@ impl RowWriter {
         self.n_written += matching.len();
         for exchange in matching {
             self.stalls.add(exchange);
+            self.has_omitted_mark |= self.format.omits_mark(exchange);
             self.format.line(session, index, exchange.n as usize, out);
         }
         Ok(())
@@ -317,6 +349,7 @@ impl RowWriter {
         let nth = |idx| numbers.get(idx).and_then(|n| index.exchange(n));
         match &mut self.format {
             RowFormat::Table(table) => {
+                table.0.has_marks = self.has_marks;
                 if self.selection.is_all() {
                     table.measure(index);
                 } else {
@@ -325,6 +358,7 @@ impl RowWriter {
                 table.head(out)?;
             }
             RowFormat::ColumnTable(table) => {
+                table.has_marks = self.has_marks;
                 table.sorted = self.selection.sort.as_ref().map(|sort| sort.member().to_owned());
                 table.measure(session, index, numbers.len(), nth);
                 table.head(out)?;

@@ -49,6 +49,7 @@ pub(super) struct RowCells<'a> {
     exchange: &'a Exchange,
     /// `None` without a session, in which case only the default columns have text.
     bodies: Option<Bodies<'a>>,
+    has_marks: bool,
 }
 
 impl<'a> RowCells<'a> {
@@ -59,7 +60,13 @@ impl<'a> RowCells<'a> {
         exchange: &'a Exchange,
     ) -> Self {
         let fields = session.map(|session| ExchangeFields { session, index, exchange });
-        RowCells { index, exchange, bodies: fields.map(Bodies::new) }
+        RowCells { index, exchange, bodies: fields.map(Bodies::new), has_marks: true }
+    }
+
+    /// Sets whether a partial figure has its mark, as in `≥64`.
+    #[inline]
+    pub(super) fn with_marks(self, has_marks: bool) -> Self {
+        RowCells { has_marks, ..self }
     }
 
     /// The cell for `column` as a fitted table needs it, in forms for ever narrower widths.
@@ -82,18 +89,22 @@ impl<'a> RowCells<'a> {
 
     /// Appends the unpadded cell for `column`.
     pub(super) fn push(&mut self, out: &mut Vec<u8>, column: &Column) {
+        let mark = || column.source.precision(self.exchange).when(self.has_marks).mark();
         match (&column.source, &mut self.bodies) {
+            (ColumnSource::Field(F::LatencyMs), _) => {
+                push_exchange_latency(out, self.exchange, 0, self.has_marks)
+            }
             (ColumnSource::Field(field), _) if DEFAULT_COLUMNS.contains(field) => {
                 push_cell(out, *field, self.index, self.exchange);
             }
             (ColumnSource::Field(field), Some(bodies)) => {
-                out.extend_from_slice(column.source.precision(self.exchange).mark().as_bytes());
+                out.extend_from_slice(mark().as_bytes());
                 push_field(out, bodies.fields, *field);
             }
             (ColumnSource::Computed(field), Some(bodies)) => {
                 let value = field.value(bodies.fields);
                 if !matches!(value, FieldValue::Null) {
-                    out.extend_from_slice(column.source.precision(self.exchange).mark().as_bytes());
+                    out.extend_from_slice(mark().as_bytes());
                 }
                 push_value(out, bodies.fields, value);
             }
@@ -148,7 +159,7 @@ pub fn push_cell(out: &mut Vec<u8>, field: F, index: &Index, exchange: &Exchange
         }
         F::Topics => out.extend_from_slice(topics_text(index, exchange).as_bytes()),
         F::Bytes => push_sizes(out, exchange, 0),
-        F::LatencyMs => push_exchange_latency(out, exchange, 0),
+        F::LatencyMs => push_exchange_latency(out, exchange, 0, true),
         F::Errors => push_error(out, index, exchange),
         _ => {}
     }
@@ -180,9 +191,14 @@ pub(super) fn push_sizes(out: &mut Vec<u8>, exchange: &Exchange, width: usize) {
 
 /// Appends the latency, if there is one, right-aligned to `width`.
 #[inline(always)]
-pub(super) fn push_exchange_latency(out: &mut Vec<u8>, exchange: &Exchange, width: usize) {
+pub(super) fn push_exchange_latency(
+    out: &mut Vec<u8>,
+    exchange: &Exchange,
+    width: usize,
+    has_mark: bool,
+) {
     match exchange.latency() {
-        Some(nanos) if exchange.latency_precision().is_partial() => {
+        Some(nanos) if has_mark && exchange.latency_precision().is_partial() => {
             push_bounded_latency(out, exchange, nanos, width);
         }
         Some(nanos) => push_latency(out, nanos, width),

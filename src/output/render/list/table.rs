@@ -64,6 +64,8 @@ pub struct ColumnTable {
     rooms: Vec<CellRoom>,
     /// The member that the rows are sorted by, whose column is never dropped.
     pub(crate) sorted: Option<String>,
+    /// Whether a partial figure has its mark, as in `≥64`.
+    pub(crate) has_marks: bool,
 }
 
 impl ColumnTable {
@@ -81,6 +83,7 @@ impl ColumnTable {
             names: Arc::default(),
             rooms: Vec::new(),
             sorted: None,
+            has_marks: true,
         }
     }
 
@@ -101,6 +104,11 @@ impl ColumnTable {
 
     pub(crate) fn shows(&self, field: F) -> bool {
         self.columns.iter().any(|c| c.field() == Some(field))
+    }
+
+    /// Whether the row of `exchange` has a partial figure without its mark.
+    pub(crate) fn omits_mark(&self, exchange: &Exchange) -> bool {
+        !self.has_marks && self.columns.iter().any(|it| it.source.precision(exchange).is_partial())
     }
 
     /// Sizes the columns for `len` exchanges, which `nth` returns by position.
@@ -127,7 +135,7 @@ impl ColumnTable {
         index: &Index,
         exchange: &Exchange,
     ) {
-        let mut cells = RowCells::new(Some(session), index, exchange);
+        let mut cells = RowCells::new(Some(session), index, exchange).with_marks(self.has_marks);
         self.push_row(out, index, exchange, |out, column, fit| match fit {
             Some((names, room)) if !column.is_number() => {
                 out.extend_from_slice(names.first_fitting(&cells.forms(column), room).as_bytes());
@@ -153,7 +161,7 @@ impl ColumnTable {
             Vec::from_iter(self.widths.iter().map(|&it| ColumnContent::of_width(it)));
         let mut cell = Vec::new();
         for exchange in (0..len).step_by(len / max_rows + 1).filter_map(nth) {
-            let mut row = RowCells::new(session, index, &exchange);
+            let mut row = RowCells::new(session, index, &exchange).with_marks(self.has_marks);
             for (content, column) in contents.iter_mut().zip(&self.columns) {
                 if is_fitted {
                     row.forms(column)
@@ -213,7 +221,7 @@ impl ColumnTable {
             let columns = self.columns.get(group.columns.clone()).unwrap_or_default();
             let widths = self.widths.get(group.columns.clone()).unwrap_or_default();
             if let ([column], &[width]) = (columns, widths)
-                && spacing.try_push_aligned(out, exchange, column, width)
+                && spacing.try_push_aligned(out, exchange, column, width, self.has_marks)
             {
                 continue;
             }
@@ -236,7 +244,7 @@ impl ColumnTable {
 
 /// A [`ColumnTable`] of the default columns with no maximum width. It needs no [`Session`].
 #[derive(Clone, Debug)]
-pub struct ExchangeTable(ColumnTable);
+pub struct ExchangeTable(pub(crate) ColumnTable);
 
 impl Default for ExchangeTable {
     fn default() -> Self {
@@ -354,11 +362,12 @@ impl Spacing {
         exchange: &Exchange,
         column: &Column,
         width: usize,
+        has_marks: bool,
     ) -> bool {
         match column.field() {
             Some(F::N) => push_exchange_number(out, exchange, width),
             Some(F::Bytes) => push_sizes(out, exchange, width),
-            Some(F::LatencyMs) => push_exchange_latency(out, exchange, width),
+            Some(F::LatencyMs) => push_exchange_latency(out, exchange, width, has_marks),
             Some(F::Time) if width == TIME_WIDTH => push_time_of_day(out, exchange.time()),
             _ => return false,
         }

@@ -21,12 +21,7 @@ pub(crate) fn coverage_lines(coverage: &Coverage) -> Vec<String> {
         (seen, 0) => format!("{} and no Metadata", counted(seen, "server")),
         (seen, listed) => format!("traffic to {seen} of {}", counted(listed, "advertised broker")),
     };
-    let share = |n: u64| match 100.0 * n as f64 / coverage.n_bytes.max(1) as f64 {
-        _ if n == 0 => "none".to_owned(),
-        ..1.0 => "under 1%".to_owned(),
-        99.0..100.0 => "over 99%".to_owned(),
-        share => format!("{share:.0}%"),
-    };
+    let share = |n| share(n, coverage.n_bytes);
     let mut bytes = format!(
         "{} of the bytes encrypted, {} missing",
         share(coverage.n_encrypted_bytes),
@@ -40,6 +35,24 @@ pub(crate) fn coverage_lines(coverage: &Coverage) -> Vec<String> {
     let limits = limits(coverage);
     lines.extend((!limits.is_empty()).then(|| format!("not judged: {}", limits.join("; "))));
     lines
+}
+
+/// How much of the Kafka traffic could not be decrypted, if any.
+pub(crate) fn encrypted_share(coverage: &Coverage) -> Option<String> {
+    let n_encrypted = coverage.n_encrypted_kafka_bytes;
+    let n_bytes = coverage.n_bytes - coverage.n_encrypted_bytes + n_encrypted;
+    (n_encrypted > 0).then(|| format!("{} encrypted", share(n_encrypted, n_bytes)))
+}
+
+fn share(n: u64, total: u64) -> String {
+    if n == 0 {
+        return "none".to_owned();
+    }
+    match 100.0 * n as f64 / total.max(1) as f64 {
+        ..1.0 => "under 1%".to_owned(),
+        99.0..100.0 => "over 99%".to_owned(),
+        share => format!("{share:.0}%"),
+    }
 }
 
 /// Nearly every capture that starts in mid-stream skips a few bytes.

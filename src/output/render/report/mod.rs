@@ -15,7 +15,7 @@ pub use comparison::{
     changes_text, differences_text, encoding_changes, encoding_text, facts_text, side_by_side_text,
 };
 pub(super) use comparison::{fitted_facts_text, fitted_side_by_side_text};
-pub(crate) use coverage::{coverage_json, coverage_lines};
+pub(crate) use coverage::{coverage_json, coverage_lines, encrypted_share};
 pub use findings::{finding_json, findings_summary, findings_text};
 pub(crate) use incidents::cluster_text;
 pub(crate) use incidents::{

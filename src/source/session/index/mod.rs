@@ -64,6 +64,8 @@ pub struct Index {
     /// The earliest and the latest row timestamp.
     times: Option<(i64, i64)>,
     extents: ExtentPacker,
+    /// The ports that the user has named as those of brokers.
+    given_ports: Vec<u16>,
     connections: SparseVec<Connection>,
     /// Indexed like `connections`; empty until the connection has finished.
     timelines: SparseVec<Timeline>,
@@ -325,21 +327,6 @@ impl Index {
         list.and_then(|list| self.errors.get(list as usize)).map_or(&[], AsRef::as_ref)
     }
 
-    /// Notes about problems with the capture.
-    pub fn notes(&self) -> &[Note] {
-        self.notes.listed()
-    }
-
-    /// The number of notes that exceeded the limit and were dropped.
-    pub fn n_more_notes(&self) -> usize {
-        self.notes.n_unlisted()
-    }
-
-    /// For each connection, sender and kind, the first note that exceeded the limit, and their number.
-    pub(crate) fn unlisted_notes(&self) -> &[(Note, u64)] {
-        self.notes.unlisted()
-    }
-
     /// Number of packets that were read.
     pub fn n_packets(&self) -> u64 {
         self.n_packets
@@ -356,11 +343,23 @@ impl Index {
         self.revision
     }
 
+    pub(super) fn for_ports(ports: &[u16]) -> Index {
+        Index { given_ports: ports.to_vec(), ..Index::default() }
+    }
+
+    pub(crate) fn given_ports(&self) -> &[u16] {
+        &self.given_ports
+    }
+
     /// Empties the index. Exchange and connection numbers will be reused.
     pub(super) fn clear(&mut self) {
         self.search_budget.reset();
         let search_budget = Arc::clone(&self.search_budget);
-        *self = Index { revision: self.revision + 1, search_budget, ..Index::default() };
+        *self = Index {
+            revision: self.revision + 1,
+            search_budget,
+            ..Index::for_ports(&self.given_ports)
+        };
     }
 
     /// Records that more packets were indexed.

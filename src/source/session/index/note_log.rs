@@ -29,6 +29,23 @@ struct NoteKind {
     is_truncation: bool,
 }
 
+impl super::Index {
+    /// Notes about problems with the capture.
+    pub fn notes(&self) -> &[Note] {
+        self.notes.listed()
+    }
+
+    /// The number of notes that exceeded the limit and were dropped.
+    pub fn n_more_notes(&self) -> usize {
+        self.notes.n_unlisted()
+    }
+
+    /// For each connection, sender and kind, the first note that exceeded the limit, and their number.
+    pub(crate) fn unlisted_notes(&self) -> &[(Note, u64)] {
+        self.notes.unlisted()
+    }
+}
+
 impl NoteLog {
     pub(super) fn listed(&self) -> &[Note] {
         &self.listed

@@ -50,6 +50,14 @@ impl Precision {
 }
 
 impl Exchange {
+    /// A quick test that passes whenever one of its figures is not exact.
+    #[inline]
+    pub(crate) fn may_have_partial_figure(&self) -> bool {
+        let is_partial = |message: &Message| message.is_end_lost || message.hides_fields;
+        self.request.as_ref().is_some_and(is_partial)
+            || self.response.as_ref().is_some_and(is_partial)
+    }
+
     /// The precision of [`Exchange::latency`]. A request whose end is lost ended later than it seems.
     #[inline]
     pub(crate) fn latency_precision(&self) -> Precision {

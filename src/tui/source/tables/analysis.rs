@@ -9,7 +9,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{History, endings::Endings, groups::Group};
 use crate::analysis::stats::{GroupOffsets, clients::Clients, group_offsets, timeline::Timeline};
 use crate::analysis::trouble::Correction;
-use crate::output::render::{clients::RowAccounts, cluster_lines, coverage_lines};
+use crate::output::render::{clients::RowAccounts, cluster_lines};
 use crate::source::session::Exchange;
 
 /// What the tables need of the history, which cannot be kept because it borrows the index.
@@ -28,8 +28,7 @@ pub(super) struct Findings {
     pub timeline: Option<Timeline>,
     /// What happened to the cluster.
     pub cluster: Vec<String>,
-    /// Says what was examined.
-    pub coverage: String,
+    pub coverage: Coverage,
 }
 
 impl Analysis {
@@ -79,7 +78,7 @@ impl Findings {
             timeline.spans.retain(|_| entries.next().is_some_and(|entry| !entry.is_routine()));
             timeline
         });
-        let coverage = coverage_lines(&Coverage::of(&history)).join("; ");
+        let coverage = Coverage::of(&history);
         let cluster = cluster_lines(&ClusterSummary::of(&history, keep, window), Extent::All);
         (Findings { entries, timeline, cluster, coverage }, history)
     }

@@ -15,6 +15,7 @@ use super::{
 use crate::analysis::check::{Entry, Extent, check_logs};
 use crate::analysis::query::Filter;
 use crate::analysis::stats::timeline::{Selection, Timeline};
+use crate::output::render::{coverage_lines, encrypted_share};
 use crate::source::log_segment::BatchIndex;
 use crate::source::session::{Exchange, Index, Session};
 use crate::tui::source::{
@@ -140,14 +141,18 @@ pub(crate) fn of_capture(
 fn of_findings(findings: &Findings, index: &Index) -> BuiltTable {
     let mut built = of_entries(&findings.entries, Some(index));
     built.timeline.clone_from(&findings.timeline);
-    built.data.placeholder += &format!("; {}", findings.coverage);
+    if let Some(summary) = &mut built.findings {
+        summary.encrypted = encrypted_share(&findings.coverage);
+    }
+    let coverage = coverage_lines(&findings.coverage).join("; ");
+    built.data.placeholder += &format!("; {coverage}");
     built.data.preface.clone_from(&findings.cluster);
     // The preface may lack the room for all of them.
     if let Some(first) = built.data.rows.first_mut() {
         first.details.extend(findings.cluster.iter().map(|line| Detail::new("cluster", line)));
     }
     for row in &mut built.data.rows {
-        row.details.push(Detail::new("", &findings.coverage).toned(Tone::Dim));
+        row.details.push(Detail::new("", &coverage).toned(Tone::Dim));
     }
     built
 }

@@ -52,6 +52,8 @@ pub(crate) struct FindingsSummary {
     /// `None` if there is no incident, warning or error.
     pub worst: Option<FindingTitle>,
     pub correction: Correction,
+    /// Says how much of the Kafka traffic the findings do not cover for lack of keys.
+    pub encrypted: Option<String>,
     /// By exchange number, the worst finding that cites it.
     pub citations: Arc<HashMap<u32, Citation>>,
 }
@@ -80,6 +82,7 @@ pub(super) fn summary(entries: &[Entry]) -> FindingsSummary {
     };
     FindingsSummary {
         correction: Correction::default(),
+        encrypted: None,
         n_errors: count(Severity::Error),
         n_warnings: count(Severity::Warning),
         worst: entries.first().filter(|entry| entry.is_notable()).map(title),

@@ -12,7 +12,7 @@ use crate::protocol::schema::ApiKey;
 use crate::source::session::Precision;
 
 /// Explains the marks of a table.
-pub(crate) const PARTIAL_NOTE: &str = "the capture lacks bytes: ≥ marks a lower bound, and ~ a figure from the part that was captured";
+pub(crate) const PARTIAL_NOTE: &str = "bytes are missing or encrypted: ≥ marks a lower bound, and ~ a figure from the part that was read";
 
 /// Writes the totals over all exchanges.
 pub(crate) fn total_text(
