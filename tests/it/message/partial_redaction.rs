@@ -163,3 +163,16 @@ fn the_gap_in_a_large_redacted_message_is_not_shown_as_zeros() {
     let page = String::from_utf8(export(&capture, "markdown", &["--redact"]).0).unwrap();
     assert!(page.len() < 100_000 && page.contains("-- -- --"), "{}", page.len());
 }
+
+#[test]
+fn a_count_of_tagged_fields_must_fit_despite_a_gap() {
+    for (count, is_malformed) in [(10, false), (11, true)] {
+        let mut body = fetched(&json!([]), 12);
+        body.pop();
+        body.push(count);
+        let gap = body.len()..body.len() + 20;
+        body.resize(gap.end, 0);
+        let capture = with_gaps(12, &body, [Vec::from_iter(Some(gap))].into_iter());
+        assert_eq!(raised(&capture).iter().any(|it| it[1] == "malformed"), is_malformed);
+    }
+}

@@ -2,7 +2,7 @@
 
 use crate::protocol::event::{
     Code, FieldRef, Meaning, Node, Prefix, Role, Section, Severity, Shape, Sink, Stop, Value,
-    Walker, n_bytes,
+    Walker, counted, n_bytes,
 };
 use crate::protocol::schema::{Catalogue, FieldPlan, StructPlan};
 use crate::protocol::wire::{Cursor, Span};
@@ -45,6 +45,23 @@ impl<S: Sink> Walker<'_, S> {
         self.compound_from(&node, from, cursor, |walker, cursor| {
             let value = Value::Uvarint(count);
             walker.encoding("count", "uvarint", Role::TaggedCount, node.section, value, span);
+            // A tag and a size. In a whole message, the field that does not fit reports the fault.
+            let room = walker.room(cursor);
+            if walker.is_truncated() && count as usize > room / 2 {
+                let message = format!(
+                    "struct declares {}, but the remaining data is {}",
+                    counted(count, "tagged field"),
+                    n_bytes(room as u64)
+                );
+                walker.problem(
+                    Severity::Error,
+                    Code::ImpossibleCount,
+                    FieldRef::Here,
+                    span,
+                    message,
+                );
+                return Err(Stop);
+            }
             let mut lowest = 0;
             for _ in 0..count {
                 walker.tagged_field(owner, &mut lowest, cursor)?;

@@ -47,6 +47,8 @@ struct Stream {
     /// For TLS, the next sequence number, and the bytes that were missed since the last plaintext.
     next_seq: Option<u32>,
     n_missed: i64,
+    /// Whether those became a gap before the FIN, which only the peer's ACK confirms.
+    ends_in_gap: bool,
     /// Present if the stream has no messages.
     skeleton: Option<Skeleton>,
 }
@@ -214,7 +216,9 @@ impl Connection {
             let missing = placement.n_missing_from(placement.start);
             payloads.push((placement.start, Payload { bytes: Vec::new(), missing }));
         }
-        if payloads.is_empty() && (tcp.syn || tcp.fin || tcp.rst || is_ack && keeps_acks) {
+        if payloads.is_empty()
+            && (tcp.syn || tcp.fin || tcp.rst || is_ack && (keeps_acks || peer.ends_in_gap))
+        {
             let position = if tcp.fin { placement.end } else { placement.start };
             payloads.push((position, Payload::default()));
         }
@@ -259,6 +263,7 @@ impl Stream {
             self.n_missed = 0;
         } else if segment.flags.has(Flags::FIN) && self.map.keeps_gaps() {
             // Without this gap, a lost response would look like an unanswered request.
+            self.ends_in_gap |= self.n_missed > 0;
             self.sent += std::mem::take(&mut self.n_missed);
         }
         captured.sort_by_key(|range| range.start);
