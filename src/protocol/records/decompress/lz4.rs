@@ -134,6 +134,14 @@ impl<'a> FrameReader<'a> {
             let message = "lz4 frame requires a dictionary, which Kafka does not use".to_owned();
             return Err(out.invalid(from..from + 1, message));
         }
+        for (at, reserved) in [(from, flags & 0x02), (from + 1, sizes & 0x8f)] {
+            if reserved != 0 {
+                let message = format!(
+                    "lz4 frame descriptor has the reserved bits 0x{reserved:02x} set, which Kafka rejects"
+                );
+                out.report(Severity::Warning, Code::Inconsistent, at..at + 1, message);
+            }
+        }
         let block = match sizes >> 4 & 7 {
             4 => 64 << 10,
             5 => 256 << 10,
@@ -164,12 +172,14 @@ impl<'a> FrameReader<'a> {
         }
         let old = sum(&[&MAGIC.to_le_bytes(), descriptor].concat());
         let (severity, why) = match (stored == old, self.magic) {
-            (true, ..2) => {
+            (true, 0) => {
                 (Severity::Note, "; it includes the magic number, as old clients computed it")
             }
-            (true, _) => {
-                (Severity::Warning, "; it includes the magic number, as in old message formats")
-            }
+            (true, _) => (
+                Severity::Warning,
+                "; it includes the magic number, which Kafka accepts only with magic 0",
+            ),
+            (false, 0) => (Severity::Note, "; Kafka ignores it with magic 0"),
             (false, _) => (Severity::Error, ""),
         };
         let at = from + descriptor.len();
@@ -337,7 +347,7 @@ mod tests {
     }
 
     #[test]
-    fn legacy_header_checksum_is_a_note_only_in_old_formats() {
+    fn a_wrong_header_checksum_is_a_note_only_with_magic_0() {
         let mut input = frame(FrameInfo::new(), b"hello");
         let sum = twox_hash::XxHash32::oneshot(0, &input[..6]);
         assert_ne!(input[6], (sum >> 8) as u8);
@@ -348,11 +358,26 @@ mod tests {
             out.problems.remove(0)
         };
         assert_eq!(problem(&input, 0).severity, Severity::Note);
-        assert_eq!(problem(&input, 1).severity, Severity::Note);
+        assert_eq!(problem(&input, 1).severity, Severity::Warning);
         assert_eq!(problem(&input, 2).severity, Severity::Warning);
         input[6] ^= 1;
-        assert_eq!(problem(&input, 0).severity, Severity::Error);
+        assert_eq!(problem(&input, 0).severity, Severity::Note);
+        assert_eq!(problem(&input, 1).severity, Severity::Error);
         assert_eq!(problem(&input, 0).range, 6..7);
+    }
+
+    #[test]
+    fn each_reserved_bit_is_a_warning() {
+        for (at, bit) in [(4, 1), (5, 0), (5, 1), (5, 2), (5, 3), (5, 7)] {
+            let mut input = frame(FrameInfo::new(), b"hello");
+            input[at] |= 1 << bit;
+            input[6] = (twox_hash::XxHash32::oneshot(0, &input[4..6]) >> 8) as u8;
+            let out = lz4(&input, 2, 100);
+            assert_eq!(out.bytes, b"hello");
+            assert!(
+                matches!(&out.problems[..], [it] if it.severity == Severity::Warning && it.range.start == at)
+            );
+        }
     }
 
     #[test]

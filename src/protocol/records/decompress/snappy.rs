@@ -28,7 +28,7 @@ pub(super) fn decompress_into(input: &[u8], limit: usize, out: &mut Decompressed
 
 fn xerial(input: &[u8], limit: usize, out: &mut Decompressed) -> Result<(), Stopped> {
     let mut at = 0;
-    let mut is_little = false;
+    let (mut is_little, mut is_reported) = (false, false);
     while at < input.len() {
         if input.get(at..).unwrap_or_default().starts_with(&XERIAL) {
             is_little = header(input, at, out)?;
@@ -49,6 +49,11 @@ fn xerial(input: &[u8], limit: usize, out: &mut Decompressed) -> Result<(), Stop
         let mut claimed = u32::from_be_bytes(length) as usize;
         if is_little && claimed > left {
             claimed = u32::from_le_bytes(length) as usize;
+            if claimed <= left && !std::mem::replace(&mut is_reported, true) {
+                let message =
+                    "xerial block length is little-endian, which Kafka rejects".to_owned();
+                out.report(Severity::Warning, Code::Inconsistent, at..at + length.len(), message);
+            }
         }
         let from = at + length.len();
         let Some(data) = input.get(from..).and_then(|rest| rest.get(..claimed)) else {
@@ -134,7 +139,7 @@ fn word(input: &[u8], at: usize) -> Option<[u8; 4]> {
 #[cfg(test)]
 mod tests {
     use super::super::{Codec, Decompressed, decompress};
-    use crate::protocol::event::Code;
+    use crate::protocol::event::{Code, Severity};
 
     fn snappy(input: &[u8], limit: usize) -> Decompressed {
         decompress(Codec::Snappy, 2, input, limit)
@@ -183,10 +188,11 @@ mod tests {
 
     #[test]
     fn reads_and_reports_little_endian_words() {
-        for length in [u32::to_be_bytes, u32::to_le_bytes] {
+        for (n_warnings, length) in [u32::to_be_bytes, u32::to_le_bytes].into_iter().enumerate() {
             let out = snappy(&xerial(LITTLE, &[b"hello ", b"snappy"], length), 100);
             assert_eq!(out.bytes, b"hello snappy");
-            assert_eq!(out.problems.len(), 1);
+            let severities = Vec::from_iter(out.problems.iter().map(|it| it.severity));
+            assert_eq!(severities, [Severity::Note, Severity::Warning][..=n_warnings]);
         }
     }
 
