@@ -7,6 +7,7 @@ use std::ops::Range;
 use super::{
     FrameRange,
     attached::{attached_response, is_ambiguous_id},
+    bad_sizes::{Interruption, interruptions},
     header::{RequestHeader, sized_content},
     requests::{Endpoints, Requests, SeenRequest},
     split_messages,
@@ -31,6 +32,12 @@ pub struct IdentifiedMessage {
     pub framing: Framing<'static>,
     pub claim: DecodeAs,
     pub known: Identification,
+}
+
+impl IdentifiedMessage {
+    fn shifted(self, by: usize) -> IdentifiedMessage {
+        IdentifiedMessage { range: by + self.range.start..by + self.range.end, ..self }
+    }
 }
 
 /// How a message was identified.
@@ -79,7 +86,47 @@ impl PasteCorrelator {
     /// Splits unlabelled `bytes` into messages and identifies each. The result is empty only if
     /// `bytes` is.
     pub fn identify(&mut self, bytes: &[u8]) -> Vec<IdentifiedMessage> {
-        self.identify_and_detach(bytes, limits::MAX_RESYNC_ATTEMPTS)
+        let mut messages = Vec::new();
+        for piece in self.pieces(bytes) {
+            let found = self.identify_and_detach(
+                bytes.get(piece.clone()).unwrap_or_default(),
+                limits::MAX_RESYNC_ATTEMPTS,
+            );
+            messages.extend(found.into_iter().map(|message| message.shifted(piece.start)));
+        }
+        messages
+    }
+
+    /// Cuts a long stream at its bad sizes, so that each spoils only the bytes up to the next valid frame.
+    fn pieces(&mut self, bytes: &[u8]) -> Vec<Range<usize>> {
+        let n_requests = self.requests.0.len();
+        let found = interruptions(bytes, |content| {
+            self.match_response(content, false).is_some() || self.record_request(content, false)
+        });
+        let (mut pieces, mut at) = (Vec::new(), 0);
+        for Interruption { range, previous } in found {
+            // Stray bytes are diagnosed with the frame that they follow.
+            let follows_request =
+                bytes.get(previous + 4..range.start).is_some_and(|it| self.is_request(it));
+            let is_message = bytes.get(range.clone()).is_some_and(|it| {
+                self.starts_like_frame(it)
+                    || !follows_request && request_body(self.catalogue, it).is_some()
+            });
+            let start = if is_message { range.start } else { previous };
+            pieces.extend([at..start, start..range.end]);
+            at = range.end;
+        }
+        self.requests.0.truncate(n_requests);
+        pieces.push(at..bytes.len());
+        pieces
+    }
+
+    /// Whether `bytes` have a header after a size, however wrong that is.
+    fn starts_like_frame(&self, bytes: &[u8]) -> bool {
+        let content = bytes.get(4..).unwrap_or_default();
+        !self.is_request(bytes)
+            && (request_body(self.catalogue, content).is_some()
+                || self.expected_response(content).is_some())
     }
 
     /// Like [`Self::identify`], but guesses no response and remembers no request. The caller adds
@@ -107,10 +154,7 @@ impl PasteCorrelator {
                 let at = message.range.start + piece.start;
                 let found =
                     self.identify_and_detach(frame.get(piece).unwrap_or_default(), n_splits - 1);
-                messages.extend(found.into_iter().map(|message| IdentifiedMessage {
-                    range: at + message.range.start..at + message.range.end,
-                    ..message
-                }));
+                messages.extend(found.into_iter().map(|message| message.shifted(at)));
             }
         }
         messages

@@ -1,6 +1,7 @@
 //! Finds the messages in unlabelled bytes, such as a paste, and works out what each one is.
 
 mod attached;
+mod bad_sizes;
 mod correlate;
 mod header;
 mod requests;
