@@ -61,7 +61,9 @@ impl Lines {
     /// Returns `None` if `input` is not text.
     pub(crate) fn of(input: &[u8]) -> Option<Lines> {
         let text = NormalisedText::new(input).ok()?;
-        let mut lines = Lines(text.source().split_inclusive('\n').map(Line::of).collect());
+        let source = super::dump::repetitions::blank(text.source().as_bytes());
+        let mut lines =
+            Lines(String::from_utf8_lossy(&source).split_inclusive('\n').map(Line::of).collect());
         lines.classify();
         Some(lines)
     }

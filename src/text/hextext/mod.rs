@@ -40,10 +40,10 @@ pub use outcome::{
     Candidate, Family, Gap, LineColumn, LogNumber, NotText, Note, NumberRole, ParseError,
     ParseOutcome, ParseWarning, Part,
 };
-pub(crate) use size_prefix::{are_frames, is_total};
+pub(crate) use size_prefix::are_frames;
 pub(crate) use skipped::{SkippedKind, SkippedText, skipped_text};
 
-use dump::{od_chars, od_words};
+use dump::{od_chars, od_words, repetitions};
 use findings::Findings;
 use lex::{
     endpoint::Endpoints,
@@ -53,7 +53,7 @@ use literal::{assembler, erlang, escaped_string, list, quoted_hex, unquoted_esca
 use normalise::NormalisedText;
 use plain::{base64, fields, log_frames, table};
 use preprocess::nested_strings;
-use tools::{display_escapes, log_numbers, node_buffer, sed_list, tshark};
+use tools::{display_escapes, log_numbers, node_buffer, packet_summary, sed_list, tshark};
 
 /// Confidence at which a dump or tool output is accepted without trying other notations.
 const CERTAIN: u8 = 93;
@@ -150,7 +150,9 @@ fn parse_text(text: NormalisedText, depth: usize) -> ParsedText {
     // In these notations, quotes and comment markers may be data.
     let raw = scan::scan(&code, text.substitutions(), ScanMode::QuotesAsText);
     if sed_list::find(&raw, &mut found)
-        || od_chars::find(&raw, &mut found)
+        // The first cells of its rows can pass for line numbers or quote marks.
+        || od_chars::find(&repetitions::blank(text.bytes()), &mut found)
+        || od_chars::find(&raw.code, &mut found)
         || assembler::find(&raw, &mut found)
         || od_words::find(&code, &mut found)
     {
@@ -182,6 +184,9 @@ fn parse_text(text: NormalisedText, depth: usize) -> ParsedText {
     }
     unquoted_escapes::find_verbatim(&raw, &mut found);
     log_frames::find(&code, &mut found);
+    if found.confidence() < PLAUSIBLE {
+        packet_summary::find(text.bytes(), &mut found);
+    }
     let numbers = log_numbers::find(&text, &raw, &endpoints);
     rank::decide(&text, found, numbers)
 }

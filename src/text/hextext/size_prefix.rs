@@ -8,11 +8,20 @@ pub(super) const MAX_LEADING_NUMBERS: usize = 3;
 
 /// Whether `bytes` are one or more complete frames.
 pub(crate) fn are_frames(bytes: &[u8]) -> bool {
-    frame_starts(bytes).first() == Some(&true)
+    frame_ends(bytes).last() == Some(bytes.len())
+}
+
+/// The ends of the complete frames with which `bytes` start.
+pub(super) fn frame_ends(bytes: &[u8]) -> impl Iterator<Item = usize> {
+    let end = |&at: &usize| {
+        let size = u32::from_be_bytes(*bytes.get(at..)?.first_chunk()?) as usize;
+        (MIN_FRAME_SIZE..=bytes.len() - at - 4).contains(&size).then(|| at + 4 + size)
+    };
+    std::iter::successors(end(&0), end)
 }
 
 /// Whether `number` is the total of `n_bytes`, with or without a size prefix.
-pub(crate) fn is_total(number: u64, n_bytes: u64) -> bool {
+pub(super) fn is_total(number: u64, n_bytes: u64) -> bool {
     matches!(number.abs_diff(n_bytes), 0 | 4)
 }
 

@@ -7,13 +7,12 @@ use std::{
 };
 
 use super::{
-    doubt::TextDoubt,
     options::PasteOptions,
     rank::ParsedBytes,
     trial::{Fit, Trial, is_valid, try_parts, with_right_size},
 };
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{Family, Gap, LineColumn, Part, is_total};
+use crate::text::hextext::{Family, Gap, LineColumn, Part};
 
 /// The digits of a port or a length, read as hex.
 const MAX_NUMBER_BYTES: usize = 2;
@@ -49,20 +48,13 @@ pub(super) fn settle_table(
     else {
         return;
     };
-    let (table_idx, mut doubt) = (*table_idx, None);
+    let table_idx = *table_idx;
     let mut dropped = BTreeSet::<usize>::new();
-    let mut completions = Vec::new();
     for (idx, rival) in tried.iter().filter(|(idx, _)| *idx != table_idx) {
-        if let Some(place) = rival.completion_of(catalogue, options, table) {
-            completions.push((*idx, TextDoubt::CompletesString(place)));
-            dropped.insert(table_idx);
-            continue;
-        }
         if rival.misreads_numbers_of(table) {
             dropped.insert(*idx);
             continue;
         }
-        doubt = doubt.or_else(|| rival.doubt_about(table));
         let wins = rival.beats(table);
         let is_alternative = rival.is_valid() && rival.is_credible_beside(table);
         if wins && !table.is_valid() {
@@ -70,13 +62,6 @@ pub(super) fn settle_table(
         }
         if !wins && !is_alternative {
             dropped.insert(*idx);
-        }
-    }
-    for (idx, doubt) in completions.into_iter().chain(doubt.map(|doubt| (table_idx, doubt))) {
-        if let Some(parsed) = candidates.get_mut(idx) {
-            parsed.doubts.push(doubt);
-            // A completion has the table's rows, which must not pass for surrounding text.
-            parsed.is_table = true;
         }
     }
     for idx in dropped.into_iter().rev() {
@@ -140,38 +125,6 @@ impl<'p> Tried<'p> {
             && row_starts(table.parsed).iter().all(|(line, start)| own.get(line) == Some(start))
     }
 
-    /// The text below `table` that completes its last string, although the size prefix ends the message
-    /// before it. Either the size or the string's length is then wrong. A total confirms the size.
-    fn completion_of(
-        &self,
-        catalogue: &'static Catalogue,
-        options: PasteOptions,
-        table: &Tried<'_>,
-    ) -> Option<LineColumn> {
-        let ([own], [theirs]) = (&*self.parsed.parts, &*table.parsed.parts) else {
-            return None;
-        };
-        let added = own.bytes.strip_prefix(theirs.bytes.as_slice())?;
-        let place = *own.places.get(theirs.bytes.len())?;
-        let is_text_below = theirs.places.last()?.line < place.line
-            && theirs.bytes.last()?.is_ascii_graphic()
-            && added.iter().all(u8::is_ascii_graphic);
-        let is_after_end = size_counts_itself(theirs) || table.parsed.are_frames();
-        if !is_text_below || !is_after_end || self.parsed.are_frames() || self.trial.ends_in_warning
-        {
-            return None;
-        }
-        let digits = added.iter().flat_map(|byte| [byte >> 4, byte & 0xf]);
-        let decimal = digits.map(u64::from).try_fold(0_u64, |sum, digit| {
-            if digit < 10 { sum.checked_mul(10)?.checked_add(digit) } else { None }
-        });
-        if decimal.is_some_and(|number| is_total(number, theirs.bytes.len() as u64)) {
-            return None;
-        }
-        let is_whole = |part| is_valid(catalogue, options, with_right_size(part));
-        (!is_whole(theirs) && is_whole(own)).then_some(place)
-    }
-
     /// Whether it only adds decimal numbers to the rows of `table`, such as ports, which are short and
     /// in cells of their own, or do not suit their field.
     fn misreads_numbers_of(&self, table: &Tried<'_>) -> bool {
@@ -209,20 +162,6 @@ impl<'p> Tried<'p> {
             self.trial.n_faults >= table.trial.n_faults && self.trial.score < table.trial.score;
         self.parsed.are_frames() && !table.parsed.are_frames() && !is_coincidence
             || self.trial.n_faults < table.trial.n_faults && self.continues(table)
-    }
-
-    /// The first byte that `table` lacks, if the values are more convincing with it and no more
-    /// repairs are needed.
-    fn doubt_about(&self, table: &Tried<'_>) -> Option<TextDoubt> {
-        let (own, theirs) = (self.trial, table.trial);
-        let is_close = (own.fit, own.n_faults) == (theirs.fit, theirs.n_faults)
-            && own.n_faults > 0
-            && own.score > theirs.score;
-        if !is_close || table.parsed.are_frames() || !self.continues(table) {
-            return None;
-        }
-        let read = BTreeSet::from_iter(places(table.parsed));
-        places(self.parsed).find(|place| !read.contains(place)).map(TextDoubt::Skipped)
     }
 }
 

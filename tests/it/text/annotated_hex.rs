@@ -91,6 +91,17 @@ fn repaired(text: &str) -> (i32, String) {
     (run.status, run.stdout)
 }
 
+/// Asserts that unread text makes the repair a guess, which gives `expected` once it is chosen.
+fn assert_guessed(text: &str, expected: &str) {
+    let run = kafscope(&["decode", "--repair", "-"], text);
+    assert!(run.status == 1 && run.stderr.contains("may be data too"), "{text}\n{}", run.stderr);
+    assert_eq!(
+        kafscope(&["decode", "--repair", "--reading=1", "-"], text).stdout,
+        expected,
+        "{text}"
+    );
+}
+
 fn assert_notes_change_nothing(n_requests: usize) {
     let mut random = Random(112);
     let mut failures = Vec::new();
@@ -147,7 +158,7 @@ fn a_row_that_cannot_be_read_stops_the_repair() {
 }
 
 #[test]
-fn numbers_and_names_beside_a_message_are_neither_bytes_nor_a_doubt() {
+fn numbers_and_names_beside_a_message_are_not_bytes() {
     let [valid, wrong_size, _] = requests(&mut Random(1));
     let bytes = |fields: &[Field]| Vec::from_iter(fields.iter().flat_map(|it| &it.1).copied());
     let rows = |fields: &[Field]| {
@@ -161,19 +172,12 @@ fn numbers_and_names_beside_a_message_are_neither_bytes_nor_a_doubt() {
     };
     let broken = bytes(&wrong_size);
     let texts = [
-        noted(&format!("{:63}01", "")),
         noted("^^^^^ 01"),
         noted("^^^^^ 06"),
         noted("expected 00 06"),
         noted("should be 00 06"),
-        noted("0x01"),
         format!("{}\n... | ...", rows(&wrong_size).join("\n")),
-        format!("{}\n{}", pairs(&broken), rows(&wrong_size).join("\n")),
         noted("(none) | tagged fields"),
-        format!("{}\n4bf92f35", rows(&wrong_size).join("\n")),
-        format!("4 {} 9092", hex(&broken)),
-        format!("{} 9092", hex(&broken)),
-        format!("13\t{}\n14\t", hex(&broken)),
         format!(
             "send(new byte[] {{{}}},\n    0, 30);",
             format!("{broken:?}").trim_matches(['[', ']'])
@@ -181,6 +185,17 @@ fn numbers_and_names_beside_a_message_are_neither_bytes_nor_a_doubt() {
     ];
     for text in texts {
         assert_eq!(repaired(&text), (0, hex(&bytes(&valid)) + "\n"), "{text}");
+    }
+    for text in [
+        noted(&format!("{:63}01", "")),
+        noted("0x01"),
+        format!("{}\n{}", pairs(&broken), rows(&wrong_size).join("\n")),
+        format!("{}\n4bf92f35", rows(&wrong_size).join("\n")),
+        format!("4 {} 9092", hex(&broken)),
+        format!("{} 9092", hex(&broken)),
+        format!("13\t{}\n14\t", hex(&broken)),
+    ] {
+        assert_guessed(&text, &(hex(&bytes(&valid)) + "\n"));
     }
 }
 
@@ -309,8 +324,14 @@ fn values_sections_quoted_names_and_times_change_no_repair() {
             rows(&|(name, bytes, _)| format!("{} \"{name}\"", pairs(bytes))).join("\n"),
             format!("{}\n10:11:13", pairs(&bytes).replace(' ', ":")),
         ];
-        for text in texts {
-            assert_eq!(repaired(&text), repaired(&hex(&bytes)), "{text}");
+        let expected = repaired(&hex(&bytes));
+        for (idx, text) in texts.iter().enumerate() {
+            // The first three have lone numbers.
+            if idx < 3 && fields[0].0 == "size" {
+                assert_guessed(text, &expected.1);
+            } else {
+                assert_eq!(repaired(text), expected, "{text}");
+            }
         }
     }
 }
@@ -389,7 +410,7 @@ fn a_number_after_the_end_that_the_size_states_completes_no_name() {
 }
 
 #[test]
-fn a_total_below_the_size_or_the_table_changes_no_repair() {
+fn a_total_below_the_size_or_the_table_makes_the_repair_a_guess() {
     let mut random = Random(5);
     for excess in [-3, -1, 2, 4, 9] {
         let fields = metadata_request(&"t".repeat(3 + random.below(60)), excess);
@@ -400,13 +421,13 @@ fn a_total_below_the_size_or_the_table_changes_no_repair() {
             [1, rows.len()].into_iter().flat_map(|at| [(at, total), (at, total - 4)])
         {
             let text = [&rows[..at], &[stated.to_string()], &rows[at..]].concat().join("\n");
-            assert_eq!(repaired(&text), expected, "{text}");
+            assert_guessed(&text, &expected.1);
         }
     }
 }
 
 #[test]
-fn a_wrapped_end_that_the_size_excludes_is_read_with_a_doubt() {
+fn a_wrapped_end_that_the_size_excludes_is_doubted() {
     let cases = [(3, 1), (2, 2), (-1, 1), (-2, 2)];
     for ((excess, n_wrapped), space) in cases.into_iter().flat_map(|it| [(it, ""), (it, " ")]) {
         let mut fields = metadata_request("payments", excess - 1);
@@ -418,9 +439,7 @@ fn a_wrapped_end_that_the_size_excludes_is_read_with_a_doubt() {
         let text = String::from_iter(rows) + &hex(&wrapped);
         let run = kafscope(&["decode", "--repair", "-"], &text);
         assert_eq!((run.status, run.stdout.as_str()), (1, ""), "{text}");
-        for part in [":8:1: this text completes the last field", "expected 27"] {
-            assert!(run.stderr.contains(part), "{text}\n{}", run.stderr);
-        }
+        assert!(run.stderr.contains(":8:1: this text may be data"), "{text}\n{}", run.stderr);
     }
 }
 
@@ -456,7 +475,7 @@ fn a_body_keeps_a_wrapped_digit_that_resembles_a_total_or_an_offset() {
 }
 
 #[test]
-fn a_final_offset_or_an_empty_packet_changes_no_repair() {
+fn a_lone_number_that_may_be_a_byte_makes_the_repair_a_guess() {
     // The length of the client id or of the topic is one too high.
     for (topic, wrong_idx) in [("orders", 6), ("orders", 4), ("payments.eu", 4)] {
         let mut fields = metadata_request(topic, -1);
@@ -475,7 +494,7 @@ fn a_final_offset_or_an_empty_packet_changes_no_repair() {
             format!("|  98 | {} |\n|  99 | |\n| 100 | {} |", hex(&bytes[..16]), hex(&bytes[16..])),
             format!("| 14 | {} |\n| 16 | {} |\n| 18 | |", hex(&bytes[..16]), hex(&bytes[16..])),
         ] {
-            assert_eq!(repaired(&text), expected, "{text}");
+            assert_guessed(&text, &expected.1);
         }
     }
 }
@@ -492,5 +511,24 @@ fn a_wrapped_byte_in_a_numbered_table_is_no_empty_packet() {
     ] {
         let (status, bytes) = repaired(&text);
         assert!(status == 1 || bytes.ends_with("7273\n"), "{text}");
+    }
+}
+
+#[test]
+fn no_repair_drops_an_unread_row() {
+    let mut random = Random(30);
+    for excess in [-20, 0, 4] {
+        let mut fields = metadata_request(&format!("billing-{}", random.word()), excess - 1);
+        fields.pop();
+        fields[2] = number("version", 2, 1);
+        let expected = repaired(&String::from_iter(fields.iter().map(|it| hex(&it.1))));
+        let notes =
+            fields.iter().map(|it| format!("{} - {} ({} bytes)\n", hex(&it.1), it.0, it.1.len()));
+        let notes = String::from_iter(notes);
+        let last = fields[6].1.pop().unwrap();
+        for text in [notes, format!("{}\n{last:#04x}", table_rows(&fields).join("\n"))] {
+            let found = repaired(&text);
+            assert!(found == expected || found == (1, String::new()), "{text}");
+        }
     }
 }

@@ -13,4 +13,7 @@ mod paste_round_trip;
 mod paste_surroundings;
 mod settled_types;
 mod text_beside_bytes;
+// The options are those of the GNU tools.
+#[cfg(target_os = "linux")]
+mod tool_dumps;
 mod unbatched_records;

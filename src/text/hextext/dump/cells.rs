@@ -7,6 +7,9 @@ use crate::text::hextext::lex::{
     unescape,
 };
 
+/// The bytes in a full row of most tools.
+pub(super) const ROW_LEN: usize = 16;
+
 /// The format of a dump's cells.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CellFormat {
@@ -20,7 +23,7 @@ pub(super) enum CellFormat {
     OctalWords,
     /// Decimal bytes, signed or not.
     Decimal,
-    /// Decimal words of two bytes (`hexdump -d`).
+    /// Decimal words of two bytes (`hexdump -d`, `od -d`).
     DecimalWords,
     /// Binary digits.
     Binary,
@@ -120,7 +123,7 @@ fn push(
         CellFormat::OctalWords | CellFormat::DecimalWords => {
             let value = match format {
                 CellFormat::OctalWords => value(digits, 8, 6)?,
-                _ => value(digits, 10, 5)?,
+                _ => value(digits, 10, digits.len().min(5))?,
             };
             let [low, high] = u16::try_from(value).ok()?.to_le_bytes();
             bytes.extend([(low, cell.start), (high, cell.start)]);
@@ -161,4 +164,17 @@ pub(super) fn characters(code: &[u8], text: Range<usize>) -> Option<DecodedRow> 
         decoded.ends.push((decoded.bytes.len(), at + 4));
     }
     (!decoded.bytes.is_empty()).then_some(decoded)
+}
+
+/// Like [`characters`], for a row that is known to have `len` bytes. Its last cells are blank if they
+/// are spaces, and may have been trimmed.
+pub(super) fn characters_up_to(code: &[u8], text: Range<usize>, len: usize) -> Option<DecodedRow> {
+    let is_blank = slice(code, text.clone()).trim_ascii().is_empty();
+    let mut decoded =
+        if is_blank { DecodedRow::default() } else { characters(code, text.clone())? };
+    for n_bytes in decoded.bytes.len() + 1..=len {
+        decoded.bytes.push((b' ', text.end.min(text.start + 4 * n_bytes - 1)));
+        decoded.ends.push((n_bytes, text.end));
+    }
+    Some(decoded)
 }

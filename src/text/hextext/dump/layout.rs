@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use super::ascii_column::{self, ColumnMatch};
-use super::cells::{self, CELL_FORMATS, CellFormat, DecodedRow};
+use super::cells::{self, CELL_FORMATS, CellFormat, DecodedRow, ROW_LEN};
 use super::legend::{is_legend, is_ruler};
 use super::row::{self, DumpRow};
 use crate::text::hextext::lex::{
@@ -190,11 +190,44 @@ impl DumpRows {
         cells::decode(format, code, self.cells(row))
     }
 
+    /// Decodes a row with the blank cells that the `next` line shows to be spaces.
+    pub(super) fn decode_before(
+        &self,
+        code: &[u8],
+        row: &DumpRow,
+        next: Option<&DumpLine>,
+        layout: &DumpLayout,
+    ) -> DecodedRow {
+        if layout.format != CellFormat::Characters {
+            return self.decode(code, row, layout.format);
+        }
+        let distance = |row, next| {
+            let len =
+                offset(code, next, layout.radix)?.checked_sub(offset(code, row, layout.radix)?)?;
+            usize::try_from(len).ok()
+        };
+        let width = self.lines.windows(2).take(SAMPLE_ROWS).find_map(|pair| match pair {
+            [DumpLine::Row(row), DumpLine::Row(next)] => distance(row, next),
+            _ => None,
+        });
+        let n_cells = row.line.end.saturating_sub(row.text) / 4;
+        let width = width.unwrap_or(0).min(n_cells.max(ROW_LEN));
+        let len = match next {
+            Some(DumpLine::Row(next)) => {
+                distance(row, next).filter(|&len| len <= width).unwrap_or(0)
+            }
+            Some(DumpLine::Repeat(_)) => width,
+            _ => 0,
+        };
+        cells::characters_up_to(code, row.text..row.line.end, len).unwrap_or_default()
+    }
+
     /// Selects the format under which the most rows are consecutive.
     pub(super) fn layout(&self, code: &[u8]) -> DumpLayout {
         let mut best: Option<DumpLayout> = None;
         let characters = self.rows().take(SAMPLE_ROWS).any(|row| {
-            row.offset.len() == 7 && slice(code, row.text..row.line.end).contains(&b'\\')
+            matches!(row.offset.len(), 6 | 7)
+                && slice(code, row.text..row.line.end).contains(&b'\\')
         });
         let characters = characters.then_some(CellFormat::Characters);
         for format in CELL_FORMATS.into_iter().chain(characters) {
@@ -225,7 +258,7 @@ impl DumpRows {
             {
                 continue;
             }
-            let decoded = self.decode(code, row, format);
+            let decoded = self.decode_before(code, row, self.lines.get(idx + 1), &layout);
             if idx == 0 || style_score == 0 {
                 let first = self.cells(row).first();
                 let before = first.map_or(0, |cell| cell.start.saturating_sub(1));

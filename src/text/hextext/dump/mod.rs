@@ -12,6 +12,7 @@ mod layout;
 mod legend;
 pub(super) mod od_chars;
 pub(super) mod od_words;
+pub(super) mod repetitions;
 mod row;
 mod tool_name;
 
@@ -88,7 +89,14 @@ fn build(code: &[u8], rows: &DumpRows, layout: &DumpLayout, found: &mut Findings
             DumpLine::Elided(at) => builder.elide(*at),
             DumpLine::Row(row) => {
                 let next = rows.lines.get(idx + 1);
-                builder.row(row, rows.decode(code, row, layout.format), next);
+                let decoded = rows.decode_before(code, row, next, layout);
+                if decoded.bytes.last() == Some(&(b' ', row.line.end)) {
+                    builder.warn(
+                        row.line.end,
+                        "read the missing cells of this row as spaces".to_owned(),
+                    );
+                }
+                builder.row(row, decoded, next);
             }
         }
     }

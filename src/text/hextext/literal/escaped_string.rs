@@ -20,6 +20,7 @@ use crate::text::hextext::{
         unescape::{self, Decimal, EscapeRules},
     },
     outcome::Family,
+    size_prefix::are_frames,
 };
 
 /// Finds strings with escapes or, if there are none, escapes outside quotes.
@@ -74,7 +75,30 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     if quoted {
         add_alternative(rules, TrailingDots::Verbatim, "if the trailing dots are data");
     }
+    restore_last_zeros(&scan.code, &mut candidate);
     found.add(candidate);
+}
+
+/// gdb does not print the zero that ends a char array. Restores it where the size prefix counts it.
+fn restore_last_zeros(code: &[u8], candidate: &mut RawCandidate) {
+    for part in &mut candidate.parts {
+        if let (Some(&first), Some(&last)) = (part.offsets.first(), part.offsets.last())
+            && part.gaps.is_empty()
+            && follows_history_number(slice(code, 0..first))
+            && are_frames(&[&part.bytes[..], &[0]].concat())
+        {
+            part.push(0, last);
+            let text = "restored a final zero, which gdb omits from a char array and the size prefix counts";
+            candidate.warnings.push((last, text.to_owned()));
+        }
+    }
+}
+
+/// Whether `before` ends as in `$1 = "`.
+fn follows_history_number(before: &[u8]) -> bool {
+    let name = before.strip_suffix(b" = \"").unwrap_or_default();
+    let n_digits = name.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
+    n_digits > 0 && name.iter().rev().nth(n_digits) == Some(&b'$')
 }
 
 /// The string values that encode bytes.

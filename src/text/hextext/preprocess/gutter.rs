@@ -107,6 +107,8 @@ fn unquote(code: &mut Cow<'_, [u8]>, mark: u8) {
             _ => line.iter().take_while(|byte| **byte == mark || **byte == b' ').count(),
         };
         let content = line.get(blanks..).unwrap_or_default();
+        // A mark that stands apart is data, as in a cell of `od -c`.
+        let len = memchr::memmem::find(content, b"   ").map_or(len, |at| len.min(blanks + at));
         let is_quoted = is_mark(content, mark);
         if !line.trim_ascii().is_empty() {
             n_lines += 1;

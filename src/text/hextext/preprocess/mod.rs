@@ -8,9 +8,11 @@ pub(super) mod nested_strings;
 
 use std::borrow::Cow;
 
-/// Replaces log prefixes and gutters with spaces, so that offsets are preserved.
+use super::dump::repetitions;
+
+/// Replaces log prefixes, gutters and repeated bytes with spaces, so that offsets are preserved.
 pub(super) fn blank_decoration(code: &[u8]) -> Cow<'_, [u8]> {
-    let mut rows = Cow::Borrowed(code);
+    let mut rows = repetitions::blank(code);
     log_rows::blank(&mut rows);
     gutter::blank(match rows {
         Cow::Borrowed(code) => log_prefix::blank(code),

@@ -2,8 +2,8 @@
 //! with the paste, so it holds for every notation and trusts no parser.
 //!
 //! It looks within the lines of a part, between them, and on the line before and after. Text is
-//! explained if it is a marked comment, an offset that counts correctly, an ASCII column, a ruler, a
-//! value that restates its row, a number in a cell of its own, or a copy of the message.
+//! explained only if it is a marked comment, an ASCII column, or numbers that count: offsets, a ruler,
+//! line numbers, or the value or length of their row. Whether `29` is a total or a byte is not decided.
 
 mod run;
 mod style;
@@ -16,14 +16,10 @@ use memchr::memmem;
 use super::{
     normalise::NormalisedText,
     outcome::{LineColumn, Part},
-    size_prefix::is_total,
 };
 use run::{Line, Neighbours, Run, continues_offsets};
-use style::{Style, is_decimal, is_time_of_day, number};
+use style::{Style, is_decimal, number};
 use words::{PlacedByte, Word};
-
-/// The digits of the largest int32. A longer decimal number may well be text in hex.
-const MAX_NUMBER_DIGITS: usize = 10;
 
 /// The columns of the narrowest ruler above a dump.
 const MIN_RULER_LEN: usize = 8;
@@ -36,9 +32,6 @@ const MAX_PREFIX_WORDS: usize = 32;
 
 /// What a table says of a field without bytes.
 const NO_BYTES: [&[u8]; 3] = [b"none", b"empty", b"n/a"];
-
-/// The fewest bytes that show a line to be part of a copy of the message.
-const MIN_COPIED_BYTES: usize = 8;
 
 /// The runs that are examined in one line, which keeps the time linear.
 const MAX_RUNS: usize = 64;
@@ -55,11 +48,9 @@ pub(crate) struct SkippedText {
 pub(crate) enum SkippedKind {
     /// Bytes on a line from which nothing was read, or before the first byte, where a size belongs.
     Line,
-    /// Bytes beside those that were read, or words where a row of a table should have bytes.
+    /// Bytes beside those that were read, a lone number or id, or words
+    /// where a row of a table should have bytes.
     Cell,
-    /// A number below the last row that equals the total of the bytes, but may be more of them. It has
-    /// a `byte` if it has two digits.
-    Total { byte: Option<u8> },
 }
 
 /// The text of `input` that could be further bytes of `parts`, in order.
@@ -121,9 +112,6 @@ impl<'a, 't> PartText<'a, 't> {
             let above = n_rows.checked_sub(1).and_then(|idx| self.rows.get(idx)).copied();
             n_rows += usize::from(is_row);
             let around = Neighbours { above, below: self.rows.get(n_rows).copied() };
-            if !is_row && self.is_empty_packet(line, around) {
-                continue;
-            }
             let mut runs = self.runs(line).take(MAX_RUNS);
             if is_row {
                 if let Some(run) = runs.find(|run| self.is_skipped_cell(run, around)) {
@@ -134,66 +122,22 @@ impl<'a, 't> PartText<'a, 't> {
                     skipped.push((word.place, SkippedKind::Cell));
                 }
             } else if let Some(run) = runs.find(|run| self.is_skipped_line(run, around)) {
-                skipped.extend(self.line_kind(line, around).map(|kind| (run.first.place, kind)));
+                let is_value =
+                    around.above.is_some_and(|row| restates(run.words, &self.row_bytes(row)));
+                let is_lone = match run.words {
+                    [word] if is_decimal(word.text) => is_value || !around.is_inside(),
+                    [word] => !around.is_inside() && !self.style.starts_with_zero(word.text),
+                    _ => false,
+                };
+                skipped.push((
+                    run.first.place,
+                    if is_lone { SkippedKind::Cell } else { SkippedKind::Line },
+                ));
             } else if let Some(word) = self.words_for_bytes(line, around) {
                 skipped.push((word.place, SkippedKind::Cell));
-            } else if let [word] = line
-                && around.below.is_none()
-                && self.runs(line).any(|run| self.is_offset_or_byte(&run, around))
-            {
-                skipped.push((word.place, total(word)));
             }
         }
         skipped
-    }
-
-    /// Whether `line` has a number where the rows have theirs, and then an empty cell.
-    fn is_empty_packet(&self, line: Line<'_, '_>, around: Neighbours<'_, '_>) -> bool {
-        let [word] = line else {
-            return false;
-        };
-        // Packets count from 1, and offsets from 0.
-        let first = self.rows.first().and_then(|row| number(row.first()?.text, 10));
-        let end = |word: &Word<'_>| word.place.column as usize + word.text.len();
-        let mut starts = around.rows().filter_map(|row| row.first());
-        word.precedes_cell
-            && is_decimal(word.text)
-            && self.style.is_hex()
-            && self.has_numbered_rows()
-            && first > Some(0)
-            && starts
-                .all(|start| word.place.column == start.place.column || end(word) == end(start))
-    }
-
-    /// What a skipped `line` may be, unless it is the right size below the size prefix.
-    fn line_kind(&self, line: Line<'_, '_>, around: Neighbours<'_, '_>) -> Option<SkippedKind> {
-        if let [word] = line
-            && self.style.is_hex()
-            && is_decimal(word.text)
-            && let Some(stated) = number(word.text, 10).and_then(|it| u64::try_from(it).ok())
-            && is_total(stated, self.own_bytes.len() as u64)
-        {
-            if around.below.is_none() {
-                return Some(total(word));
-            }
-            if word.bytes.start == self.own_bytes.start + 4 {
-                return None;
-            }
-        }
-        Some(SkippedKind::Line)
-    }
-
-    /// Whether `run` has two meanings, as `31` has after 31 bytes that end in `orders-v`. Two digits
-    /// that are the final offset only in another radix or by another count may be any byte.
-    fn is_offset_or_byte(&self, run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
-        if !self.style.is_hex() || run.first.text.len() != 2 {
-            return false;
-        }
-        if run.first.text == self.own_bytes.len().to_string().as_bytes() {
-            let end = self.own_bytes.end;
-            return self.values(end.saturating_sub(1)..end).iter().all(u8::is_ascii_graphic);
-        }
-        self.is_own_offset(run) || continues_offsets(run, around)
     }
 
     /// The runs of unread words in `line` that the notation allows.
@@ -224,18 +168,14 @@ impl<'a, 't> PartText<'a, 't> {
         let may_be_cell = style.is_hex()
             && run.fills_cell()
             && !run.first.gap.contains(&b'(')
-            && !(are_numbers && run.words.len() == 1 && run.first.text.len() <= MAX_NUMBER_DIGITS)
             && (run.touches_bytes() || run.words.len() > 1);
-        if !(is_joined || may_be_cell) || !run.words.iter().all(|word| style.resembles(word.text)) {
-            return false;
-        }
-        if is_prefix && around.above.is_none() && !style.starts_with_zero(run.first.text) {
+        if !is_joined && !may_be_cell {
             return false;
         }
         if is_prefix && are_numbers && self.has_numbered_rows() {
             return false;
         }
-        let row = self.row_bytes(run);
+        let row = self.row_bytes(run.line());
         let is_ascii = run.words.iter().all(|word| memmem::find(&row, word.text).is_some());
         let is_about_row = !is_joined && (self.is_own_offset(run) || restates(run.words, &row));
         !(is_ascii || is_about_row || continues_offsets(run, around))
@@ -244,33 +184,20 @@ impl<'a, 't> PartText<'a, 't> {
     /// Whether `run` could be a row, in a line from which nothing was read.
     fn is_skipped_line(&self, run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
         let style = &self.style;
-        if is_ruler(run.words) || self.is_own_offset(run) || continues_offsets(run, around) {
-            return false;
-        }
-        let is_distinctive = run.words.len() > 1 || style.starts_with_zero(run.first.text);
-        // Ids and numbers precede a message more often than its own bytes do.
-        if around.above.is_none() && !is_distinctive {
-            return false;
-        }
-        if !around.is_inside() && (self.is_set_apart(run, around) || self.is_copy(run, around)) {
-            return false;
-        }
-        if around.above.is_some_and(|row| self.is_value_below(run, row)) {
+        // Two digits that equal the final offset may be a byte all the same.
+        let may_be_byte = around.below.is_none() && run.first.text.len() == 2;
+        let is_offset = !may_be_byte && (self.is_own_offset(run) || continues_offsets(run, around));
+        if is_ruler(run.words)
+            || is_offset
+            || !around.is_inside() && self.is_outside_list(run, around)
+        {
             return false;
         }
         let mut others = run.before.iter().chain(run.after);
         if others.clone().next().is_none() {
-            // The number of a packet without a payload, or of an empty line.
-            let above = around.above.and_then(|row| number(row.first()?.text, 10));
-            let is_next = above.and_then(|it| it.checked_add(1)) == number(run.first.text, 10);
-            let is_packet_number = is_decimal(run.first.text)
-                && self.has_numbered_rows()
-                && (self.rows.len() == 1 || is_next);
-            return is_distinctive || around.is_inside() || !is_packet_number;
+            return true;
         }
-        if !run.words.iter().all(|word| style.resembles(word.text)) {
-            return false;
-        }
+        let is_distinctive = run.words.len() > 1 || style.starts_with_zero(run.first.text);
         let is_in_column = around.rows().any(|row| run.is_below_bytes_of(row));
         // A line with the same log prefix or punctuation as a row has nothing else but these bytes.
         let is_decoration = |word: &Word<'_>| {
@@ -288,14 +215,10 @@ impl<'a, 't> PartText<'a, 't> {
         is_in_column && is_like_row && (is_distinctive || run.ends_cell() && rows_have_words)
     }
 
-    /// Whether `run`, in the line before or after the part, is an id or a time of day, or is outside
-    /// the list's brackets.
-    fn is_set_apart(&self, run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
+    /// Whether `run`, in the line before or after the part, is outside the brackets of a list.
+    fn is_outside_list(&self, run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
         if !self.style.is_list() {
-            return run
-                .words
-                .iter()
-                .any(|word| self.style.is_too_long(word.text) || is_time_of_day(word.text));
+            return false;
         }
         // The words from the run to the nearest element, without the first.
         let between = match (around.above, around.below) {
@@ -310,27 +233,6 @@ impl<'a, 't> PartText<'a, 't> {
             }
         };
         between.iter().any(|word| word.follows_bracket)
-    }
-
-    /// Whether `run` ends a copy of the part above it, or starts one below it.
-    fn is_copy(&self, run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
-        let Range { start, end } = self.own_bytes;
-        let len = run.words.iter().map(|word| style::digits(word.text).len()).sum::<usize>() / 2;
-        if len < MIN_COPIED_BYTES || len > end - start {
-            return false;
-        }
-        let copied = if around.above.is_some() { start..start + len } else { end - len..end };
-        restates(run.words, &self.values(copied))
-    }
-
-    /// Whether `run` is the value of `row`, in a note that is not aligned with the bytes.
-    fn is_value_below(&self, run: &Run<'_, '_>, row: Line<'_, '_>) -> bool {
-        let (Some(first), Some(last)) = (row.iter().find(|word| word.is_read()), row.last()) else {
-            return false;
-        };
-        run.words.len() == 1
-            && run.first.place.column != first.place.column
-            && restates(run.words, &self.values(first.bytes.start..last.bytes.end))
     }
 
     /// The text in quotes after the hex of `row`, unless it restates those bytes: `00 02 "eu"`. Among
@@ -402,19 +304,14 @@ impl<'a, 't> PartText<'a, 't> {
         is_possible && RADIXES.into_iter().any(|it| number(run.first.text, it) == Some(offset))
     }
 
-    /// The bytes that were read from the line of `run`.
-    fn row_bytes(&self, run: &Run<'_, '_>) -> Vec<u8> {
-        let end = run.line().next_back().map_or(0, |word| word.bytes.end);
-        self.values(run.line_start()..end)
+    /// The bytes that were read from the words of one line.
+    fn row_bytes<'w>(&self, row: impl IntoIterator<Item = &'w Word<'w>>) -> Vec<u8> {
+        row.into_iter().flat_map(|word| self.values(word.bytes.clone())).collect()
     }
 
     fn values(&self, range: Range<usize>) -> Vec<u8> {
         self.bytes.get(range).unwrap_or_default().iter().map(|byte| byte.value).collect()
     }
-}
-
-fn total(word: &Word<'_>) -> SkippedKind {
-    SkippedKind::Total { byte: number(word.text, 16).and_then(|it| u8::try_from(it).ok()) }
 }
 
 /// The first word in quotes directly after the bytes of `row`.

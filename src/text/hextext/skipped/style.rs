@@ -18,8 +18,6 @@ enum Spelling {
 pub(super) struct Style<'t> {
     /// `None` if most words have no known spelling.
     spelling: Option<Spelling>,
-    /// Whether any word starts with `0x`.
-    has_prefix: bool,
     /// The lengths of the words.
     widths: BTreeSet<usize>,
     /// The text between successive words of a line.
@@ -41,7 +39,6 @@ impl<'t> Style<'t> {
             .map(|(_, next)| next.gap);
         Style {
             spelling: likeliest.filter(|&spelling| n_spelt(spelling) > 0),
-            has_prefix: read().any(|word| word.text.starts_with(b"0x")),
             widths: read().map(|word| word.text.len()).collect(),
             gaps: gaps.collect(),
         }
@@ -61,22 +58,10 @@ impl<'t> Style<'t> {
             None => false,
             // Words such as `added` and `face` consist of hex digits too.
             Some(Spelling::Hex) if word.len() > 2 && is_english(word) => false,
-            Some(Spelling::Hex) if word.starts_with(b"0x") && !self.has_prefix => false,
+            Some(Spelling::Hex) if is_time_of_day(word) => false,
             Some(Spelling::Base64) if self.widths.contains(&word.len()) => is_base64(word),
             Some(spelling) => is_spelt(spelling, word),
         }
-    }
-
-    /// Whether `word` also has a width that the part uses. Groups of hex that differ in width are
-    /// fields, which can have any.
-    pub(super) fn resembles(&self, word: &[u8]) -> bool {
-        let has_fields = self.widths.len() > 2;
-        self.allows(word) && (!self.is_hex() || has_fields || self.widths.contains(&word.len()))
-    }
-
-    /// Whether `word` is longer than the part's groups of hex, as an id is.
-    pub(super) fn is_too_long(&self, word: &[u8]) -> bool {
-        self.is_hex() && self.widths.last().is_some_and(|&longest| word.len() > longest)
     }
 
     /// Whether the part has `gap` between bytes.
@@ -102,7 +87,7 @@ pub(super) fn is_decimal(word: &[u8]) -> bool {
 }
 
 /// Whether `word` is a time such as `10:11:12`. One that starts with `00` is rather the bytes of a number.
-pub(super) fn is_time_of_day(word: &[u8]) -> bool {
+fn is_time_of_day(word: &[u8]) -> bool {
     let parts = Vec::from_iter(word.split(|&byte| byte == b':').map(|part| number(part, 10)));
     matches!(parts[..], [Some(1..24), Some(0..60), Some(0..60)])
 }

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use crate::text::hextext::{
+    dump::repetitions,
     excerpt::SEPARATORS,
     lex::{
         bytes::slice,
@@ -31,8 +32,6 @@ pub(super) struct Word<'t> {
     pub follows_bracket: bool,
     /// Whether anything but a single space sets it off from the previous word.
     pub starts_cell: bool,
-    /// Whether a tab, a comma, a semicolon or a bar follows it, so that its row has another cell.
-    pub precedes_cell: bool,
     /// The part whose bytes it yields; `None` if it was not read.
     pub part_idx: Option<usize>,
     /// The indexes of those bytes among all bytes of the reading, in the order of the text.
@@ -56,11 +55,12 @@ pub(super) fn placed_bytes(parts: &[Part]) -> Vec<PlacedByte> {
     all
 }
 
-/// The words of `text`, without those in marked comments that were not read.
+/// The words of `text`, without those in marked comments and ASCII columns that were not read.
 pub(super) fn words<'t>(text: &'t NormalisedText, bytes: &[PlacedByte]) -> Vec<Word<'t>> {
     let code = text.bytes();
     let comments =
         scan::scan(&blank_decoration(code), text.substitutions(), ScanMode::Strict).comments;
+    let repeated = repetitions::find(code);
     let mut locator = text.locator();
     let mut words: Vec<Word<'t>> = Vec::new();
     let (mut n_before, mut previous_end) = (0, 0);
@@ -75,7 +75,9 @@ pub(super) fn words<'t>(text: &'t NormalisedText, bytes: &[PlacedByte]) -> Vec<W
         let first = count_before(n_before, quote);
         n_before = count_before(first, end);
         let own = bytes.get(first..n_before).unwrap_or_default();
-        if own.is_empty() && is_within(&comments, range.start) {
+        if own.is_empty()
+            && (is_within(&comments, range.start) || is_within(&repeated, range.start))
+        {
             continue;
         }
         let previous = words.last().filter(|previous| previous.place.line == place.line);
@@ -84,9 +86,7 @@ pub(super) fn words<'t>(text: &'t NormalisedText, bytes: &[PlacedByte]) -> Vec<W
         let follows_bracket =
             slice(code, previous_end..range.start).iter().any(|it| b"[]{}()".contains(it));
         previous_end = range.end;
-        let next = slice(code, range.end..code.len()).iter().find(|&&byte| byte != b' ');
         words.push(Word {
-            precedes_cell: next.is_some_and(|next| b"\t,;|".contains(next)),
             text: slice(code, range),
             gap,
             place,

@@ -14,6 +14,7 @@ use crate::text::hextext::{
         scan::Scan,
     },
     outcome::Family,
+    size_prefix::frame_ends,
 };
 
 /// Minimum number of escapes, to avoid false positives.
@@ -111,6 +112,7 @@ pub(crate) fn find(scan: &Scan, raw: &Scan, found: &mut Findings) {
     ] {
         let mut parser = RunParser {
             code: &scan.code,
+            raw: &raw.code,
             style,
             parts: Vec::new(),
             escapes: 0,
@@ -121,7 +123,7 @@ pub(crate) fn find(scan: &Scan, raw: &Scan, found: &mut Findings) {
         if memchr::memmem::find(&scan.code, style.mark()).is_some() {
             parser.read();
         }
-        parser.join_lines(&raw.code);
+        parser.join_lines();
         // A message starts with a size prefix, and therefore with a NUL.
         if parser.escapes < MIN_ESCAPES || parser.nuls == 0 {
             continue;
@@ -153,6 +155,8 @@ pub(crate) fn find(scan: &Scan, raw: &Scan, found: &mut Findings) {
 
 struct RunParser<'a> {
     code: &'a [u8],
+    /// With its comments, which are data within a run.
+    raw: &'a [u8],
     style: EscapeStyle,
     parts: Vec<RawPart>,
     escapes: usize,
@@ -233,14 +237,14 @@ impl RunParser<'_> {
     fn decode_run(&mut self, run: Range<usize>, part: &mut RawPart) {
         let mut at = run.start;
         while at < run.end {
-            let (value, len) = match self.style.escape_at(self.code, at) {
+            let (value, len) = match self.style.escape_at(self.raw, at) {
                 Some((value, len)) => {
                     self.escapes += 1;
                     self.nuls += usize::from(value == 0);
                     (value, len)
                 }
                 None => {
-                    let value = byte(self.code, at);
+                    let value = byte(self.raw, at);
                     self.is_mixed |= !value.is_ascii_whitespace();
                     if self.style == EscapeStyle::Percent && value == b'+' {
                         self.ambiguous = self.ambiguous.or(Some(at));
@@ -253,28 +257,27 @@ impl RunParser<'_> {
         }
     }
 
-    /// Joins all lines, including apparent comments, if that yields a complete frame. Line feeds in
+    /// Joins all lines, including apparent comments, if that yields complete frames. Line feeds in
     /// the data are printed unescaped.
-    fn join_lines(&mut self, raw: &[u8]) {
+    fn join_lines(&mut self) {
+        let raw = self.raw;
         let first = self.parts.iter().find_map(|part| part.offsets.first().copied());
         let last = self.parts.iter().rev().find_map(|part| part.offsets.last().copied());
         let (Some(first), Some(last), true) = (first, last, self.style.keeps_lines()) else {
             return;
         };
-        if self.parts.iter().all(RawPart::is_frame) {
+        if self.code == raw && self.parts.iter().all(RawPart::is_frame) {
             return;
         }
         let mut joined = RawPart::default();
         let mut at = first;
-        let mut end = line_end(raw, last);
         // `cat -A` ends every line with `$`, except an unterminated last line.
-        let text = slice(raw, first..end);
-        let breaks = memchr::memchr_iter(b'\n', text);
+        let text = slice(raw, first..raw.len().min(line_end(raw, last) + 1));
         let is_marked = self.style == EscapeStyle::Caret
-            && memchr::memchr(b'\n', text).is_some()
-            && breaks.map(|at| at.wrapping_sub(1)).all(|at| byte(text, at) == b'$');
-        let ends_marked = is_marked && text.ends_with(b"$");
-        end -= usize::from(ends_marked);
+            && slice(text, 0..line_end(text, 0)).ends_with(b"$")
+            && text.split(|&it| it == b'\n').rev().skip(2).all(|line| line.ends_with(b"$"));
+        // The last lines of a message may have no escape.
+        let end = raw.len();
         while at < end {
             let here = byte(raw, at);
             let rest = slice(raw, at..end.min(at + 3));
@@ -293,14 +296,23 @@ impl RunParser<'_> {
                 }
             };
         }
-        // A trailing soft line break is not data, and the last `$` of `cat -A` may not be either.
-        if joined.bytes.last() == Some(&b'=') && self.style == EscapeStyle::QuotedPrintable {
-            joined.truncate(joined.bytes.len() - 1);
-        }
-        if ends_marked && !joined.is_frame() {
-            joined.push(b'\n', end);
-        }
-        if joined.is_frame() {
+        let ends_line = |&len: &usize| {
+            joined.offsets.get(len).is_none_or(|&at| {
+                at >= last
+                    && (byte(raw, at - 1) == b'\n'
+                        || matches!(slice(raw, at..line_end(raw, at)), b"" | b"$" | b"="))
+            })
+        };
+        // A final line break, a prompt or a code fence must not stand in for missing bytes.
+        let n_certain = joined.offsets.partition_point(|&at| at < line_end(raw, last));
+        let is_data = |&len: &usize| {
+            len <= n_certain
+                || is_marked
+                || slice(&joined.bytes, n_certain..len).iter().any(u8::is_ascii_alphanumeric)
+        };
+        let len = frame_ends(&joined.bytes).find(ends_line).filter(is_data);
+        if let Some(len) = len {
+            joined.truncate(len);
             self.parts = vec![joined];
         }
     }
@@ -354,7 +366,7 @@ fn caret(code: &[u8], at: usize) -> Option<(u8, usize)> {
         _ => None,
     };
     match slice(code, at..code.len().min(at + 4)) {
-        [b'M', b'-', b'^', letter] => Some((control(*letter)? | 0x80, 4)),
+        [b'M', b'-', b'^', letter @ b'?'..=b'_'] => Some((control(*letter)? | 0x80, 4)),
         [b'M', b'-', letter @ 0x20..=0x7e, ..] => Some((letter | 0x80, 3)),
         [b'<', high @ (b'8'..=b'9' | b'a'..=b'f' | b'A'..=b'F'), low, b'>'] => {
             Some((pair(*high, *low)?, 4))

@@ -3,9 +3,10 @@
 //! The preceding words identify a number as a size, length, API key, version, correlation id or
 //! limit. Converting it back to wire bytes lets `size = 1195725856` be recognised as `GET `.
 
+use super::packet_summary::is_summary;
 use crate::text::hextext::{
     lex::{
-        bytes::{byte, slice, word_end},
+        bytes::{byte, line_end, slice, word_end},
         endpoint::Endpoints,
         scan::Scan,
     },
@@ -27,6 +28,11 @@ pub(crate) fn find(text: &NormalisedText, scan: &Scan, endpoints: &Endpoints) ->
     let mut words: Vec<std::ops::Range<usize>> = Vec::new();
     let mut at = 0;
     while at < code.len() && numbers.len() < MAX_NUMBERS {
+        if (at == 0 || byte(code, at - 1) == b'\n')
+            && is_summary(slice(text.bytes(), at..line_end(code, at)))
+        {
+            at = line_end(code, at);
+        }
         let here = byte(code, at);
         if here == b'\n' {
             words.clear();

@@ -3,5 +3,6 @@
 pub(super) mod display_escapes;
 pub(super) mod log_numbers;
 pub(super) mod node_buffer;
+pub(super) mod packet_summary;
 pub(super) mod sed_list;
 pub(super) mod tshark;

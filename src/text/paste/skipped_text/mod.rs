@@ -3,14 +3,11 @@
 //! Invariant: no message is diagnosed with confidence while unexplained text in or beside it could
 //! be more of its bytes.
 
-use std::{cell::LazyCell, collections::HashSet};
+use std::collections::HashSet;
 
 use super::{
-    doubt::TextDoubt,
-    options::PasteOptions,
-    rank::ParsedBytes,
-    surroundings::MAX_INPUT_BYTES,
-    trial::{try_parts, with_right_size},
+    doubt::TextDoubt, options::PasteOptions, rank::ParsedBytes, surroundings::MAX_INPUT_BYTES,
+    trial::try_parts,
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{LineColumn, Part, SkippedKind, SkippedText, are_frames, skipped_text};
@@ -34,24 +31,13 @@ pub(super) fn doubt_skipped_text(
         return;
     }
     let trials = try_parts(catalogue, options, parts);
-    let resized = LazyCell::new(|| {
-        try_parts(catalogue, options, &Vec::from_iter(parts.iter().map(with_right_size)))
-    });
-    let has_other_fault = |idx: usize| resized.get(idx).is_some_and(|trial| trial.n_faults > 0);
     for of_part in skipped.chunk_by(|one, next| one.part_idx == next.part_idx) {
         let idx = of_part.first().map_or(0, |text| text.part_idx);
         let Some((part, trial)) = parts.get(idx).zip(trials.get(idx)) else { continue };
-        let is_framed = are_frames(&part.bytes);
-        let matters = |text: &&SkippedText| match text.kind {
-            SkippedKind::Line => trial.n_faults > 0 || !is_framed,
-            // A right size shows that a table was read from the right column.
-            SkippedKind::Cell => trial.n_faults > 0 && !is_framed,
-            SkippedKind::Total { byte } if is_framed => {
-                trial.n_faults > 0
-                    && byte.is_some_and(|byte| completes_name(catalogue, options, part, byte))
-            }
-            // If only the size is wrong, the last string is whole.
-            SkippedKind::Total { .. } => trial.n_faults > 0 && has_other_fault(idx),
+        // Without a size prefix, a message can be valid although it lacks a row.
+        let is_unconfirmed = !are_frames(&part.bytes);
+        let matters = |text: &&SkippedText| {
+            trial.n_faults > 0 || is_unconfirmed && text.kind == SkippedKind::Line
         };
         if may_lack_bytes(part)
             && let Some(text) = of_part.iter().find(matters)
@@ -60,23 +46,6 @@ pub(super) fn doubt_skipped_text(
             parsed.doubts.push(TextDoubt::Skipped(text.place));
         }
     }
-}
-
-/// Whether `part` lacks only the letter or digit `byte` at its end. Otherwise a size prefix and a total
-/// that agree show where it ends.
-fn completes_name(
-    catalogue: &'static Catalogue,
-    options: PasteOptions,
-    part: &Part,
-    byte: u8,
-) -> bool {
-    let mut longer = part.clone();
-    longer.bytes.push(byte);
-    longer.places.extend(part.places.last());
-    byte.is_ascii_alphanumeric()
-        && try_parts(catalogue, options, &[with_right_size(&longer)])
-            .iter()
-            .all(|it| it.n_faults == 0)
 }
 
 /// Text that one notation has skipped may have been read as another message afterwards.

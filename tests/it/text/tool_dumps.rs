@@ -1,0 +1,210 @@
+//! The unedited output of real tools gives back exactly the bytes that they were given.
+
+use std::{env, fs, process::Command};
+
+use kafscope::schema::Direction;
+use serde_json::json;
+
+use crate::support::{
+    capture_builder::{Traffic, lines},
+    payload::{encoded, hex},
+    planted_secrets::framed,
+    program::kafscope,
+    random::Random,
+    sweep,
+};
+
+/// Content that resembles comments, hex, omissions, escapes or blank cells.
+const PHRASES: [&str; 12] = [
+    "12:45 order #17 is ",
+    "http://a.b/c ",
+    r#"{"quantity":3}"#,
+    "... ",
+    "dead beef 12 34 ",
+    "/* x */",
+    "it's $",
+    "a\nb\r\n",
+    "<a>|</a>",
+    "-- 5; %",
+    r"\x00\n",
+    "                                        ",
+];
+
+/// A SyncGroup request whose last field is `data`, which starts at a multiple of 16.
+fn request(data: &[u8]) -> Vec<u8> {
+    let assignment = json!({"MemberId": "member-1", "Assignment": hex(data)});
+    let values = json!({"GroupId": "orders", "MemberId": "member-1", "Assignments": [assignment]});
+    let frame = framed(&[
+        b"\0\x0e\0\0\0\0\0\x07\0\x0aproducer-1",
+        &encoded("SyncGroupRequest", 0, &values),
+    ]);
+    assert_eq!(frame.len() - data.len(), 64);
+    frame
+}
+
+/// The first request has each byte value at the start and at the end of a row.
+fn requests(random: &mut Random) -> Vec<Vec<u8>> {
+    let rows =
+        (0..=u8::MAX).rev().flat_map(|byte| [&[byte][..], b"abcdefghijklmn", &[byte]].concat());
+    let mut requests = vec![request(&Vec::from_iter(rows))];
+    for _ in 0..sweep::size(5, 60) {
+        let mut data = b"zz".to_vec();
+        (0..=random.below(4))
+            .for_each(|_| data.extend(PHRASES[random.below(PHRASES.len())].bytes()));
+        let n_random = random.below(2) * random.below(20);
+        data.extend(random.bytes(n_random));
+        requests.push(request(&data));
+    }
+    requests
+}
+
+/// What `tool` prints for a file with `content`; `None` if it is not installed.
+fn dump(tool: &str, options: &str, content: &[u8]) -> Option<Vec<u8>> {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    fs::write(&file, content).unwrap();
+    let mut command = Command::new(tool);
+    let Ok(output) =
+        command.args(options.split_whitespace()).arg(file.path()).env("LC_ALL", "C").output()
+    else {
+        assert!(env::var_os("CI").is_none(), "{tool} is required when CI is set");
+        return None;
+    };
+    assert!(!output.stdout.is_empty(), "{tool} {options}: {output:?}");
+    Some(output.stdout)
+}
+
+fn assert_read_exactly(tool: &str, all_options: &[&str], file_of: fn(&[u8]) -> Vec<u8>) {
+    let mut random = Random(16);
+    for options in all_options {
+        for request in requests(&mut random) {
+            let Some(text) = dump(tool, options, &file_of(&request)) else {
+                return;
+            };
+            let run = kafscope(&["decode", "--repair", "--show-secrets", "-"], &text);
+            let is_exact = run.status == 0
+                && run.stdout.trim() == hex(&request)
+                && run.stderr.contains("no repair is needed");
+            // `cat -v` prints a caret as it is, and the last line break may be the terminal's.
+            let is_ambiguous = tool == "cat"
+                && (request
+                    .windows(2)
+                    .any(|it| it[0] & 0x7f == b'^' && !it[1].is_ascii_lowercase())
+                    || request
+                        .iter()
+                        .rev()
+                        .take_while(|it| !it.is_ascii_alphanumeric())
+                        .any(|&it| it == b'\n'));
+            assert!(
+                is_exact || is_ambiguous && run.stderr.contains("could also be literal text"),
+                "{tool} {options}\n{}\n{}",
+                String::from_utf8_lossy(&text),
+                run.stderr
+            );
+        }
+    }
+}
+
+fn capture(request: &[u8]) -> Vec<u8> {
+    let mut traffic = Traffic::new();
+    traffic.send(1, Direction::Request, request);
+    traffic.file()
+}
+
+#[test]
+#[ignore = "slow"]
+fn dumps_of_a_message_are_read_exactly() {
+    let od = [
+        "",
+        "-b",
+        "-c",
+        "-x",
+        "-d",
+        "-tx1",
+        "-Ax -tx1z",
+        "-Ad -tu1",
+        "-Ax -c",
+        "-w8 -c",
+        "-w32 -c",
+        "-tx4",
+        "-An -v -tx1",
+        "-An -v -c",
+        "-tx1 -c",
+        "-c -tx1",
+        "-xc",
+        "-bc",
+        "-An -v -tx1 -c",
+    ];
+    assert_read_exactly("od", &od, <[u8]>::to_vec);
+    assert_read_exactly("hexdump", &["", "-C", "-c", "-b", "-x", "-d", "-o"], <[u8]>::to_vec);
+    assert_read_exactly(
+        "xxd",
+        &["", "-p", "-i", "-u", "-g1", "-e", "-b", "-a", "-c32"],
+        <[u8]>::to_vec,
+    );
+    assert_read_exactly("cat", &["-v", "-vt", "-A"], <[u8]>::to_vec);
+}
+
+#[test]
+#[ignore = "slow"]
+fn dumps_of_a_capture_are_read_exactly() {
+    assert_read_exactly("ngrep", &["-x -I", "-q -t -x -I"], capture);
+    assert_read_exactly("tcpdump", &["-n -X -r", "-n -XX -r", "-n -x -r", "-n -v -X -r"], capture);
+}
+
+#[test]
+fn stray_bytes_hide_no_message() {
+    let mut random = Random(8);
+    let frames = Vec::from_iter((100..120_i32).flat_map(|id| {
+        let id = id.to_be_bytes();
+        [
+            framed(&[b"\0\x0c\0\0", &id, b"\0\x04shop\0\x01g\0\0\0\x03\0\x01m"]),
+            framed(&[&id, b"\0\0"]),
+        ]
+    }));
+    for stray in [&b"\0\0\0"[..], b"\n", b"\0", b"\xff\x17 rest of a message"] {
+        for at in [frames.len(), 1 + random.below(frames.len() - 1)] {
+            let text = hex(&[&frames[..at].concat(), stray, &frames[at..].concat()].concat());
+            let found = lines(&kafscope(&["decode", "--json", "-"], &text));
+            let faulty = found.iter().filter(|it| it["problems"] != json!([]));
+            assert_eq!((found.len(), faulty.count()), (40, 1), "{text}");
+            assert!(found.iter().all(|it| it["api"] == "Heartbeat"), "{text}");
+        }
+    }
+}
+
+#[test]
+fn only_gdb_omits_the_last_zero() {
+    let string =
+        r#""\000\000\000\031\000\022\000\003\000\000\000\001\000\004shop\000\005demo\0041.0""#;
+    for (name, is_restored) in [("$12", true), ("frame12", false)] {
+        let run = kafscope(&["decode", "-"], format!("{name} = {string}"));
+        assert_eq!(
+            (!run.stdout.contains("error ["), run.stderr.contains("restored a final zero")),
+            (is_restored, is_restored)
+        );
+    }
+}
+
+#[test]
+fn the_length_of_a_packet_is_not_a_size() {
+    let summary = "14:13:20.000000 IP 10.0.0.1.40112 > 10.0.0.2.9092: Flags [P.], seq 1:31, win 512, length 30";
+    let run = kafscope(&["decode", "-"], summary);
+    assert!(run.stdout.is_empty() && run.stderr.contains("tcpdump -X"), "{}", run.stderr);
+    let both =
+        kafscope(&["decode", "-"], format!("{summary}\nInvalid receive (size = 1195725856)"))
+            .stdout;
+    assert!(both.contains("GET") && !both.contains("00 00 00 1e"), "{both}");
+}
+
+#[test]
+fn text_around_a_dump_is_not_data() {
+    let start = r#"^@^@^@"^@*^@^@^@^@^@^G^@^Dshop^@^@^@^B^@^Forders^@^F"#;
+    let repair = |text: String| kafscope(&["decode", "--repair", "-"], text);
+    for end in ["pay-v\n", "pay\n$ ", "pa\n```\n"] {
+        assert!(!repair(format!("{start}{end}")).stderr.contains("no repair is needed"), "{end}");
+    }
+    let wrong_size = repair(format!("{}a # 17", start.replace('"', "&")));
+    assert!(wrong_size.stdout.trim().ends_with(&hex(b"a # 17")), "{}", wrong_size.stdout);
+    let bare = "00 2a 00 00 00 00 00 07 00 04 73 68 6f 70 00 00 00 01 00 03 70 61 79";
+    assert_eq!(repair(format!("0x7ffd12345678\n{bare}\n")).status, 0);
+}
