@@ -84,16 +84,14 @@ fn assert_read_exactly(tool: &str, all_options: &[&str], file_of: fn(&[u8]) -> V
             let is_exact = run.status == 0
                 && run.stdout.trim() == hex(&request)
                 && run.stderr.contains("no repair is needed");
-            // `cat -v` prints a caret as it is, and the last line break may be the terminal's.
+            // `cat -v` prints a caret as it is, and a last line of plain text may be the terminal's.
+            let mut plain_end =
+                request.iter().rev().take_while(|it| matches!(it, b' '..=b'~' | b'\t' | b'\n'));
             let is_ambiguous = tool == "cat"
                 && (request
                     .windows(2)
                     .any(|it| it[0] & 0x7f == b'^' && !it[1].is_ascii_lowercase())
-                    || request
-                        .iter()
-                        .rev()
-                        .take_while(|it| !it.is_ascii_alphanumeric())
-                        .any(|&it| it == b'\n'));
+                    || *options != "-A" && plain_end.any(|&it| it == b'\n'));
             assert!(
                 is_exact || is_ambiguous && run.stderr.contains("could also be literal text"),
                 "{tool} {options}\n{}\n{}",
@@ -200,7 +198,7 @@ fn the_length_of_a_packet_is_not_a_size() {
 fn text_around_a_dump_is_not_data() {
     let start = r#"^@^@^@"^@*^@^@^@^@^@^G^@^Dshop^@^@^@^B^@^Forders^@^F"#;
     let repair = |text: String| kafscope(&["decode", "--repair", "-"], text);
-    for end in ["pay-v\n", "pay\n$ ", "pa\n```\n"] {
+    for end in ["pay-v\n", "pay\n$ ", "p\nme$ ", "pa\n```\n"] {
         assert!(!repair(format!("{start}{end}")).stderr.contains("no repair is needed"), "{end}");
     }
     let wrong_size = repair(format!("{}a # 17", start.replace('"', "&")));

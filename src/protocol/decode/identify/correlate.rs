@@ -100,18 +100,21 @@ impl PasteCorrelator {
     /// Cuts a long stream at its bad sizes, so that each spoils only the bytes up to the next valid frame.
     fn pieces(&mut self, bytes: &[u8]) -> Vec<Range<usize>> {
         let n_requests = self.requests.0.len();
-        let found = interruptions(bytes, |content| {
-            self.match_response(content, false).is_some() || self.record_request(content, false)
+        let mut has_responses = false;
+        let mut found = interruptions(bytes, |content| {
+            let is_response = self.match_response(content, false).is_some();
+            has_responses |= is_response;
+            is_response || self.record_request(content, false)
+        });
+        // Among requests alone, its neighbours show that one lacks its size.
+        found.retain(|it| {
+            has_responses || !bytes.get(it.range.clone()).is_some_and(|it| self.is_request(it))
         });
         let (mut pieces, mut at) = (Vec::new(), 0);
         for Interruption { range, previous } in found {
             // Stray bytes are diagnosed with the frame that they follow.
-            let follows_request =
-                bytes.get(previous + 4..range.start).is_some_and(|it| self.is_request(it));
-            let is_message = bytes.get(range.clone()).is_some_and(|it| {
-                self.starts_like_frame(it)
-                    || !follows_request && request_body(self.catalogue, it).is_some()
-            });
+            let is_message =
+                bytes.get(range.clone()).is_some_and(|it| self.starts_like_message(it));
             let start = if is_message { range.start } else { previous };
             pieces.extend([at..start, start..range.end]);
             at = range.end;
@@ -121,12 +124,11 @@ impl PasteCorrelator {
         pieces
     }
 
-    /// Whether `bytes` have a header after a size, however wrong that is.
-    fn starts_like_frame(&self, bytes: &[u8]) -> bool {
+    /// Whether `bytes` have a header after a size, however wrong, or a request header without one.
+    fn starts_like_message(&self, bytes: &[u8]) -> bool {
         let content = bytes.get(4..).unwrap_or_default();
-        !self.is_request(bytes)
-            && (request_body(self.catalogue, content).is_some()
-                || self.expected_response(content).is_some())
+        [bytes, content].into_iter().any(|it| request_body(self.catalogue, it).is_some())
+            || self.expected_response(content).is_some()
     }
 
     /// Like [`Self::identify`], but guesses no response and remembers no request. The caller adds

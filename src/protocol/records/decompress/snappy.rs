@@ -178,7 +178,8 @@ mod tests {
         let second = xerial(LITTLE, &[b"snappy"], u32::to_le_bytes);
         let out = snappy(&[first.clone(), second, first.clone()].concat(), 100);
         assert_eq!(out.bytes, b"hello snappyhello ");
-        assert_eq!(out.problems.len(), 1);
+        let severities = Vec::from_iter(out.problems.iter().map(|it| it.severity));
+        assert_eq!(severities, [Severity::Note, Severity::Warning]);
         let out = snappy(&[&first[..], &first[..12]].concat(), 100);
         assert_eq!(out.bytes, b"hello ");
         assert_eq!(out.problems[0].range, first.len()..first.len() + 12);

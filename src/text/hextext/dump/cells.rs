@@ -123,7 +123,13 @@ fn push(
         CellFormat::OctalWords | CellFormat::DecimalWords => {
             let value = match format {
                 CellFormat::OctalWords => value(digits, 8, 6)?,
-                _ => value(digits, 10, digits.len().min(5))?,
+                // `od` pads a word with spaces.
+                _ if slice(code, cell.end.saturating_sub(5)..cell.end).trim_ascii_start()
+                    == digits =>
+                {
+                    value(digits, 10, digits.len())?
+                }
+                _ => return None,
             };
             let [low, high] = u16::try_from(value).ok()?.to_le_bytes();
             bytes.extend([(low, cell.start), (high, cell.start)]);

@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use super::ascii_column::{self, ColumnMatch};
-use super::cells::{self, CELL_FORMATS, CellFormat, DecodedRow, ROW_LEN};
+use super::cells::{self, CELL_FORMATS, CellFormat, DecodedRow};
 use super::legend::{is_legend, is_ruler};
 use super::row::{self, DumpRow};
 use crate::text::hextext::lex::{
@@ -210,8 +210,11 @@ impl DumpRows {
             [DumpLine::Row(row), DumpLine::Row(next)] => distance(row, next),
             _ => None,
         });
-        let n_cells = row.line.end.saturating_sub(row.text) / 4;
-        let width = width.unwrap_or(0).min(n_cells.max(ROW_LEN));
+        let n_cells = self
+            .rows()
+            .take(SAMPLE_ROWS)
+            .map(|row| slice(code, row.text..row.line.end).trim_ascii_end().len() / 4);
+        let width = width.unwrap_or(0).min(n_cells.max().unwrap_or(0).next_power_of_two());
         let len = match next {
             Some(DumpLine::Row(next)) => {
                 distance(row, next).filter(|&len| len <= width).unwrap_or(0)

@@ -20,6 +20,7 @@ pub(in crate::text::hextext) fn find(code: &[u8]) -> Vec<Range<usize>> {
     let (mut at, mut row, mut column) = (0, &[][..], None);
     while at < code.len() {
         let end = line_end(code, at);
+        let line_start = at;
         while slice(code, at..end).starts_with(b"> ") {
             at += 2;
         }
@@ -31,6 +32,8 @@ pub(in crate::text::hextext) fn find(code: &[u8]) -> Vec<Range<usize>> {
             row = line;
             if let Some(start) = ascii_column(line.trim_ascii_end(), column) {
                 column = Some(start);
+                // With their quote marks, equal starts of rows would pass for the prefix of a log.
+                ranges.push(line_start..at);
                 ranges.push(at + start..text_end);
             }
         }

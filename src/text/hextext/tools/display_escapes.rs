@@ -276,8 +276,11 @@ impl RunParser<'_> {
         let is_marked = self.style == EscapeStyle::Caret
             && slice(text, 0..line_end(text, 0)).ends_with(b"$")
             && text.split(|&it| it == b'\n').rev().skip(2).all(|line| line.ends_with(b"$"));
-        // The last lines of a message may have no escape.
-        let end = raw.len();
+        // After the last escape, only that mark tells a line of data from a prompt.
+        let mut end = line_end(raw, last);
+        while is_marked && end < raw.len() && byte(raw, end - 1) == b'$' {
+            end = line_end(raw, end + 1);
+        }
         while at < end {
             let here = byte(raw, at);
             let rest = slice(raw, at..end.min(at + 3));
@@ -303,14 +306,9 @@ impl RunParser<'_> {
                         || matches!(slice(raw, at..line_end(raw, at)), b"" | b"$" | b"="))
             })
         };
-        // A final line break, a prompt or a code fence must not stand in for missing bytes.
-        let n_certain = joined.offsets.partition_point(|&at| at < line_end(raw, last));
-        let is_data = |&len: &usize| {
-            len <= n_certain
-                || is_marked
-                || slice(&joined.bytes, n_certain..len).iter().any(u8::is_ascii_alphanumeric)
-        };
-        let len = frame_ends(&joined.bytes).find(ends_line).filter(is_data);
+        let len = frame_ends(&joined.bytes)
+            .find(ends_line)
+            .or(joined.is_frame().then_some(joined.bytes.len()));
         if let Some(len) = len {
             joined.truncate(len);
             self.parts = vec![joined];

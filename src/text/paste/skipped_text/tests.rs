@@ -144,7 +144,9 @@ proptest! {
             let mut parsed = reading(&text);
             parsed.parts[0].places.iter_mut().for_each(|place| place.line += 1);
             let logged = format!("{above}\n{text}\n{below}");
-            prop_assert_eq!(doubted_lines_of(&logged, parsed), [0; 0], "{}", logged);
+            // An id in the column of the bytes could be more of them.
+            let has_id = |line| logged.lines().nth(line as usize - 1).unwrap().contains("trace_id");
+            prop_assert!(doubted_lines_of(&logged, parsed).into_iter().all(has_id), "{}", logged);
         }
     }
 }
@@ -177,6 +179,9 @@ fn offsets_rulers_and_restated_values_are_explained() {
         let parsed = ParsedBytes { parts: vec![part.clone()], ..reading("00 12 00 00") };
         doubted_lines_of(&rows.join("\n"), parsed)
     };
+    // Two digits after the last row may be the final offset, or a byte.
+    assert_eq!(doubted(&rows), [10]);
+    rows.pop();
     assert_eq!(doubted(&rows), [0; 0]);
     rows[3] += " 7f";
     assert_eq!(doubted(&rows), [4]);
