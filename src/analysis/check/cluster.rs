@@ -66,7 +66,7 @@ impl<'a> ClusterSummary<'a> {
 /// After such an error in a write, the producer can still abort and go on.
 fn has_lost_transaction(failure: &Failure, exchange: &Exchange) -> bool {
     let is_from_producer = match failure.api {
-        ApiKey::END_TXN | ApiKey::ADD_OFFSETS_TO_TXN => true,
+        ApiKey::END_TXN | ApiKey::ADD_OFFSETS_TO_TXN | ApiKey::TXN_OFFSET_COMMIT => true,
         ApiKey::ADD_PARTITIONS_TO_TXN => {
             exchange.api.is_some_and(|(_, it)| it < FIRST_VERIFYING_VERSION)
         }

@@ -12,7 +12,7 @@ use crate::source::session::{Connection, Endpoint, Index, Note, Protocol, Subjec
 
 const SIZE_PREFIX_LEN: u64 = 4;
 
-pub(super) fn check(index: &Index, findings: &mut Findings) {
+pub(super) fn check(index: &Index, is_in_window: &dyn Fn(u32) -> bool, findings: &mut Findings) {
     // TLS and plaintext are tracked separately: an undecrypted connection to a port whose other TLS
     // connections were decrypted is not a foreign protocol.
     let servers: HashSet<(Endpoint, bool)> = index
@@ -29,7 +29,7 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
     let mut by_subject: HashMap<String, usize> = HashMap::new();
     let mut groups: Vec<ConnectionGroup> = Vec::new();
     for (connection, n) in index.numbered_connections() {
-        let Some(protocol) = connection.protocol else {
+        let Some(protocol) = connection.protocol.filter(|_| is_in_window(n)) else {
             continue;
         };
         // For a non-Kafka protocol, either endpoint may be the server.

@@ -32,6 +32,8 @@ pub(crate) struct Coverage {
     pub(crate) n_encrypted_connections: usize,
     /// Connections with exchanges of which only one direction was captured.
     pub(crate) n_one_sided_connections: usize,
+    /// Whether there is traffic to a KRaft controller.
+    pub(crate) has_controllers: bool,
 }
 
 /// Traffic that is known to be missing from the analysis or from its file.
@@ -120,6 +122,7 @@ impl Coverage {
                 .sum(),
             n_missing_bytes,
             n_skipped_bytes,
+            has_controllers: history.endings.connections.iter().any(|it| it.is_to_controller),
             n_encrypted_connections: encrypted.len(),
             n_one_sided_connections: decoded
                 .filter(|connection| {

@@ -5,10 +5,16 @@
 
 use std::collections::HashMap;
 
-use crate::analysis::history::waits::{allowed_wait, is_wait_unknown};
+use crate::analysis::history::{
+    defaults::REQUEST_TIMEOUT,
+    waits::{MIN_OVERDUE, allowed_wait, is_wait_unknown},
+};
 use crate::analysis::stats::is_unanswered;
 use crate::protocol::event::MILLISECOND;
 use crate::source::session::{Exchange, Index, Session};
+
+/// How long a queue excuses a request, which is then overdue at `request.timeout.ms`.
+const MAX_QUEUED: i64 = REQUEST_TIMEOUT - MIN_OVERDUE;
 
 /// For each connection, the latest time at which a healthy broker turns to the next request.
 #[derive(Default)]
@@ -33,6 +39,7 @@ impl Deadlines {
         // A response whose request predates the capture is numbered after the requests that it delays.
         let previous = index.served_before(exchange).and_then(|previous| previous.response);
         let free = previous.map_or(i64::MIN, |response| response.last_time);
+        let free = free.min(request.last_time.saturating_add(MAX_QUEUED));
         let start = request.last_time.max(free).max(*busy_until);
         *busy_until = if is_wait_unknown(session, exchange) {
             i64::MAX

@@ -35,6 +35,7 @@ const GRACE_NANOS: i64 = 1_000_000_000;
 pub(super) fn check(
     history: &History<'_>,
     keep: ExchangeFilter<'_>,
+    errors_of_others: &foldhash::HashSet<u32>,
     slow: Option<i64>,
     findings: &mut Findings,
 ) {
@@ -86,7 +87,9 @@ pub(super) fn check(
             }
             None => {}
         }
-        for &code in index.sent_errors(&exchange) {
+        for &code in
+            index.sent_errors(&exchange).iter().filter(|_| !errors_of_others.contains(&exchange.n))
+        {
             let code = ErrorCode(code);
             let subject = format!("{}: {code}", api(&exchange));
             let kind = Kind::ErrorResponse;
@@ -246,6 +249,8 @@ fn report_unanswered(
     } else if on_connection.last_answered.is_some_and(|last| last > exchange.n) {
         let detail = "no response, although later requests on the connection were answered";
         (Severity::Warning, detail)
+    } else if ending.reason == Some(Reason::Shutdown) && connection.is_to_controller {
+        (Severity::Note, "no response: the controller stopped when it was no longer the active one")
     } else if ending.reason == Some(Reason::Shutdown) {
         let detail = "no response: the broker handed over its partitions and shut down";
         (Severity::Note, detail)
@@ -300,6 +305,9 @@ fn report_unanswered(
     } else if history.capture_gaps().watched_until(connection).saturating_sub(due) < MIN_OVERDUE {
         let detail = "no response in the capture, which may have missed the rest of the connection";
         (Severity::Note, detail)
+    } else if is_queue_moving {
+        let detail = "no response within the default request timeout: the broker was still answering earlier requests";
+        (Severity::Warning, detail)
     } else {
         let detail = "no response to this or any later request on the connection";
         (Severity::Warning, detail)

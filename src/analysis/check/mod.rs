@@ -61,7 +61,9 @@ pub use crate::protocol::event::Severity;
 
 use std::{panic::resume_unwind, thread};
 
-use crate::analysis::history::{ExchangeFilter, History, endings::Endings, periods::Period};
+use crate::analysis::history::{
+    ExchangeFilter, History, endings::Endings, focus::Focus, periods::Period,
+};
 use crate::source::session::{Index, Session};
 
 /// Options for [`check`].
@@ -86,7 +88,13 @@ pub fn check(
     let endings = Endings::of(session, index);
     let mut findings = collector::Findings::new(options.extent);
     messages::check(session, index, keep, &mut findings);
-    collect(&History::new(session, index, &endings), keep, options.slow, &mut findings);
+    collect(
+        &History::new(session, index, &endings),
+        keep,
+        &Focus::default(),
+        options.slow,
+        &mut findings,
+    );
     findings.finish_released()
 }
 
@@ -97,20 +105,28 @@ pub(crate) fn check_with_incidents(
     keep: ExchangeFilter<'_>,
     options: Options,
 ) -> Vec<Entry> {
-    check_with_history(session, index, &Endings::of(session, index), keep, None, options).0
+    check_with_history(
+        session,
+        index,
+        &Endings::of(session, index),
+        keep,
+        &Focus::default(),
+        options,
+    )
+    .0
 }
 
 /// Like [`check_with_incidents`], but also returns the history that the detectors have built.
-/// `window` is the period to which the filter behind `keep` is confined, if that is known.
+/// `focus` is that of the filter behind `keep`.
 pub(crate) fn check_with_history<'a>(
     session: &'a Session,
     index: &'a Index,
     endings: &'a Endings<'a>,
     keep: ExchangeFilter<'_>,
-    window: Option<Period>,
+    focus: &Focus,
     options: Options,
 ) -> (Vec<Entry>, History<'a>) {
-    check_beside(session, index, endings, keep, window, options, |_| {})
+    check_beside(session, index, endings, keep, focus, options, |_| {})
 }
 
 /// Like [`check_with_history`], but also calls `beside` with the history while the detectors run.
@@ -120,7 +136,7 @@ pub(crate) fn check_beside<'a>(
     index: &'a Index,
     endings: &'a Endings<'a>,
     keep: ExchangeFilter<'_>,
-    window: Option<Period>,
+    focus: &Focus,
     options: Options,
     beside: impl FnOnce(&History<'a>) + Send,
 ) -> (Vec<Entry>, History<'a>) {
@@ -132,10 +148,10 @@ pub(crate) fn check_beside<'a>(
         messages::check(session, index, keep, &mut findings);
         detection.join().unwrap_or_else(|panic| resume_unwind(panic))
     });
-    let incidents = incidents::rank(detected, &history, keep, window);
+    let incidents = incidents::rank(detected, &history, keep, focus);
     findings.set_incidents(incidents::Causes::of(&incidents));
     findings.set_routine(routine::by_exchange(&history));
-    collect(&history, keep, options.slow, &mut findings);
+    collect(&history, keep, focus, options.slow, &mut findings);
     let mut entries = report::merge(incidents, findings.finish_with_causes());
     capture_loss::merge(&mut entries, options.extent);
     report::add_nearby_errors(&mut entries, &history);
@@ -150,17 +166,25 @@ pub(crate) fn check_beside<'a>(
 fn collect(
     history: &History<'_>,
     keep: ExchangeFilter<'_>,
+    focus: &Focus,
     slow: Option<i64>,
     findings: &mut collector::Findings,
 ) {
     let History { session, index, .. } = *history;
     messages::check_completeness(index, keep, findings);
     coverage::check(session, index, findings);
-    notes::check(index, keep, findings);
+    let is_in_window = |n| {
+        let tcp = history.endings.connection(n).filter(|it| it.is_finished()).map(|it| it.tcp);
+        focus
+            .window
+            .zip(tcp)
+            .is_none_or(|(window, tcp)| window.overlaps(Period::new(tcp.start, tcp.end)))
+    };
+    notes::check(history, keep, &is_in_window, findings);
     notes::check_relays(session, index, keep, findings);
-    connections::check(index, findings);
+    connections::check(index, &is_in_window, findings);
     proxied::check(index, findings);
     // A refused version explains the unanswered request, so it is added first.
     removed_versions::check(session, index, keep, findings);
-    exchanges::check(history, keep, slow, findings);
+    exchanges::check(history, keep, &incidents::errors_of_others(history, focus), slow, findings);
 }

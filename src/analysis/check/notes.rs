@@ -9,14 +9,22 @@ use super::{
     evidence::{Evidence, SegmentRef, Sign},
     findings::Kind,
 };
-use crate::analysis::history::ExchangeFilter;
+use crate::analysis::history::{ExchangeFilter, History};
 use crate::protocol::schema::Direction;
 use crate::source::session::{CaptureWarning, GapCause, Index, Note, Session, Subject};
 
-pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Findings) {
+pub(super) fn check(
+    history: &History<'_>,
+    keep: ExchangeFilter<'_>,
+    is_in_window: &dyn Fn(u32) -> bool,
+    findings: &mut Findings,
+) {
+    let index = history.index;
     let filtered_out = filtered_out(index, keep);
     for (note, count) in counted_notes(index) {
-        if note.connection.is_some_and(|n| filtered_out.contains(&n)) {
+        if note.connection.is_some_and(|n| filtered_out.contains(&n) || !is_in_window(n))
+            || is_late_alert(history, note)
+        {
             continue;
         }
         let text = note_text(note);
@@ -38,6 +46,15 @@ pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Find
             detail,
         );
     }
+}
+
+/// Whether the note is about an alert with which a TLS library reacted to its peer's close.
+fn is_late_alert(history: &History<'_>, note: &Note) -> bool {
+    matches!(note.subject, Subject::TlsAlert { .. })
+        && note
+            .connection
+            .and_then(|n| history.endings.connection(n))
+            .is_some_and(|it| it.has_alert_after_close())
 }
 
 /// Reports traffic that was captured on both legs of a relay.

@@ -2,9 +2,7 @@
 
 use foldhash::HashMap;
 
-use crate::analysis::history::{
-    ErrorClass, ErrorFate, History, endings::Reason, retries::is_transient,
-};
+use crate::analysis::history::{ErrorClass, ErrorFate, History, endings::Reason, is_retried};
 use crate::analysis::trouble::is_at_edge;
 use crate::protocol::schema::error_codes::OUT_OF_ORDER_SEQUENCE_NUMBER;
 use crate::source::session::{Exchange, Message};
@@ -57,7 +55,7 @@ pub(super) fn by_exchange(history: &History<'_>) -> HashMap<u32, Routine> {
         }
         // A client that had to rejoin or reset its position has not simply retried.
         let is_healed = |&code: &i16| {
-            (is_transient(code) || code == OUT_OF_ORDER_SEQUENCE_NUMBER)
+            (is_retried(code) || code == OUT_OF_ORDER_SEQUENCE_NUMBER)
                 && history.error_fates().get(exchange.n, code) == ErrorFate::Healed
         };
         match codes {

@@ -5,6 +5,7 @@ use std::net::IpAddr;
 use super::{
     Entry, Incident, Options, Root, Scope, Severity, check_with_history, incidents::IncidentKind,
 };
+use crate::analysis::history::focus::Focus;
 use crate::analysis::history::{
     ExchangeFilter,
     endings::Endings,
@@ -24,7 +25,8 @@ pub(crate) fn check_with_timeline(
     options: Options,
 ) -> (Vec<Entry>, Option<Timeline>) {
     let endings = Endings::of(session, index);
-    let (entries, history) = check_with_history(session, index, &endings, keep, None, options);
+    let (entries, history) =
+        check_with_history(session, index, &endings, keep, &Focus::default(), options);
     let timeline = Timeline::of(&history, keep, spans(&entries));
     (entries, timeline)
 }

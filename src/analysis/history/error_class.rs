@@ -66,15 +66,22 @@ impl ErrorClass {
                 | OPERATION_NOT_ATTEMPTED
                 | REBOOTSTRAP_REQUIRED
                 | ELECTION_NOT_NEEDED
-                | FETCH_SESSION_ID_NOT_FOUND
+                | NEW_LEADER_ELECTED
                 | DUPLICATE_SEQUENCE_NUMBER,
             )
             | (ApiKey::OFFSET_FETCH, GROUP_ID_NOT_FOUND) => Self::Answer,
+            // A follower rebuilds its state from remote storage, and fetches on.
+            (_, OFFSET_MOVED_TO_TIERED_STORAGE) => Self::Retriable,
             _ => match ErrorCode(code).is_retriable() {
                 Some(true) => Self::Retriable,
                 Some(false) | None => Self::Fatal,
             },
         }
+    }
+
+    /// Whether clients send the request again.
+    pub(crate) fn is_retried(self) -> bool {
+        self.is_about_cluster() || matches!(self, Self::Step | Self::Retriable)
     }
 
     /// Whether clients get it when they connect or first find their coordinator.
@@ -101,4 +108,9 @@ impl ErrorClass {
 /// Whether a running broker gives up a partition or group with this code, in any API.
 pub(crate) fn is_redirect(code: i16) -> bool {
     ErrorClass::of(ApiKey::UNKNOWN, code) == ErrorClass::Redirect
+}
+
+/// Whether clients send a request again after this code, in any API.
+pub(crate) fn is_retried(code: i16) -> bool {
+    ErrorClass::of(ApiKey::UNKNOWN, code).is_retried()
 }

@@ -7,8 +7,6 @@
 use super::defaults::{
     BROKER_SESSION_TIMEOUT, MIN_RETRY_BACKOFF, REQUEST_TIMEOUT, RETRY_BACKOFF_MAX,
 };
-use crate::protocol::explain::ErrorCode;
-use crate::protocol::schema::error_codes::{CONCURRENT_TRANSACTIONS, REBALANCE_IN_PROGRESS};
 
 /// A persistent error hits a request and at least two retries. Fewer failures may be a probe, or
 /// the successful retry may be still to come.
@@ -52,10 +50,4 @@ pub(crate) fn outlasts_retries(
     let mut attempts: Vec<i64> = request_times.collect();
     attempts.dedup_by(|later, earlier| later.saturating_sub(*earlier) < MIN_RETRY_BACKOFF);
     attempts.len() >= MIN_ATTEMPTS && duration >= resolution.min_duration()
-}
-
-/// Whether clients retry after an error.
-pub(crate) fn is_transient(code: i16) -> bool {
-    ErrorCode(code).is_retriable() == Some(true)
-        || matches!(code, REBALANCE_IN_PROGRESS | CONCURRENT_TRANSACTIONS)
 }

@@ -1,10 +1,8 @@
 //! The counters kept for a set of exchanges.
 
 use super::Latencies;
-use crate::protocol::schema::{
-    ApiKey,
-    error_codes::{MEMBER_ID_REQUIRED, UNSUPPORTED_VERSION},
-};
+use crate::analysis::history::ErrorClass;
+use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index};
 
 /// Totals for the exchanges of one row.
@@ -98,10 +96,9 @@ pub(super) fn has_error(index: &Index, exchange: &Exchange) -> bool {
 /// The error codes of a response, except those that are steps of negotiating versions or of joining
 /// a group.
 pub(super) fn failures(index: &Index, exchange: &Exchange) -> impl Iterator<Item = i16> {
-    index.errors(exchange).iter().copied().filter(|&code| {
-        !matches!(
-            (exchange.api_key(), code),
-            (ApiKey::API_VERSIONS, UNSUPPORTED_VERSION) | (ApiKey::JOIN_GROUP, MEMBER_ID_REQUIRED)
-        )
-    })
+    index
+        .errors(exchange)
+        .iter()
+        .copied()
+        .filter(|&code| ErrorClass::of(exchange.api_key(), code) != ErrorClass::StartUp)
 }

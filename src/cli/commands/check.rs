@@ -26,7 +26,7 @@ use crate::output::render::{
     RowLimit,
     clients::{Length, clients_text},
     cluster_lines, cluster_text, coverage_json, coverage_lines, entries_summary, entries_text,
-    entry_json, fitted_width, reflowed,
+    entry_json, fitted_width, reflowed, selection_summary,
 };
 use crate::protocol::event::counted;
 use crate::source::log_segment::Logs;
@@ -74,17 +74,18 @@ fn run_on_capture(
     warn_undecided(filter.as_ref(), output);
     let keep = |exchange: &Exchange| matches.contains(exchange);
     let endings = Endings::of(&session, &index);
-    if !index.is_empty() && !index.exchanges().any(|exchange| keep(&exchange)) {
+    let selects_nothing = !index.is_empty() && !index.exchanges().any(|exchange| keep(&exchange));
+    if selects_nothing {
         note_no_match(filter.as_ref(), &index, output);
     }
-    let window = filter.as_ref().and_then(|filter| filter.window(&index));
+    let focus = filter.as_ref().map(|filter| filter.focus(&index)).unwrap_or_default();
     let mut clients = None;
     let (entries, history) =
-        check_beside(&session, &index, &endings, &keep, window, options, |history| {
+        check_beside(&session, &index, &endings, &keep, &focus, options, |history| {
             clients = (!args.json).then(|| Clients::of(history, &keep));
         });
     let places = Places::in_capture(&session, &index, &printed_evidence(args, &entries));
-    let cluster = ClusterSummary::of(&history, &keep, window);
+    let cluster = ClusterSummary::of(&history, &keep, focus.window);
     if !args.json {
         let (palette, width) = (output.palette(), fitted_width(screen::truncation(args.wide)));
         output.stream(|out| cluster_text(out, &cluster_lines(&cluster, extent), palette, width))?;
@@ -104,7 +105,7 @@ fn run_on_capture(
         };
         let total = format!(
             "{} in {} on {}{others}",
-            entries_summary(&entries),
+            selection_summary(&entries, selects_nothing),
             counted(index.len(), "exchange"),
             counted(connections.len() - n_silent, "connection")
         );

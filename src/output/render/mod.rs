@@ -60,7 +60,7 @@ pub(crate) use report::{
     entity_table_json, entity_table_text, stalls_text, table_json, table_text, total_text,
 };
 pub(crate) use report::{
-    entries_summary, entries_text, entry_details, entry_json, partitions_text,
+    entries_summary, entries_text, entry_details, entry_json, partitions_text, selection_summary,
 };
 pub(crate) use text::{
     ColumnWidth, Growth, cut_between_facts, fit_columns, fitted_width, reflowed, split_to_width,

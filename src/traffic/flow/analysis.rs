@@ -46,6 +46,29 @@ pub(crate) struct Window {
     pub is_scaled: bool,
 }
 
+/// The options of a SYN.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Offer {
+    pub mss: Option<u16>,
+    pub shift: Option<u8>,
+}
+
+impl Offer {
+    fn of(header: &TcpHeaderSlice<'_>) -> Offer {
+        let mut offer = Offer::default();
+        for option in header.options_iterator().flatten() {
+            match option {
+                TcpOptionElement::MaximumSegmentSize(mss) => offer.mss = Some(mss),
+                TcpOptionElement::WindowScale(shift) => {
+                    offer.shift = Some(shift.min(MAX_WINDOW_SHIFT))
+                }
+                _ => {}
+            }
+        }
+        offer
+    }
+}
+
 /// The facts about one segment. As in Wireshark, the first byte of a stream has number 1.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct SegmentAnalysis {
@@ -55,6 +78,8 @@ pub(crate) struct SegmentAnalysis {
     pub len: u64,
     pub window: Option<Window>,
     pub flags: Vec<AnalysisFlag>,
+    /// Present in a SYN.
+    pub offer: Option<Offer>,
 }
 
 /// The state of the analysis of one connection.
@@ -108,6 +133,7 @@ impl TcpAnalyser {
             len: u64::from(segment.payload.len) + u64::from(segment.missing),
             window: header.map(|header| self.window(from, header)),
             flags: Vec::new(),
+            offer: header.filter(|header| header.syn()).map(Offer::of),
         };
         if !flags.has(Flags::RST) {
             self.check_sequence(from, segment, is_duplicate, &mut analysis);
@@ -132,11 +158,7 @@ impl TcpAnalyser {
 
     fn window(&mut self, from: End, header: &TcpHeaderSlice<'_>) -> Window {
         let shift = if header.syn() {
-            let offered = header.options_iterator().flatten().find_map(|it| match it {
-                TcpOptionElement::WindowScale(shift) => Some(shift.min(MAX_WINDOW_SHIFT)),
-                _ => None,
-            });
-            self.senders.of_mut(from).shift = Some(offered);
+            self.senders.of_mut(from).shift = Some(Offer::of(header).shift);
             Some(0)
         } else {
             // Windows are scaled only if both ends offered it.

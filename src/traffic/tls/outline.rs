@@ -16,6 +16,8 @@ pub(crate) struct Outline {
     records: Vec<Record>,
     /// For the client and the server: the start of the next header, and the bytes before it.
     cursors: [(Vec<u8>, usize); 2],
+    /// When the client and the server last sent anything, listed or not.
+    last_sent: [Option<i64>; 2],
     /// Some records are not listed.
     pub(crate) is_partial: bool,
     /// The first fatal alert that was readable.
@@ -34,6 +36,8 @@ pub(crate) struct Record {
 impl Outline {
     /// Processes the next bytes sent by `from`, which were captured at `time`.
     pub(crate) fn push(&mut self, from: Peer, bytes: &[u8], time: i64) {
+        let [client, server] = &mut self.last_sent;
+        *(if from == Peer::Client { client } else { server }) = Some(time);
         let [client, server] = &mut self.cursors;
         let (header, n_left) = if from == Peer::Client { client } else { server };
         let mut rest = bytes;
@@ -62,7 +66,8 @@ impl Outline {
         let mut outline = self.clone();
         outline.records.retain(|record| record.from != peer || record.time <= time);
         // A fatal alert is its sender's last record.
-        let is_cut = outline.records.len() < self.records.len();
+        let [client, server] = self.last_sent;
+        let is_cut = Some(time) < if peer == Peer::Client { client } else { server };
         outline.alert.take_if(|&mut (from, _)| from == peer && is_cut);
         outline
     }

@@ -3,6 +3,7 @@
 mod advice;
 mod causes;
 mod cuts;
+mod excuses;
 mod failed_attempts;
 mod healthy;
 mod incidents_groups;
@@ -19,6 +20,7 @@ mod reactions;
 mod reads;
 mod restarts;
 mod retries;
+mod selection;
 mod survival;
 mod symptoms;
 mod throughput;

@@ -1,6 +1,6 @@
 //! Builds captures of several brokers, with control over TCP.
 
-use etherparse::PacketBuilder;
+use etherparse::{PacketBuilder, TcpOptionElement};
 use kafscope::{
     encode::{body, request_frame, response_frame},
     schema::{ApiKey, Catalogue, Direction},
@@ -21,6 +21,7 @@ pub(crate) struct Network {
     /// Each byte of the source MAC address, which tells capture points apart.
     pub(crate) mac: u8,
     pub(crate) ttl: u8,
+    pub(crate) syn_options: Vec<TcpOptionElement>,
     micros: u64,
     n_sockets: u16,
     correlation_id: i32,
@@ -40,6 +41,7 @@ impl Network {
             file: head.iter().flat_map(|word| word.to_le_bytes()).collect(),
             mac: 2,
             ttl: 64,
+            syn_options: Vec::new(),
             micros: 1_793_016_000_000_000,
             n_sockets: 0,
             correlation_id: 0,
@@ -58,7 +60,7 @@ impl Network {
             .tcp(source.1, destination.1, socket.next[from], socket.window);
         for flag in flags.chars() {
             tcp = match flag {
-                'S' => tcp.syn(),
+                'S' => tcp.syn().options(&self.syn_options).unwrap(),
                 'F' => tcp.fin(),
                 'R' => tcp.rst(),
                 _ => tcp.ack(socket.next[1 - from]),

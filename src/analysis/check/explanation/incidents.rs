@@ -98,8 +98,8 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
             "Responses took long, and no other finding explains why. The finding says how much \
              of the wait was spent in the network, in a queue and in the broker, and what \
              limited a slow transfer.",
-            Some("list --columns +wait_network,+wait_queue,+wait_broker"),
-            "The columns split the wait of each exchange.",
+            Some("list --columns +wait_network,+wait_queue,+wait_broker,+latency_last"),
+            "The first three split the wait for a response, and the last includes its transfer.",
         ),
         IncidentKind::BrokenGuarantee => Explanation::new(
             "A response contradicts what Kafka guarantees, such as unique offsets or one owner \
@@ -108,7 +108,7 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
             "Compare the responses of the cited exchanges.",
         ),
         IncidentKind::PersistentError => Explanation::new(
-            "An operation keeps failing and does not succeed in the end. No other finding \
+            "An operation fails for good, or for longer than retries should take. No other finding \
              explains its error code.",
             Some("error NAME"),
             "With the name of the error, this says what the error means and what to do.",
@@ -122,7 +122,8 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
         ),
         IncidentKind::ProduceFailures => Explanation::new(
             "The broker rejects batches, permanently or for longer than retries should take. \
-             Their records are not stored.",
+             After NOT_ENOUGH_REPLICAS_AFTER_APPEND or a timeout, their records may be \
+             stored all the same.",
             Some("records"),
             "The outcome column has the error of each record.",
         ),

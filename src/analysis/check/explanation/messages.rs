@@ -137,8 +137,8 @@ pub(super) fn explain(kind: Kind) -> Explanation {
         ),
         Kind::Slow => Explanation::new(
             "The last byte of a response took at least --slow milliseconds.",
-            Some("list --columns +wait_network,+wait_queue,+wait_broker"),
-            "The columns split the wait of each exchange.",
+            Some("list --columns +wait_network,+wait_queue,+wait_broker,+latency_last"),
+            "The first three split the wait for a response, and the last includes its transfer.",
         ),
         Kind::ErrorResponse => Explanation::new(
             "A response has an error code.",

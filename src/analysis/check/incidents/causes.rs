@@ -101,10 +101,8 @@ impl Incident {
     /// The clients, groups, transactional ids and partitions that the incident affects.
     fn places(&self) -> HashSet<Place<'_>> {
         let scope = &self.scope;
-        let cited = self.evidence.iter().filter_map(|piece| piece.partition());
-        let others = scope.partitions.iter().map(|(topic, index)| (topic.as_str(), *index));
-        let partitions = cited.chain(others).map(|(topic, index)| Place::Partition(topic, index));
-        partitions
+        self.partitions()
+            .map(|(topic, index)| Place::Partition(topic, index))
             .chain(scope.clients.iter().map(|(id, host)| Place::Client(id, *host)))
             .chain(scope.groups.iter().map(|id| Place::Group(id)))
             .chain(scope.transactional_ids.iter().map(|id| Place::TransactionalId(id)))

@@ -13,7 +13,12 @@ impl Incident {
     /// The worst harm that the incident or its symptoms did, such as `355 records of orders were
     /// lost`; `None` if the summary serves as the headline. Strings from the wire are not escaped.
     pub(crate) fn headline(&self) -> Option<Text> {
-        record_harm(self.worse_symptom().unwrap_or(self)).or_else(|| client_harm(self))
+        match (client_harm(self), record_harm(self.worse_symptom().unwrap_or(self))) {
+            (Some(outage), Some(records)) if self.kind == BrokerUnavailable => {
+                Some(records + " when " + outage)
+            }
+            (clients, records) => records.or(clients),
+        }
     }
 }
 

@@ -211,6 +211,12 @@ impl Incident {
         }
     }
 
+    /// The partitions that it cites or affects.
+    pub(super) fn partitions(&self) -> impl Iterator<Item = (&str, i32)> {
+        let cited = self.evidence.iter().filter_map(|piece| piece.partition());
+        cited.chain(self.scope.partitions.iter().map(|(topic, index)| (topic.as_str(), *index)))
+    }
+
     pub(super) fn figure(&self, name: &str) -> Option<i64> {
         self.figures.iter().find(|(other, _)| *other == name).map(|&(_, value)| value)
     }

@@ -1,7 +1,7 @@
 //! Decides which error codes an incident can produce. No delay produces MESSAGE_TOO_LARGE.
 
 use super::kind::{IncidentKind, Property};
-use crate::analysis::history::retries::is_transient;
+use crate::analysis::history::is_retried;
 use crate::protocol::schema::error_codes::*;
 
 impl IncidentKind {
@@ -15,6 +15,7 @@ impl IncidentKind {
             | UNKNOWN_TOPIC_ID
             | KAFKA_STORAGE_ERROR
             | LISTENER_NOT_FOUND
+            | NOT_ENOUGH_REPLICAS
                 if is_delay =>
             {
                 false
@@ -31,22 +32,22 @@ pub(super) fn lacks_replicas(code: i16) -> bool {
 
 /// The errors of a write that is not replicated in time, and of the requests that wait for it.
 fn follows_late_replication(code: i16) -> bool {
-    lacks_replicas(code)
-        || matches!(
-            code,
-            REQUEST_TIMED_OUT
-                | COORDINATOR_NOT_AVAILABLE
-                | CONCURRENT_TRANSACTIONS
-                | OFFSET_NOT_AVAILABLE
-                | REBALANCE_IN_PROGRESS
-                | UNSTABLE_OFFSET_COMMIT
-                | OUT_OF_ORDER_SEQUENCE_NUMBER
-        )
+    matches!(
+        code,
+        NOT_ENOUGH_REPLICAS_AFTER_APPEND
+            | REQUEST_TIMED_OUT
+            | COORDINATOR_NOT_AVAILABLE
+            | CONCURRENT_TRANSACTIONS
+            | OFFSET_NOT_AVAILABLE
+            | REBALANCE_IN_PROGRESS
+            | UNSTABLE_OFFSET_COMMIT
+            | OUT_OF_ORDER_SEQUENCE_NUMBER
+    )
 }
 
 /// Whether a valid request can get this code because it came late, or after another one was lost.
 fn follows_disruption(code: i16) -> bool {
-    is_transient(code) && code != CORRUPT_MESSAGE
+    is_retried(code) && code != CORRUPT_MESSAGE
         || matches!(
             code,
             UNKNOWN_SERVER_ERROR

@@ -37,10 +37,11 @@ pub(crate) use incident::{Circumstance, Incident, Scope};
 pub(super) use kind::IncidentKind;
 pub(super) use nearby_errors::{Warning, nearby_errors};
 pub(crate) use phrases::list;
+pub(super) use selection::errors_of_others;
 
 use std::{panic::resume_unwind, thread};
 
-use crate::analysis::history::{ExchangeFilter, History, endings::Endings, periods::Period};
+use crate::analysis::history::{ExchangeFilter, History, endings::Endings, focus::Focus};
 use crate::source::session::{Index, Session};
 use kind::Property;
 use traffic::Traffic;
@@ -109,9 +110,9 @@ pub(super) fn rank(
     mut roots: Vec<Incident>,
     history: &History<'_>,
     keep: ExchangeFilter<'_>,
-    window: Option<Period>,
+    focus: &Focus,
 ) -> Vec<Incident> {
-    selection::retain(&mut roots, history.session, history.index, keep, window);
+    selection::retain(&mut roots, history.session, history.index, keep, focus);
     let mut roots = namesakes::merge(roots, history);
     ranking::sort(&mut roots, history.index);
     roots

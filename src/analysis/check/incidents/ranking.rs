@@ -1,12 +1,16 @@
 //! Orders incidents by the harm that they did. Warnings about lost records come first, then those
 //! about duplicates, then the others by impact. Notes are ordered by the share of traffic that they
-//! affect. The amount of evidence breaks ties.
+//! affect. The amount of evidence breaks ties. A broker's outage precedes the duplicates of its time.
 
 use std::cmp::Reverse;
 
 use foldhash::HashMap;
 
-use super::{incident::Incident, kind::Impact};
+use super::{
+    incident::{Incident, RecordHarm},
+    kind::{Impact, IncidentKind},
+};
+use crate::analysis::history::periods::Periods;
 use crate::source::session::Index;
 
 /// Sorts incidents that do not cause each other, worst first.
@@ -15,10 +19,19 @@ pub(super) fn sort(incidents: &mut [Incident], index: &Index) {
     if n_notes > 1 {
         derive_shares(incidents, index);
     }
+    let duplicates = incidents.iter().filter(|it| it.records == RecordHarm::Duplicated);
+    let duplicates = Periods::from_iter(duplicates.filter_map(Incident::period));
+    let precedes_duplicates = |incident: &Incident| {
+        incident.kind == IncidentKind::BrokerUnavailable
+            && incident.period().is_some_and(|it| duplicates.within(it).next().is_some())
+    };
     incidents.sort_by_cached_key(|incident| {
         let (records, share) = match incident.impact {
             // Positive floats sort in the same order as their bit patterns.
             Impact::Waste => (None, incident.share.to_bits()),
+            _ if precedes_duplicates(incident) => {
+                (Some(incident.records.max(RecordHarm::Duplicated)), 0)
+            }
             _ => (Some(incident.records), 0),
         };
         let n_evidence: usize = incident.with_symptoms().map(|part| part.evidence.len()).sum();

@@ -6,10 +6,11 @@
 
 use std::borrow::Cow;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::incident::Incident;
-use crate::analysis::history::{ExchangeFilter, periods::Period};
+use crate::analysis::history::{ExchangeFilter, History, focus::Focus, periods::Period};
+use crate::protocol::{event::MILLISECOND, schema::ApiKey};
 use crate::source::session::{Entity, Exchange, Index, Session};
 
 /// A set of exchanges that a filter can select as a whole.
@@ -30,18 +31,25 @@ struct Coverage {
 }
 
 /// Keeps the incidents that `keep` selects, or of which it selects a symptom. If it selects no
-/// exchange, the filter's `window` decides, because a stalled cluster may have none for a while.
+/// exchange, the filter's window decides, because a stalled cluster may have none for a while.
 pub(super) fn retain(
     incidents: &mut Vec<Incident>,
     session: &Session,
     index: &Index,
     keep: ExchangeFilter<'_>,
-    window: Option<Period>,
+    focus: &Focus,
 ) {
+    if !focus.names.is_empty() {
+        incidents.retain(|root| root.with_symptoms().any(|it| concerns(it, index, keep, focus)));
+    }
+    let window = focus.window;
     let is_kept = |n: u32| index.exchange(n as usize).is_some_and(|exchange| keep(&exchange));
+    let is_in_window = |root: &Incident| {
+        window.is_none_or(|window| root.with_symptoms().any(|it| extent(it).overlaps(window)))
+    };
     let is_cited = |root: &Incident| {
-        // A filter of exchanges cannot reject evidence that is only a TCP segment.
-        root.evidence.iter().any(|piece| piece.n.is_none())
+        // Only its time can reject evidence that is a TCP segment.
+        root.evidence.iter().any(|piece| piece.n.is_none()) && is_in_window(root)
             || root.with_symptoms().flat_map(Incident::exchanges).any(is_kept)
     };
     if incidents.iter().all(is_cited) {
@@ -51,15 +59,70 @@ pub(super) fn retain(
     let selected = selected_periods(affected, session, index, keep)
         .unwrap_or_else(|| window.map(|window| (Subject::Capture, window)).into_iter().collect());
     let is_affected = |incident: &Incident| {
-        let cited = incident.period().unwrap_or(Period::ALWAYS);
-        let period = incident.periods.iter().copied().fold(cited, Period::union);
+        let period = extent(incident);
         let mut periods = subjects_of(incident).filter_map(|subject| selected.get(&subject));
         periods.any(|selected| selected.overlaps(period))
     };
-    let is_selected = |root: &Incident| is_cited(root) || root.with_symptoms().any(is_affected);
+    // No exchange has a partition that only Metadata reports.
+    let is_named = |incident: &Incident| {
+        focus.is_whole_filter
+            && is_in_window(incident)
+            && incident
+                .partitions()
+                .any(|(topic, partition)| focus.has(index, topic, Some(partition)))
+    };
+    let is_selected = |root: &Incident| {
+        is_cited(root) || root.with_symptoms().any(|it| is_affected(it) || is_named(it))
+    };
     let verdicts: Vec<bool> = incidents.iter().map(is_selected).collect();
     let mut verdicts = verdicts.into_iter();
     incidents.retain(|_| verdicts.next() == Some(true));
+}
+
+fn extent(incident: &Incident) -> Period {
+    let cited = incident.period().unwrap_or(Period::ALWAYS);
+    // Clients stop trying a broker long before it is back.
+    let downtime = incident.figure("downtime_ms").unwrap_or(0).saturating_mul(MILLISECOND);
+    let cited = cited.union(Period::at(cited.start.saturating_add(downtime)));
+    incident.periods.iter().copied().fold(cited, Period::union)
+}
+
+/// Whether the incident is about what `focus` names, or may have hit it. An outage does so through any
+/// exchange but Metadata, which lists topics that its client never uses.
+fn concerns(incident: &Incident, index: &Index, keep: ExchangeFilter<'_>, focus: &Focus) -> bool {
+    let cites_partitions = incident.evidence.iter().all(|piece| piece.partition().is_some());
+    let mut exchanges = incident.exchanges().filter_map(|n| index.exchange(n as usize));
+    is_about(incident, index, focus)
+        || incident.scope.topics.is_empty() && incident.partitions().next().is_none()
+        || !cites_partitions && exchanges.any(|it| it.api_key() != ApiKey::METADATA && keep(&it))
+}
+
+/// Whether it has a named partition, or a named topic of which it singles out no partition.
+fn is_about(incident: &Incident, index: &Index, focus: &Focus) -> bool {
+    let mut partitions =
+        incident.partitions().filter(|(topic, _)| focus.has(index, topic, None)).peekable();
+    match partitions.peek() {
+        Some(_) => partitions.any(|(topic, partition)| focus.has(index, topic, Some(partition))),
+        None => incident.scope.topics.iter().any(|topic| focus.has(index, topic, None)),
+    }
+}
+
+/// The exchanges whose errors all belong to other topics or partitions than `focus` names.
+pub(in crate::analysis::check) fn errors_of_others(
+    history: &History<'_>,
+    focus: &Focus,
+) -> HashSet<u32> {
+    let (mut own, mut others) = (HashSet::default(), HashSet::default());
+    for run in history.error_fates().runs().iter().take_while(|_| !focus.names.is_empty()) {
+        let is_own = run
+            .target
+            .topic
+            .as_ref()
+            .is_none_or(|topic| focus.has(history.index, topic, run.target.partition));
+        let set = if is_own { &mut own } else { &mut others };
+        set.extend(run.failures.iter().map(|failure| failure.n));
+    }
+    &others - &own
 }
 
 /// The subjects that a filter selects as a whole, each with the period in which it keeps all their

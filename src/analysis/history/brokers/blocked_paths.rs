@@ -4,13 +4,13 @@ use std::{collections::BTreeMap, net::IpAddr};
 
 use super::{ByServer, is_broker};
 use crate::analysis::history::{
-    defaults::RECONNECT_BACKOFF_MAX,
+    defaults::{BROKER_SESSION_TIMEOUT, RECONNECT_BACKOFF_MAX},
     endings::TcpConnection,
     periods::{Period, Periods},
 };
-use crate::source::session::{Endpoint, StallCause};
+use crate::source::session::{Endpoint, Handshake, StallCause};
 
-/// The failures of one host to connect to one broker, while the broker served other hosts.
+/// The failures of one host to connect to a controller, or to a broker that served other hosts.
 pub(crate) struct BlockedPath<'c> {
     pub(crate) host: IpAddr,
     pub(crate) server: Endpoint,
@@ -35,9 +35,14 @@ pub(super) fn find<'c>(by_server: &ByServer<'c>) -> Vec<BlockedPath<'c>> {
         let (failing, others): (BTreeMap<_, _>, BTreeMap<_, _>) = by_host
             .into_iter()
             .partition(|(_, own)| own.iter().any(|connection| connection.never_connected()));
+        let served = others.values().flatten().filter(|it| it.last_heard().is_some());
+        let uptime =
+            Periods::from_iter(served.map(|it| {
+                Period::new(it.tcp.start, it.tcp.close.map_or(i64::MAX, |(time, ..)| time))
+            }));
         let service: Periods = others.into_values().flatten().flat_map(service_times).collect();
         for (host, own) in failing {
-            paths.extend(BlockedPath::of(host, server, &own, &service));
+            paths.extend(BlockedPath::of(host, server, &own, &service, &uptime));
         }
     }
     paths
@@ -45,7 +50,7 @@ pub(super) fn find<'c>(by_server: &ByServer<'c>) -> Vec<BlockedPath<'c>> {
 
 /// When a broker was serving a connection: at each response or, if responses are encrypted, for as
 /// long as the connection ran without a stall.
-fn service_times(connection: &TcpConnection<'_>) -> Vec<Period> {
+pub(super) fn service_times(connection: &TcpConnection<'_>) -> Vec<Period> {
     if connection.exchange_numbers.is_empty() && connection.tcp.stalls.is_empty() {
         let lifetime = connection.last_heard().map(|end| Period::new(connection.tcp.start, end));
         return lifetime.into_iter().collect();
@@ -54,17 +59,41 @@ fn service_times(connection: &TcpConnection<'_>) -> Vec<Period> {
     responses.map(|response| Period::at(response.time)).collect()
 }
 
+/// Whether the service between two failed attempts says anything about them. After a long pause, the
+/// `later` one may have met another outage, unless others were served just before and after it,
+/// or it was refused during the `uptime` that their open connections show.
+fn is_same_failure(
+    earlier: &TcpConnection<'_>,
+    later: &TcpConnection<'_>,
+    service: &Periods,
+    uptime: &Periods,
+) -> bool {
+    let start = later.attempt_start();
+    let before = Period::new(start - BROKER_SESSION_TIMEOUT, start);
+    let after = Period::new(start + RECONNECT_BACKOFF_MAX, start + BROKER_SESSION_TIMEOUT);
+    earlier.tcp.end >= before.start
+        || later.tcp.handshake == Handshake::Refused && uptime.contains(after.start)
+        || [before, after].into_iter().all(|it| service.within(it).next().is_some())
+}
+
 impl<'c> BlockedPath<'c> {
+    pub(crate) fn is_to_controller(&self) -> bool {
+        self.attempts.iter().any(|attempt| attempt.is_to_controller)
+    }
+
     /// Compares the `connections` of a host with the times at which other hosts got `service`.
     fn of(
         host: IpAddr,
         server: Endpoint,
         connections: &[&'c TcpConnection<'c>],
         service: &Periods,
+        uptime: &Periods,
     ) -> Option<BlockedPath<'c>> {
         let mut attempts = Vec::new();
         let mut periods = Vec::new();
-        for run in connections.split(|connection| connection.is_established()) {
+        let runs = connections.split(|connection| connection.is_established());
+        for run in runs.flat_map(|run| run.chunk_by(|a, b| is_same_failure(a, b, service, uptime)))
+        {
             let failed = || run.iter().copied().filter(|connection| connection.never_connected());
             let spans =
                 failed().map(|attempt| Period::new(attempt.attempt_start(), attempt.tcp.end));

@@ -11,9 +11,8 @@ use super::outages::Outage;
 use crate::analysis::history::{
     History,
     defaults::{BROKER_SESSION_TIMEOUT, RECONNECT_BACKOFF_MAX, REQUEST_TIMEOUT},
-    endings::Reason,
+    endings::{Reason, Service},
     fields::fields,
-    is_redirect,
     periods::{Period, during},
     topology::{LeaderMove, Node, TopicPartition, Topology, canonical},
     usable::usable_exchange,
@@ -160,8 +159,10 @@ fn has_left_cluster(outage: &Outage<'_>, failover: &Failover, topology: &Topolog
 
 /// Whether the broker's last act, before it closed its connections, was to send clients elsewhere.
 fn has_handed_over(outage: &Outage<'_>) -> bool {
-    let mut connections = outage.interrupted.iter().chain(&outage.attempts);
-    connections.any(|connection| connection.ending.reason == Some(Reason::Shutdown))
+    let is_controller = outage.is_of_controller();
+    outage.connections().any(|it| {
+        it.ending.reason == Some(Reason::Shutdown) && it.is_to_controller == is_controller
+    })
 }
 
 /// The node id and the address of a broker that asks the controller for a controlled shutdown.
@@ -201,23 +202,14 @@ fn has_requested_shutdown(shutdowns: &[(i64, Sender)], outage: &Outage<'_>) -> b
 /// Whether the broker did the work of a leader or coordinator shortly before it stopped, and sent no
 /// client elsewhere afterwards.
 fn has_served_to_the_end(history: &History<'_>, outage: &Outage<'_>) -> bool {
-    let recent = outage.interrupted.iter().flat_map(|connection| {
-        connection
-            .exchanges()
-            .rev()
-            .take_while(|it| it.time() >= outage.start - BROKER_SESSION_TIMEOUT)
-    });
-    let signs = recent.filter_map(|exchange| {
-        let is_redirected = history.index.sent_errors(&exchange).iter().copied().any(is_redirect);
-        let is_work = exchange.records > 0
-            || matches!(
-                exchange.api_key(),
-                ApiKey::PRODUCE | ApiKey::HEARTBEAT | ApiKey::OFFSET_COMMIT
-            );
-        (is_redirected || is_work && exchange.is_accepted())
-            .then_some((exchange.response?.time, is_redirected))
-    });
-    signs.max().is_some_and(|(_, is_redirected)| !is_redirected)
+    let recent =
+        outage.interrupted.iter().filter(|it| !it.is_to_controller).flat_map(|connection| {
+            connection
+                .exchanges()
+                .rev()
+                .take_while(|it| it.time() >= outage.start - BROKER_SESSION_TIMEOUT)
+        });
+    Service::of(history.session, history.index, recent).is_serving(i64::MAX)
 }
 
 /// Until when the broker was certainly out of service.

@@ -2,6 +2,7 @@
 //! back and leading again. Detectors, reports and the TUI read it, and do not derive their own.
 
 mod blocked_paths;
+mod controllers;
 mod events;
 mod failovers;
 mod identities;
@@ -16,7 +17,7 @@ use super::{
     endings::{MAX_HANDOVER, TcpConnection},
     is_redirect,
     periods::{Period, Periods},
-    topology::canonical_server,
+    topology::{Node, canonical_server},
 };
 use crate::source::session::{Endpoint, Exchange, TopicInstances};
 pub(crate) use blocked_paths::BlockedPath;
@@ -40,6 +41,8 @@ pub(crate) struct BrokerHistory<'a> {
     /// The unplanned outages that connections show.
     pub(crate) outages: Vec<(Outage<'a>, Failover)>,
     pub(crate) blocked_paths: Vec<BlockedPath<'a>>,
+    /// The brokers at the servers that failed, even if Metadata does not list those listeners.
+    pub(crate) failed_nodes: BTreeMap<Endpoint, Node>,
     /// Sorted by server and time.
     freezes: Vec<Freeze>,
     /// Around the controlled restarts.
@@ -69,18 +72,35 @@ impl<'a> BrokerHistory<'a> {
         let identities = Identities::new(history);
         let silences =
             Vec::from_iter(by_server.values().flat_map(|it| silences::find(history, it)));
-        let blocked_paths = blocked_paths::find(&by_server);
+        let mut blocked_paths = blocked_paths::find(&by_server);
         let outages =
             outages::find(&by_server, &silences, &identities, &blocked_paths, &history.topology);
+        let mut outages = failovers::unplanned(history, outages);
+        let of_controllers = outages.extract_if(.., |(it, _)| {
+            it.is_of_controller()
+                && !controllers::has_broker_failed(it, &by_server, &identities, &history.topology)
+        });
+        blocked_paths.extend(of_controllers.flat_map(|(it, _)| controllers::paths(&it)));
+        blocked_paths.sort_by_key(|path| (path.server, path.host));
         let mut brokers = BrokerHistory {
-            outages: failovers::unplanned(history, outages),
+            outages,
             blocked_paths,
             freezes: silences
                 .into_iter()
+                .filter(|it| !it.waiting.iter().any(|it| is_to_controller(history, it)))
                 .filter_map(|it| Freeze::of(history, &identities, it))
                 .collect(),
             ..BrokerHistory::default()
         };
+        let stopped = brokers
+            .outages
+            .iter()
+            .flat_map(|(it, _)| it.servers.iter().map(|&server| (server, it.start)));
+        let frozen = brokers.freezes.iter().map(|it| (it.silence.server, it.silence.period.start));
+        brokers.failed_nodes = stopped
+            .chain(frozen)
+            .filter_map(|(server, time)| Some((server, identities.at(server, time)?)))
+            .collect();
         brokers.events = events::join(brokers.signs(history, &identities), &history.topology);
         brokers.date_handovers(history);
         brokers
@@ -225,6 +245,11 @@ impl ClusterPeriods {
 
 fn is_redirected(history: &History<'_>, exchange: &Exchange) -> bool {
     history.index.sent_errors(exchange).iter().copied().any(is_redirect)
+        && !is_to_controller(history, exchange)
+}
+
+fn is_to_controller(history: &History<'_>, exchange: &Exchange) -> bool {
+    history.endings.connection(exchange.connection).is_some_and(|it| it.is_to_controller)
 }
 
 /// Whether two cluster numbers are equal, or either is unknown.

@@ -250,6 +250,15 @@ impl<'c> Outage<'c> {
         }
     }
 
+    pub(super) fn connections(&self) -> impl Iterator<Item = &'c TcpConnection<'c>> {
+        self.interrupted.iter().chain(&self.attempts).copied()
+    }
+
+    /// Whether only a controller's listener was seen to fail.
+    pub(super) fn is_of_controller(&self) -> bool {
+        self.connections().all(|connection| connection.is_to_controller)
+    }
+
     /// The last time at which a client found the broker out of service.
     pub(crate) fn last_failure(&self) -> i64 {
         let attempts = self.attempts.iter().map(|connection| connection.tcp.end);

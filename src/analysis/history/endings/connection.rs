@@ -5,7 +5,7 @@ use std::{net::IpAddr, sync::LazyLock};
 
 use super::{ConnectionFailure, Ending, MAX_REACTION, Outcome, Reason};
 use crate::analysis::history::periods::{Period, is_reaction};
-use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::protocol::event::{MILLISECOND, SECOND, Topic};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{
     Close, Connection, Endpoint, Exchange, Handshake, Index, Outline, Peer, Protocol, Session,
@@ -36,6 +36,8 @@ pub(crate) struct TcpConnection<'a> {
     /// Whether the connection has Kafka exchanges, or is TLS to a broker, or to a port or host name
     /// typical of Kafka.
     pub(crate) is_kafka: bool,
+    /// Whether its server is the listener of a KRaft controller, which serves no partitions.
+    pub(crate) is_to_controller: bool,
     /// Whether the connection ends at a sidecar on the client's host, and not at `info.server`.
     pub(crate) is_redirected: bool,
     /// Whether live input has recent data that may hold responses, but that has yet to be framed.
@@ -59,6 +61,7 @@ impl<'a> TcpConnection<'a> {
                     && (is_kafka_address(index.server_name(n), info.server.port)
                         || is_to_broker(info, n)),
             is_redirected: redirected.contains(&(info.client, info.server)),
+            is_to_controller: false,
             is_receiving: false,
             ending: Ending::default(),
         };
@@ -82,6 +85,27 @@ impl<'a> TcpConnection<'a> {
             connection.ending.failure = ConnectionFailure::of(connection, capture.end);
         }
         connections
+    }
+
+    /// Whether one of its first requests is one that only a controller answers.
+    pub(super) fn has_quorum_traffic(&self) -> bool {
+        /// Enough to get past the negotiation of versions and the login.
+        const N_EXAMINED: usize = 10;
+        self.exchanges().take(N_EXAMINED).any(|exchange| match exchange.api_key() {
+            ApiKey::VOTE
+            | ApiKey::BEGIN_QUORUM_EPOCH
+            | ApiKey::END_QUORUM_EPOCH
+            | ApiKey::BROKER_REGISTRATION
+            | ApiKey::BROKER_HEARTBEAT => true,
+            ApiKey::FETCH => {
+                exchange.is_accepted()
+                    && self
+                        .index
+                        .topics(&exchange)
+                        .any(|name| Topic::named(name.as_bytes()) == Topic::ClusterMetadata)
+            }
+            _ => false,
+        })
     }
 
     fn find_ending(&self, capture_start: i64) -> Ending {
@@ -156,6 +180,11 @@ impl<'a> TcpConnection<'a> {
             (_, Some((closed, _))) => outline.until(Peer::Client, closed),
             (None, None) => outline.clone(),
         })
+    }
+
+    pub(crate) fn has_alert_after_close(&self) -> bool {
+        self.index.tls_outline(self.n).is_some_and(|outline| outline.alert.is_some())
+            && self.records_before_close().is_some_and(|outline| outline.alert.is_none())
     }
 
     /// Whether the connection has its TCP events and counts. In a file, it gets them only at its end.

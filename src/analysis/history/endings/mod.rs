@@ -9,6 +9,7 @@ mod declared;
 mod failure;
 mod mismatch;
 mod reasons;
+mod service;
 mod shutdowns;
 mod tls;
 
@@ -21,6 +22,7 @@ pub(crate) use connection::{TcpConnection, broker_test, is_kafka_address, is_kaf
 pub(crate) use failure::ConnectionFailure;
 pub(crate) use mismatch::{MAX_WELL_KNOWN_PORT, Mismatch};
 pub(crate) use reasons::{Reason, is_removed};
+pub(crate) use service::Service;
 pub(crate) use shutdowns::{MAX_HANDOVER, Shutdown};
 pub(crate) use tls::{TlsCause, TlsFailure};
 
@@ -75,12 +77,23 @@ impl<'a> Endings<'a> {
     pub(crate) fn of(session: &Session, index: &'a Index) -> Endings<'a> {
         let mut connections = TcpConnection::all(session, index);
         let mut shutdowns = Vec::new();
+        let quorum =
+            connections.iter().filter(|it| it.info.tls.is_some() && it.has_quorum_traffic());
+        let quorum_ports = HashSet::from_iter(quorum.map(|it| it.info.server.port));
         let topology = OnceCell::new();
         let brokers = || topology.get_or_init(|| Topology::of_brokers(session, index));
         let peer = |it: &TcpConnection<'_>| (it.info.server, it.is_redirected);
         connections.sort_by_key(|connection| (peer(connection), connection.tcp.start));
         for connections in connections.chunk_by_mut(|a, b| peer(a) == peer(b)) {
-            shutdowns.extend(shutdowns::explain(connections, brokers));
+            // The controllers of a quorum have the same port, which tells those that stay encrypted.
+            let is_controller = connections.iter().any(TcpConnection::has_quorum_traffic)
+                || connections.iter().all(|it| {
+                    it.info.n_exchanges == 0
+                        && quorum_ports.contains(&it.info.server.port)
+                        && brokers().first_listing(it.server()).is_none()
+                });
+            connections.iter_mut().for_each(|it| it.is_to_controller = is_controller);
+            shutdowns.extend(shutdowns::explain(session, connections, brokers));
             declared::explain(session, connections);
             mismatch::explain(session, connections);
             reasons::explain(connections);

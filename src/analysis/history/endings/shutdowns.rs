@@ -3,18 +3,24 @@
 
 use std::collections::BTreeSet;
 
-use super::{Reason, TcpConnection};
-use crate::analysis::history::{defaults::REQUEST_TIMEOUT, is_redirect, topology::Topology};
+use super::{
+    Reason, TcpConnection,
+    service::{SPREAD, Service},
+};
+use crate::analysis::history::{
+    defaults::REQUEST_TIMEOUT,
+    periods::{Period, Periods},
+    topology::Topology,
+};
 use crate::protocol::event::SECOND;
-use crate::source::session::Endpoint;
+use crate::source::session::{Endpoint, Session};
 
 /// The longest time between a broker handing over its partitions and stopping. A client may take
 /// `request.timeout.ms` to follow a leader.
 pub(crate) const MAX_HANDOVER: i64 = REQUEST_TIMEOUT;
 
-/// A stopping broker hands over its partitions, and later closes its sockets, one after another.
-/// Each of the two steps is assumed to take at most this long.
-const SPREAD: i64 = SECOND;
+/// The longest time between an active controller's last redirect and an orderly stop.
+const MAX_RESIGNATION: i64 = 5 * SECOND;
 
 /// A time at which a server stopped serving all of its connections.
 struct Stop {
@@ -35,36 +41,26 @@ pub(crate) struct Shutdown {
 /// Marks the connections that a broker's controlled shutdowns closed or refused, and returns
 /// those shutdowns. `connections` are those to one server, in time order.
 pub(super) fn explain<'t>(
+    session: &Session,
     connections: &mut [TcpConnection<'_>],
     topology: impl Fn() -> &'t Topology,
 ) -> Vec<Shutdown> {
     let stops = stops(connections);
-    if stops.is_empty() {
+    let Some(&TcpConnection { index, is_to_controller, .. }) =
+        connections.first().filter(|_| !stops.is_empty())
+    else {
         return Vec::new();
-    }
-    let mut handover_times = BTreeSet::new();
-    let mut record_times = Vec::new();
-    for connection in &*connections {
-        for exchange in connection.exchanges() {
-            let time = exchange.response.map(|response| response.time);
-            let errors = connection.index.sent_errors(&exchange);
-            if errors.iter().any(|&code| is_redirect(code)) {
-                handover_times.extend(time);
-            } else if exchange.records > 0 {
-                record_times.extend(time);
-            }
-        }
-    }
-    record_times.sort_unstable();
-    // A stop is controlled if the broker sent a client elsewhere shortly before, and then served no
-    // more records.
+    };
+    let lead = if is_to_controller { MAX_RESIGNATION } else { MAX_HANDOVER };
+    let before =
+        Periods::from_iter(stops.iter().map(|it| Period::new(it.time - lead, it.time + SPREAD)));
+    let exchanges = connections.iter().flat_map(TcpConnection::exchanges);
+    let recent = exchanges.filter(|it| it.response.is_some_and(|it| before.contains(it.time)));
+    let service = Service::of(session, index, recent);
+    // A stop is controlled if the broker sent a client elsewhere shortly before, and served no more.
     let is_controlled = |stop: &Stop| {
         let end = stop.time + SPREAD;
-        handover_times.range(..=end).next_back().is_some_and(|&handover| {
-            let n_earlier = record_times.partition_point(|&time| time <= handover + SPREAD);
-            handover >= stop.time - MAX_HANDOVER
-                && record_times.get(n_earlier).is_none_or(|&time| time > end)
-        })
+        service.redirects.range(stop.time - lead..=end).next().is_some() && !service.is_serving(end)
     };
     let shutdowns: Vec<_> = stops.into_iter().filter(is_controlled).collect();
     let last_failed = connections.iter().rfind(|connection| connection.never_connected());
@@ -90,13 +86,18 @@ pub(super) fn explain<'t>(
             connection.ending.reason = Some(Reason::Shutdown);
         }
     }
+    // A controller's redirects are about the quorum, and say nothing of a broker in the same process.
+    if is_to_controller {
+        return Vec::new();
+    }
     let shutdowns = shutdowns.iter().filter_map(|stop| {
-        // Earlier redirects, after which it still served records, were those of an election.
-        let n_served = record_times.partition_point(|&time| time <= stop.time + SPREAD);
-        let last_served =
-            record_times.get(..n_served)?.last().map_or(i64::MIN, |time| time - SPREAD);
-        let handed_over =
-            *handover_times.range(last_served.max(stop.time - MAX_HANDOVER)..).next()?;
+        // Earlier redirects, after which it still served, were those of an election.
+        let last_served = service
+            .work
+            .range(..=stop.time + SPREAD)
+            .next_back()
+            .map_or(i64::MIN, |time| time - SPREAD);
+        let handed_over = *service.redirects.range(last_served.max(stop.time - lead)..).next()?;
         Some(Shutdown {
             server: connections.first()?.server(),
             handed_over: handed_over.min(stop.time),

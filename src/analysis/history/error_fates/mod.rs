@@ -1,6 +1,7 @@
 //! Judges each error response by what follows it, not by its code. Every detector and front end reads
 //! the same [`Run`]s of failures.
 
+mod handovers;
 mod retried_writes;
 mod runs;
 mod targets;
@@ -14,7 +15,7 @@ use super::{
 };
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::Exchange;
-pub(crate) use runs::{Failure, MAX_SILENCE, Run, RunEnd, follow, outlast, span};
+pub(crate) use runs::{Failure, MAX_GAP, MAX_SILENCE, Run, RunEnd, follow, outlast, span};
 pub(crate) use targets::Owner;
 pub(crate) use write_ledger::{Fates, WriteLedger};
 
@@ -48,8 +49,8 @@ impl ErrorFates {
         let mut runs = follow(history, history.index.exchanges_by_time());
         retried_writes::verify(history, &mut runs);
         let mut fates = ErrorFates::default();
-        for run in &mut runs {
-            run.is_routine = is_part_of_handover(history, run);
+        handovers::mark_routine(history, &mut runs);
+        for run in &runs {
             fates.settle(history, run);
         }
         runs.retain(|run| !run.is_copy);
@@ -111,38 +112,4 @@ impl ErrorFates {
             }
         }
     }
-}
-
-/// Whether a run is brief, and has only the errors with which leaders and coordinators move, at a time
-/// when they did so on purpose.
-fn is_part_of_handover(history: &History<'_>, run: &Run) -> bool {
-    let follows_move =
-        |it: &Failure| it.class.follows_move() || it.code == FETCH_SESSION_ID_NOT_FOUND;
-    // The batches in flight behind a refused one are out of order.
-    let is_side_effect = |it: &Failure| {
-        it.class.is_protocol_step()
-            || matches!(it.code, OUT_OF_ORDER_SEQUENCE_NUMBER | OPERATION_NOT_ATTEMPTED)
-    };
-    let Some(first) = run.failures.iter().find(|it| follows_move(it)) else {
-        return false;
-    };
-    let capture_end = history.index.times().map_or(0, |(_, end)| end);
-    let has_ended = run.end < RunEnd::WithCapture
-        || run.silence_after_redirect(capture_end).is_some_and(|(_, it)| it >= runs::MAX_BACKOFF);
-    let allowance = if has_ended { Resolution::Resolved } else { Resolution::AwaitingFailover };
-    if run.end >= RunEnd::Abandoned
-        || outlast(&run.failures, allowance)
-        || !run.failures.iter().all(|it| follows_move(it) || is_side_effect(it))
-    {
-        return false;
-    }
-    let exchange = history.index.exchange(first.n as usize);
-    let cluster = exchange.map_or(0, |exchange| history.topology.cluster_of(&exchange));
-    // Outside a restart, a client that is sent elsewhere again and again may be at fault.
-    let redirects =
-        Vec::from_iter(run.failures.iter().copied().filter(|it| it.class == ErrorClass::Redirect));
-    let brokers = history.brokers();
-    brokers.is_restarting(cluster, first.answered)
-        || brokers.is_handing_over(cluster, first.answered)
-            && (run.end == RunEnd::Succeeded || !outlast(&redirects, Resolution::Unresolved))
 }

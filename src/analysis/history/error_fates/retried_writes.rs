@@ -40,12 +40,16 @@ pub(super) fn verify(history: &History<'_>, runs: &mut [Run]) {
     for (last, run) in runs {
         let client = ClientKey::of(index, &last);
         let Some(left) = left.get(&client) else { continue };
+        let served = &history.reach().served;
+        let success = run.next_success.and_then(|n| index.exchange(n as usize));
+        let may_have_been_away = served.may_hide_other_paths(history, last.connection)
+            && success.is_some_and(|it| it.time().saturating_sub(last.time()) >= MAX_BACKOFF);
         let ends = run.failures.iter().map(|failure| {
             let place = (failure.n, run.target.clone());
             let around =
                 Period::new(failure.sent, failure.answered.saturating_add(REQUEST_TIMEOUT));
-            let served = &history.reach().served;
-            let may_have_moved = failure.class.follows_move() && !served.has_all_brokers()
+            let may_have_moved = failure.class.follows_move()
+                && (may_have_been_away || !served.has_all_brokers())
                 || served.lacks_brokers()
                     && history.brokers().has_change(history.topology.cluster_of(&last), around);
             match left.is_refused.get(&place) {

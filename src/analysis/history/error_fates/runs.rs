@@ -10,7 +10,7 @@ use foldhash::HashMap;
 use super::targets::{Owner, Target, awaits_coordinator, results};
 use crate::analysis::history::{
     ErrorClass, History,
-    defaults::AUTO_COMMIT_INTERVAL,
+    defaults::{AUTO_COMMIT_INTERVAL, RETRY_BACKOFF_MAX},
     offsets::ClientKey,
     retries::{Resolution, outlasts_retries},
 };
@@ -20,6 +20,10 @@ use crate::source::session::{Exchange, PartitionReader, PartitionRules};
 /// A client that is silent for twice `auto.commit.interval.ms`, its slowest periodic request, may
 /// have succeeded at a broker that was not captured.
 pub(crate) const MAX_SILENCE: i64 = 2 * AUTO_COMMIT_INTERVAL;
+
+/// When failures alternate with successes, they belong together if they are at most twice
+/// `retry.backoff.max.ms` apart.
+pub(crate) const MAX_GAP: i64 = 2 * RETRY_BACKOFF_MAX;
 
 /// A client that retries at once does so within this time.
 pub(super) const MAX_BACKOFF: i64 = Resolution::Unresolved.min_duration();
@@ -239,7 +243,7 @@ impl OpenRuns {
 }
 
 impl Failure {
-    fn sends_elsewhere(&self) -> bool {
+    pub(super) fn sends_elsewhere(&self) -> bool {
         self.class == ErrorClass::Redirect || self.code == NOT_CONTROLLER
     }
 }
@@ -264,7 +268,7 @@ impl Run {
     }
 
     /// If the last error sent the client to another node, its API and the time since.
-    pub(super) fn silence_after_redirect(&self, now: i64) -> Option<(ApiKey, i64)> {
+    fn silence_after_redirect(&self, now: i64) -> Option<(ApiKey, i64)> {
         let last = self.failures.last()?;
         last.sends_elsewhere().then(|| (last.api, now.saturating_sub(last.answered)))
     }

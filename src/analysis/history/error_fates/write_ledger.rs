@@ -11,7 +11,7 @@ use std::{
 use foldhash::{HashMap, HashSet};
 
 use super::targets::Target;
-use crate::analysis::history::retries::is_transient;
+use crate::analysis::history::is_retried;
 use crate::analysis::history::{
     History,
     defaults::{DELIVERY_TIMEOUT, REQUEST_TIMEOUT, RETRY_BACKOFF_MAX},
@@ -170,7 +170,7 @@ impl WriteLedger {
                 earlier.and_then(|it| it.refusal)
             },
         };
-        let content = if error.is_none_or(is_transient) { loose } else { exact };
+        let content = if error.is_none_or(is_retried) { loose } else { exact };
         self.open.entry(content).or_default().push_back(attempt);
         self.watched.insert((topic, record.provenance.partition), MAX_DISTANCE);
         self.last_attempt = exchange.time();
@@ -236,8 +236,7 @@ impl WriteLedger {
         for attempt in &self.abandoned {
             let is_overdue = lasts_until(attempt, capture_end);
             let rejection = attempt.rejected.and(attempt.error);
-            if rejection.is_some_and(|code| !is_transient(code) || is_overdue && shows_retry(code))
-            {
+            if rejection.is_some_and(|code| !is_retried(code) || is_overdue && shows_retry(code)) {
                 self.fates.n_refused += 1;
             } else {
                 self.fates.n_unknown += 1;

@@ -12,6 +12,7 @@ use crate::source::session::{Endpoint, Exchange, host_address};
 
 pub(crate) struct Served<'a> {
     by_broker: BTreeMap<Node, Vec<&'a TcpConnection<'a>>>,
+    servers_by_host: BTreeMap<IpAddr, BTreeSet<Endpoint>>,
     /// The connections to servers that act as one broker, but whose node id is unknown. A bootstrap
     /// address is not among them.
     pub(super) unidentified: Vec<&'a TcpConnection<'a>>,
@@ -29,6 +30,7 @@ impl<'a> Served<'a> {
         let mut by_broker: BTreeMap<_, Vec<_>> = BTreeMap::new();
         let mut unidentified = Vec::new();
         let mut servers = BTreeSet::new();
+        let mut servers_by_host: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
         for connection in &history.endings.connections {
             let is_decoded = connection.info.n_exchanges > 0;
             if !is_decoded && !connection.is_kafka && !connection.has_tls_session() {
@@ -49,11 +51,18 @@ impl<'a> Served<'a> {
                 None if is_decoded && (has_work() || is_advertised()) => {
                     unidentified.push(connection);
                 }
-                None => {}
+                None => continue,
             }
+            servers_by_host.entry(connection.host()).or_default().insert(server);
         }
-        let mut served =
-            Served { by_broker, unidentified, n_listed: 0, n_seen: 0, unseen: Vec::new() };
+        let mut served = Served {
+            by_broker,
+            servers_by_host,
+            unidentified,
+            n_listed: 0,
+            n_seen: 0,
+            unseen: Vec::new(),
+        };
         served.count_brokers(history);
         if served.n_listed == 0 {
             served.n_seen = servers.len();
@@ -69,6 +78,14 @@ impl<'a> Served<'a> {
     /// Whether the brokers are known, and each has traffic of clients in the capture.
     pub(crate) fn has_all_brokers(&self) -> bool {
         self.n_listed > 0 && !self.lacks_brokers()
+    }
+
+    /// Whether the capture shows the client of connection `n` with only one of several brokers. A capture
+    /// on a broker's host has all brokers for the clients on that host, but not for the others.
+    pub(crate) fn may_hide_other_paths(&self, history: &History<'_>, n: u32) -> bool {
+        let servers =
+            history.endings.connection(n).and_then(|it| self.servers_by_host.get(&it.host()));
+        self.n_listed > 1 && servers.is_none_or(|servers| servers.len() < 2)
     }
 
     pub(crate) fn has_clients(&self, history: &History<'_>, node: Node) -> bool {

@@ -61,6 +61,7 @@ use self::{
     window::Window,
 };
 use super::error::QueryError;
+use crate::analysis::history::focus::Focus;
 use crate::analysis::history::periods::Period;
 use crate::analysis::model::ExchangeFields;
 use crate::protocol::schema::Direction;
@@ -78,6 +79,7 @@ pub struct Filter {
     entities: Vec<Entity>,
     window: Window,
     required_topics: Vec<String>,
+    required_partitions: Vec<String>,
     warnings: Vec<QueryError>,
     /// The exchanges that were rejected although they might match.
     undecided: Mutex<HashMap<u32, Undecided>>,
@@ -108,7 +110,8 @@ impl Filter {
         let (dependencies, mut warnings) = check(text, &expr, program.source_info())?;
         warnings.extend(hex_warnings);
         let window = Window::of(&expr);
-        let required_topics = topic_names::required_topics(&expr);
+        let required_topics = topic_names::required_in("topics", &expr);
+        let required_partitions = topic_names::required_in("partitions", &expr);
         let reads = Reads::of(&mut expr);
         let env = Arc::new(env);
         let mut context = Context::with_env(Arc::clone(&env));
@@ -131,6 +134,7 @@ impl Filter {
             entities,
             window,
             required_topics,
+            required_partitions,
             warnings,
             undecided: Mutex::default(),
         })
@@ -165,6 +169,20 @@ impl Filter {
     pub(crate) fn window(&self, index: &Index) -> Option<Period> {
         let (start, end) = index.times()?;
         self.window.period(start.midpoint(end))
+    }
+
+    pub(crate) fn focus(&self, index: &Index) -> Focus {
+        let partitions = self.required_partitions.iter().filter_map(|name| {
+            let (topic, partition) = name.rsplit_once('-')?;
+            Some((topic.to_owned(), Some(partition.parse().ok()?)))
+        });
+        let topics = self.required_topics.iter().map(|topic| (topic.clone(), None));
+        let names = Vec::from_iter(topics.chain(partitions));
+        Focus {
+            window: self.window(index),
+            is_whole_filter: names.len() == self.window.n_other_terms,
+            names,
+        }
     }
 
     /// Whether the filter uses `topics` or `partitions`.

@@ -42,8 +42,8 @@ impl QuotedNames {
     }
 }
 
-/// The topics that an exchange must have for `expr` to be true, as with `"orders" in topics && …`.
-pub(super) fn required_topics(expr: &IdedExpr) -> Vec<String> {
+/// The members that the list `variable` must have for `expr` to be true, as with `"orders" in topics && …`.
+pub(super) fn required_in(variable: &str, expr: &IdedExpr) -> Vec<String> {
     let (mut topics, mut pending) = (Vec::new(), vec![expr]);
     while let Some(expr) = pending.pop() {
         let Expr::Call(call) = &expr.expr else {
@@ -51,7 +51,7 @@ pub(super) fn required_topics(expr: &IdedExpr) -> Vec<String> {
         };
         match (call.func_name.as_str(), call.args.as_slice()) {
             (op::LOGICAL_AND, operands) => pending.extend(operands),
-            (op::IN, [name, list]) if matches!(&list.expr, Expr::Ident(it) if it == "topics") => {
+            (op::IN, [name, list]) if matches!(&list.expr, Expr::Ident(it) if it == variable) => {
                 if let Expr::Literal(LiteralValue::String(name)) = &name.expr {
                     topics.push(name.inner().to_owned());
                 }

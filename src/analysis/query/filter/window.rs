@@ -14,6 +14,7 @@ use crate::analysis::history::periods::Period;
 pub(super) struct Window {
     since: Vec<Bound>,
     until: Vec<Bound>,
+    pub(super) n_other_terms: usize,
 }
 
 enum Bound {
@@ -31,6 +32,7 @@ impl Window {
 
     fn add(&mut self, expr: &IdedExpr) {
         let Expr::Call(call) = &expr.expr else {
+            self.n_other_terms += 1;
             return;
         };
         let is_time = |arg: &IdedExpr| matches!(&arg.expr, Expr::Ident(name) if name == "time");
@@ -38,7 +40,10 @@ impl Window {
             (op::LOGICAL_AND, terms) => return terms.iter().for_each(|term| self.add(term)),
             (op::GREATER | op::GREATER_EQUALS, [a, b]) if is_time(a) => (&mut self.since, b),
             (op::LESS | op::LESS_EQUALS, [a, b]) if is_time(a) => (&mut self.until, b),
-            _ => return,
+            _ => {
+                self.n_other_terms += 1;
+                return;
+            }
         };
         bounds.extend(Bound::of(limit));
     }

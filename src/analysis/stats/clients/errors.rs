@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::median;
-use crate::analysis::history::{ErrorFate, History, retries::is_transient};
+use crate::analysis::history::{ErrorFate, History, is_retried};
 use crate::analysis::stats::tally::failures;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::Exchange;
@@ -72,7 +72,7 @@ impl ErrorLog {
             });
             errors.exchanges.push(exchange.n);
             errors.is_healed &= api == ApiKey::PRODUCE
-                || is_transient(code)
+                || is_retried(code)
                     && history.error_fates().get(exchange.n, code) == ErrorFate::Healed;
             self.unretried.entry((api, code)).or_insert(response.time);
         }

@@ -14,6 +14,7 @@ use crate::analysis::history::{
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::records::Overview;
 use crate::protocol::schema::{ApiKey, Direction};
+use crate::source::session::Precision;
 use crate::source::session::{Exchange, Index, Partition, PartitionReader, PartitionRules};
 
 /// The records that went one way between a client and the brokers.
@@ -25,9 +26,9 @@ pub(crate) struct Transfer {
     pub(crate) n_records: u64,
     /// How many more times records were sent: in retries, or because they were fetched again.
     pub(crate) n_repeats: u64,
-    /// Whether some records are not counted: those of an incomplete or malformed message, or of a
+    /// A lower bound if records are not counted: those of an incomplete or malformed message, or of a
     /// compressed message set, which counts as one.
-    pub(crate) is_lower_bound: bool,
+    pub(crate) precision: Precision,
     /// Whether `n_sent` is known to include transaction markers.
     pub(crate) has_markers: bool,
     /// The topics of the records or, if there were none, those that the client asked for.
@@ -66,7 +67,7 @@ pub(super) struct TransferDraft {
     pub(super) received: HashMap<Partition, Vec<(usize, RecordRange)>>,
     /// Whether `received` covers the responses that the client got.
     pub(super) is_traced: bool,
-    is_lower_bound: bool,
+    precision: Precision,
     /// The topics of the exchanges whose partitions the history does not have.
     topics: BTreeSet<String>,
     pub(super) partitions: HashSet<Partition>,
@@ -83,7 +84,7 @@ impl TransferDraft {
             return;
         };
         let is_partial = !message.is_fully_captured() || exchange.problems > 0;
-        self.is_lower_bound |= is_partial;
+        self.precision = self.precision.and(Precision::AtLeast.when(is_partial));
         if exchange.records > 0 || is_partial {
             self.messages.push(Period::new(message.time, message.last_time.max(message.time)));
         }
@@ -207,7 +208,7 @@ impl<'h, 'a> TransferReader<'h, 'a> {
             n_sent: draft.n_sent,
             n_records,
             n_repeats,
-            is_lower_bound: draft.is_lower_bound || has_wrapper,
+            precision: draft.precision.and(Precision::AtLeast.when(has_wrapper)),
             has_markers: draft.has_markers
                 || last_batches.iter().any(|batch| batch.attributes.is_control()),
             topics: draft.topics,

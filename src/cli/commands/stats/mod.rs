@@ -197,7 +197,8 @@ fn print_timeline(
     let (session, index, keep) = (scope.session, scope.index, scope.keep);
     let options = Options { extent: Extent::All, slow: None };
     let endings = Endings::of(session, index);
-    let (entries, history) = check_with_history(session, index, &endings, keep, None, options);
+    let focus = scope.filter.map(|filter| filter.focus(index)).unwrap_or_default();
+    let (entries, history) = check_with_history(session, index, &endings, keep, &focus, options);
     let timeline = Timeline::of(&history, keep, spans(&entries));
     match &timeline {
         None if index.is_empty() => output.note(&session.explain_no_exchanges()),

@@ -71,6 +71,9 @@ fn limits(coverage: &Coverage) -> Vec<String> {
     } else if coverage.n_listed_brokers == 0 {
         limits.push("leader changes, and whether other brokers exist".to_owned());
     }
+    if coverage.has_controllers {
+        limits.push("whether the controller quorum had a leader".to_owned());
+    }
     if coverage.n_encrypted_connections > 0 {
         let connections = counted(coverage.n_encrypted_connections, "encrypted connection");
         limits.push(format!("the requests of {connections} (see --keylog)"));

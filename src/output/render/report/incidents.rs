@@ -15,7 +15,7 @@ use crate::analysis::check::{
     Circumstance, Cited, Entry, Evidence, Extent, Incident, Kind, Occurrence, Place, Places, QUIET,
     Root, Scope, Severity, routine_summary,
 };
-use crate::analysis::history::{periods::Period, retries::is_transient};
+use crate::analysis::history::{is_retried, periods::Period};
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted, timestamp};
 use crate::output::render::text::{Palette, time_of_day, wrap};
 use crate::protocol::event::{Text, counted};
@@ -199,7 +199,7 @@ fn symptom_texts(findings: &[Cited], extent: Extent) -> Vec<String> {
     for finding in findings {
         match finding.kind {
             Kind::Unanswered => unanswered.push(finding),
-            Kind::ErrorResponse if finding.error_code.is_some_and(|it| is_transient(it.0)) => {
+            Kind::ErrorResponse if finding.error_code.is_some_and(|it| is_retried(it.0)) => {
                 errors.push(finding)
             }
             _ => texts.push(symptom_text(finding)),
@@ -295,11 +295,17 @@ fn evidence_text(incident: &Incident) -> String {
 
 /// Counts entries by severity, e.g. `1 error, 2 warnings` or `no known incident, 1 note`.
 pub(crate) fn entries_summary(entries: &[Entry]) -> String {
+    selection_summary(entries, false)
+}
+
+/// Like [`entries_summary`], but gives no all-clear if the selection `is_empty`.
+pub(crate) fn selection_summary(entries: &[Entry], is_empty: bool) -> String {
+    let quiet = if is_empty { "the filter matches nothing" } else { QUIET };
     let counts = severity_counts(entries.iter().map(Entry::severity));
     match entries {
-        [] => QUIET.to_owned(),
+        [] => quiet.to_owned(),
         _ if entries.iter().any(Entry::is_notable) => counts,
-        _ => format!("{QUIET}, {counts}"),
+        _ => format!("{quiet}, {counts}"),
     }
 }
 

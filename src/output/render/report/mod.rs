@@ -19,7 +19,7 @@ pub(crate) use coverage::{coverage_json, coverage_lines, encrypted_share};
 pub use findings::{finding_json, findings_summary, findings_text};
 pub(crate) use incidents::cluster_text;
 pub(crate) use incidents::{
-    LISTED_HOSTS, entries_summary, entries_text, entry_details, entry_json,
+    LISTED_HOSTS, entries_summary, entries_text, entry_details, entry_json, selection_summary,
 };
 pub(crate) use inline_value::inline_value;
 pub(crate) use stats::{

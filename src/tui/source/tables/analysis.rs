@@ -29,6 +29,7 @@ pub(super) struct Findings {
     /// What happened to the cluster.
     pub cluster: Vec<String>,
     pub coverage: Coverage,
+    pub(super) selects_nothing: bool,
 }
 
 impl Analysis {
@@ -69,9 +70,9 @@ impl Findings {
     ) -> (Findings, History<'a>) {
         let TableInput { session, index, keep, .. } = input;
         let options = Options { extent: Extent::All, slow: None };
-        let window = input.filter.and_then(|filter| filter.window(index));
+        let focus = input.filter.map(|filter| filter.focus(index)).unwrap_or_default();
         let (entries, history) =
-            check_beside(session, index, endings, keep, window, options, beside);
+            check_beside(session, index, endings, keep, &focus, options, beside);
         let timeline = Timeline::of(&history, keep, spans(&entries)).map(|mut timeline| {
             // Each span must have the index of its row, and routine notes share the last row.
             let mut entries = entries.iter();
@@ -79,7 +80,8 @@ impl Findings {
             timeline
         });
         let coverage = Coverage::of(&history);
-        let cluster = cluster_lines(&ClusterSummary::of(&history, keep, window), Extent::All);
-        (Findings { entries, timeline, cluster, coverage }, history)
+        let cluster = cluster_lines(&ClusterSummary::of(&history, keep, focus.window), Extent::All);
+        let selects_nothing = !index.is_empty() && !index.exchanges().any(|it| keep(&it));
+        (Findings { entries, timeline, cluster, coverage, selects_nothing }, history)
     }
 }

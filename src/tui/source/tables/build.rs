@@ -139,7 +139,7 @@ pub(crate) fn of_capture(
 }
 
 fn of_findings(findings: &Findings, index: &Index) -> BuiltTable {
-    let mut built = of_entries(&findings.entries, Some(index));
+    let mut built = of_entries(&findings.entries, Some(index), findings.selects_nothing);
     built.timeline.clone_from(&findings.timeline);
     if let Some(summary) = &mut built.findings {
         summary.encrypted = encrypted_share(&findings.coverage);
@@ -213,16 +213,16 @@ pub(crate) fn of_logs(
                 !stop()
             });
             let entries: Vec<Entry> = found.into_iter().map(Entry::from).collect();
-            of_entries(&entries, None)
+            of_entries(&entries, None, false)
         }
         TableId::Stats(_) | TableId::Hosts => segment_statistics(batches, stop).into(),
         _ => placeholder("this view applies only to captures"),
     }
 }
 
-fn of_entries(entries: &[Entry], index: Option<&Index>) -> BuiltTable {
+fn of_entries(entries: &[Entry], index: Option<&Index>, selects_nothing: bool) -> BuiltTable {
     BuiltTable {
-        data: findings::table(entries, index),
+        data: findings::table(entries, index, selects_nothing),
         findings: Some(findings::summary(entries)),
         timeline: None,
     }

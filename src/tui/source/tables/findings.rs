@@ -7,12 +7,10 @@ use super::{
     evidence::EvidenceList,
     model::{Detail, RowTarget, Sizing, TableCell, TableColumn, TableData, TableRow, Tone},
 };
-use crate::analysis::check::{
-    Entry, Extent, QUIET, Root, Severity, excerpt::identity, routine_summary,
-};
+use crate::analysis::check::{Entry, Extent, Root, Severity, excerpt::identity, routine_summary};
 use crate::analysis::model::{DetailLabel, escape_unquoted, timestamp};
 use crate::analysis::trouble::Correction;
-use crate::output::render::{entries_summary, entry_details, time_of_day};
+use crate::output::render::{entry_details, selection_summary, time_of_day};
 use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Index;
@@ -125,18 +123,18 @@ fn citations(entries: &[Entry]) -> HashMap<u32, Citation> {
 }
 
 /// The table of `entries`, which must have all their occurrences. Log segments have no `index`.
-pub(super) fn table(entries: &[Entry], index: Option<&Index>) -> TableData {
+pub(super) fn table(entries: &[Entry], index: Option<&Index>, selects_nothing: bool) -> TableData {
     let notable = entries.iter().filter(|entry| !entry.is_routine());
     let rows = notable.map(|entry| row(entry, index));
     TableData {
         title: if entries.is_empty() {
             "findings".into()
         } else {
-            format!("findings: {}", entries_summary(entries)).into()
+            format!("findings: {}", selection_summary(entries, selects_nothing)).into()
         },
         columns: COLUMNS.into(),
         rows: rows.chain(routine_row(entries, index)).collect(),
-        placeholder: QUIET.to_owned(),
+        placeholder: selection_summary(&[], selects_nothing),
         ..TableData::default()
     }
 }

@@ -159,3 +159,16 @@ fn a_new_transactional_id_for_each_attempt_hides_nothing() {
     let text = report(traffic);
     assert!(text.starts_with("warning [persistent-error]"), "{text}");
 }
+
+#[test]
+fn a_follower_recovers_from_tiered_storage() {
+    const OFFSET_MOVED_TO_TIERED_STORAGE: i16 = 109;
+    let mut traffic = Traffic::new();
+    let request = json!({"ReplicaId": 2, "Topics": [{"Topic": "orders", "Partitions": [{}]}]});
+    for error in [OFFSET_MOVED_TO_TIERED_STORAGE, NONE] {
+        let topics = json!([{"Topic": "orders", "Partitions": [{"ErrorCode": error}]}]);
+        traffic.exchange(1, "follower", ("Fetch", 12), &request, &json!({"Responses": topics}));
+    }
+    let text = report(traffic);
+    assert!(text.contains("that a retry healed"), "{text}");
+}

@@ -1,5 +1,6 @@
 //! What limits a busy connection: a queue of requests, the sender, the receive window or loss.
 
+use etherparse::TcpOptionElement::{MaximumSegmentSize, WindowScale};
 use serde_json::{Value as Json, json};
 
 use crate::support::{
@@ -34,11 +35,13 @@ fn queue(n_earlier: usize, interval_ms: u64, silence_ms: u64) -> Network {
 }
 
 #[test]
-fn a_queue_that_moves_is_not_unanswered() {
+fn a_queue_that_moves_excuses_waits_up_to_the_request_timeout() {
     let mut random = Random(3);
-    for _ in 0..4 {
+    for _ in 0..12 {
         let n_earlier = 100 + random.below(200);
-        queue(n_earlier, 100 + random.below(200) as u64, 0).assert_healthy();
+        let interval_ms = 100 + random.below(200);
+        let findings = queue(n_earlier, interval_ms as u64, 0).findings();
+        assert_eq!(findings.is_empty(), n_earlier * interval_ms < 30_000, "{findings:?}");
     }
 }
 
@@ -56,17 +59,20 @@ struct Transfer {
 
 impl Transfer {
     fn start(window: u16) -> Transfer {
-        let mut net = Network::new();
+        Transfer::start_in(Network::new(), window, SEGMENT_LEN, ROUND_TRIP_MS)
+    }
+
+    fn start_in(mut net: Network, window: u16, segment_len: usize, round_trip_ms: u64) -> Transfer {
         let mut socket = Socket { window, ..net.socket(1, 9092) };
         net.packet(&mut socket, CLIENT, "S", &[]);
         net.packet(&mut socket, SERVER, "S.", &[]);
-        net.wait(ROUND_TRIP_MS);
+        net.wait(round_trip_ms);
         net.packet(&mut socket, CLIENT, ".", &[]);
         let mut large = metadata(&[1], 1);
         let topics = (0..3_000).map(|n| json!({"Name": format!("{n:0>240}")}));
         large["Topics"] = topics.collect();
         let response = net.ask(&mut socket, METADATA, &large);
-        let segments = Vec::from_iter(response.chunks(SEGMENT_LEN).map(<[u8]>::to_vec));
+        let segments = Vec::from_iter(response.chunks(segment_len).map(<[u8]>::to_vec));
         Transfer { net, socket, segments: segments.into_iter() }
     }
 
@@ -146,6 +152,24 @@ fn a_full_receive_window_is_named() {
     assert!(text.contains("the client's receive window was full"), "{text}");
     assert!(text.contains("receive buffer") && !text.contains("path"), "{text}");
     assert_eq!((&figures["sender_idle_ms"], &figures["loss_ms"]), (&json!(0), &json!(0)));
+}
+
+#[test]
+fn the_handshake_decides_what_fills_a_window_and_what_widens_it() {
+    for (mss, window, is_scaled) in
+        [(1_448, 62_000, false), (8_949, 62_000, true), (8_949, 17_000, true)]
+    {
+        let mut net = Network::new();
+        net.syn_options.push(MaximumSegmentSize(mss));
+        net.syn_options.extend(is_scaled.then_some(WindowScale(0)));
+        let mut transfer = Transfer::start_in(net, window, mss.into(), 1_000);
+        while transfer.send((window / mss).into()).is_some() {
+            transfer.acknowledge_after(1_000);
+        }
+        let (text, _) = transfer.finding();
+        assert!(text.contains("receive window was full"), "{text}");
+        assert_eq!((text.contains("rmem_max"), text.contains("scaling")), (is_scaled, !is_scaled));
+    }
 }
 
 #[test]

@@ -20,6 +20,8 @@ use crate::analysis::history::{
     periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, Text, duration, times};
+use crate::protocol::schema::ApiKey;
+use crate::source::session::Entity;
 
 pub(super) struct Eviction<'g> {
     member: &'g Member,
@@ -71,12 +73,37 @@ pub(super) fn evictions<'g>(
     evictions
 }
 
+/// Whether the group may have moved to an uncaptured broker during the silence: the cluster changed,
+/// and no other member was heard in its middle half.
+fn may_have_other_coordinator(
+    traffic: &Traffic<'_>,
+    group_id: &str,
+    eviction: &Eviction<'_>,
+) -> bool {
+    let (brokers, silence) = (traffic.history.brokers(), eviction.silence);
+    let has_changed =
+        traffic.cluster_at(eviction.n).is_some_and(|it| brokers.has_change(it, silence))
+            || brokers.events.iter().any(|event| event.absence().overlaps(silence));
+    if !has_changed || traffic.history.reach().served.has_all_brokers() {
+        return false;
+    }
+    let middle =
+        Period::new(silence.start + silence.length() / 4, silence.end - silence.length() / 4);
+    let apis = [ApiKey::HEARTBEAT, ApiKey::CONSUMER_GROUP_HEARTBEAT];
+    let heartbeats = apis.into_iter().flat_map(|api| traffic.of_api(api));
+    !heartbeats
+        .filter(|it| middle.contains(it.time()) && it.is_accepted())
+        .any(|it| traffic.session.entity_ids(&it, Entity::Group).iter().any(|id| id == group_id))
+}
+
 pub(super) fn incident(
     traffic: &Traffic<'_>,
     analysis: &GroupAnalysis<'_>,
     evictions: &BTreeMap<usize, Eviction<'_>>,
 ) -> Option<Incident> {
     let group = analysis.group;
+    let mut evictions = BTreeMap::from_iter(evictions);
+    evictions.retain(|_, eviction| !may_have_other_coordinator(traffic, &group.id, eviction));
     let members = || evictions.values().map(|eviction| eviction.member);
     let longest = evictions.values().map(|eviction| eviction.silence.length()).max()?;
     let timeout_ms = members().filter_map(|member| member.session_timeout_ms).min();
@@ -88,7 +115,7 @@ pub(super) fn incident(
         .values()
         .filter_map(|eviction| silence(traffic, eviction.member, eviction.silence));
     let library = library(traffic, members());
-    let evidence = evictions.iter().filter_map(|(&member_idx, eviction)| {
+    let evidence = evictions.iter().filter_map(|(&&member_idx, eviction)| {
         let name = analysis.member_name(member_idx);
         let silence = duration(eviction.silence.length());
         departure(traffic, eviction.n, name + format!(" was evicted after {silence} of silence"))

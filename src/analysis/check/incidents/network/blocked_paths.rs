@@ -1,4 +1,5 @@
-//! `network-stall` on a blocked path: a host cannot connect to a broker that serves other hosts.
+//! `network-stall` on a blocked path: a host cannot connect to a controller, or to a broker that serves
+//! other hosts.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -30,12 +31,14 @@ pub(super) fn detect(
         .collect();
     let mut by_hosts: BTreeMap<_, Vec<&BlockedPath<'_>>> = BTreeMap::new();
     for to_server in unexplained.chunk_by(|a, b| a.server == b.server) {
-        let hosts: Vec<_> = to_server.iter().map(|path| path.host).collect();
+        let mut hosts: Vec<_> = to_server.iter().map(|path| path.host).collect();
+        hosts.dedup();
+        let is_controller = to_server.iter().any(|path| path.is_to_controller());
         let attempt = to_server.iter().find_map(|path| path.attempts.first());
         let cluster = attempt.map(|attempt| cluster_of(traffic, attempt));
-        by_hosts.entry((cluster, hosts)).or_default().extend(to_server);
+        by_hosts.entry((cluster, is_controller, hosts)).or_default().extend(to_server);
     }
-    by_hosts.iter().filter_map(|((_, hosts), paths)| incident(traffic, hosts, paths)).collect()
+    by_hosts.iter().filter_map(|((.., hosts), paths)| incident(traffic, hosts, paths)).collect()
 }
 
 fn incident(
@@ -55,17 +58,28 @@ fn incident(
     if !stalled.is_empty() {
         symptoms.push(format!("{} stalled", counted(stalled.len(), "connection")));
     }
-    let subject = path_name(traffic, hosts, &servers, whole.start);
+    let mut advice =
+        "look for a firewall rule, network policy or missing route on this path".to_owned();
+    let (subject, target) = if paths.iter().any(|path| path.is_to_controller()) {
+        advice.insert_str(0, "check that the controller was running, then ");
+        let target = if servers.len() == 1 { "a controller" } else { "controllers" };
+        (format!("path from {} to {}", list(hosts), list(&servers)), target.to_owned())
+    } else {
+        let target = if servers.len() == 1 { "a broker" } else { "brokers" };
+        (
+            path_name(traffic, hosts, &servers, whole.start),
+            format!("{target} that kept serving other hosts"),
+        )
+    };
     let evidence = attempts.iter().map(|attempt| attempt.failed_attempt());
     Some(Incident {
         summary: format!(
-            "{} cannot reach {} that kept serving other hosts: {} in {}",
+            "{} cannot reach {target}: {} in {}",
             list(hosts),
-            if servers.len() == 1 { "a broker" } else { "brokers" },
             list(symptoms),
             duration(whole.length()),
         ),
-        advice: "look for a firewall rule, network policy or missing route on this path".to_owned(),
+        advice,
         scope: scope_of(traffic, &connections),
         figures: vec![
             ("stalls", periods.len() as i64),

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, net::IpAddr};
 use super::{
     connections::{
         Connections, TcpConnection, broker_name, canonical, cluster_of, may_be_same_cluster,
-        outcome, scope_of, sole,
+        node_at, outcome, scope_of, sole,
     },
     offline_partition,
 };
@@ -120,7 +120,7 @@ fn incident(
     sole_witness: Option<IpAddr>,
 ) -> Incident {
     let topology = &traffic.history.topology;
-    let node = outage.servers.iter().find_map(|&server| topology.broker_at(server, outage.start));
+    let node = outage.servers.iter().find_map(|&server| node_at(traffic, server, outage.start));
     let subject = broker_name(node, &list(&outage.servers));
     let n_interrupted = outage.interrupted.len();
     let n_attempts = outage.attempts.len();

@@ -77,16 +77,21 @@ pub(super) fn broker_name(node: Option<Node>, addresses: &str) -> String {
     }
 }
 
+/// The broker at `server`, as the `cluster:` lines name it.
+pub(super) fn node_at(traffic: &Traffic<'_>, server: Endpoint, time: i64) -> Option<Node> {
+    let listed = traffic.history.topology.broker_at(server, time);
+    listed.or_else(|| traffic.history.brokers().failed_nodes.get(&server).copied())
+}
+
 /// The brokers that were at `servers` at `time`, as the subject of a finding.
 pub(super) fn broker_names(
     traffic: &Traffic<'_>,
     servers: &BTreeSet<Endpoint>,
     time: i64,
 ) -> String {
-    let topology = &traffic.history.topology;
     let mut brokers: Vec<(Option<Node>, Vec<Endpoint>)> = Vec::new();
     for &server in servers {
-        let node = topology.broker_at(server, time);
+        let node = node_at(traffic, server, time);
         match brokers.iter_mut().find(|(other, _)| node.is_some() && *other == node) {
             Some((_, addresses)) => addresses.push(server),
             None => brokers.push((node, vec![server])),

@@ -16,6 +16,7 @@ use crate::analysis::history::{
     waits::{RequestClass, WaitPart},
 };
 use crate::protocol::event::MILLISECOND;
+use crate::protocol::schema::error_codes::NOT_ENOUGH_REPLICAS;
 use crate::source::session::{Endpoint, Handshake};
 
 /// A single delay with a known cause is reported if it lasts for `heartbeat.interval.ms`.
@@ -57,6 +58,8 @@ pub(super) struct BrokerActivity<'c, 'a> {
     response_times: BTreeMap<Endpoint, BTreeSet<i64>>,
     /// When each server had an open connection that it had already served.
     serving: BTreeMap<Endpoint, Periods>,
+    /// When writes were refused for lack of in-sync replicas.
+    shortages: Periods,
 }
 
 impl<'c, 'a> BrokerActivity<'c, 'a> {
@@ -82,7 +85,11 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
             .into_iter()
             .map(|(server, periods)| (server, periods.into_iter().collect()))
             .collect();
-        BrokerActivity { traffic, response_times, serving }
+        let shortages = traffic.history.error_fates().runs().iter().filter_map(|run| {
+            let refusals = run.failures.iter().filter(|it| it.code == NOT_ENOUGH_REPLICAS);
+            refusals.map(|it| Period::new(it.sent, it.answered)).reduce(Period::union)
+        });
+        BrokerActivity { traffic, response_times, serving, shortages: shortages.collect() }
     }
 
     /// Whether an episode looks like part of a rolling restart: all its delays are too short for a
@@ -121,6 +128,12 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
         // Replication is not blamed if dropped packets may hide the requests to a stalled broker.
         if !has_responsive_leader || self.traffic.history.capture_gaps().has_dropped(episode.period)
         {
+            return None;
+        }
+        // The followers may then have left the ISR, so that none of them lags in it.
+        let shortage =
+            self.shortages.within(episode.period).map(Period::length).fold(0, i64::saturating_add);
+        if shortage > episode.period.length() / 4 * 3 {
             return None;
         }
         episode.delays.retain(is_write);

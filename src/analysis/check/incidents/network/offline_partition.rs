@@ -1,6 +1,7 @@
-//! `offline-partition`: a partition has no leader for longer than a failover takes.
+//! `offline-partition`: a partition has no leader for longer than a failover takes. Partitions that went
+//! offline together, for the same cause, are one incident.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use foldhash::{HashMap, HashSet};
 
@@ -14,11 +15,11 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{
-    defaults::BROKER_SESSION_TIMEOUT,
+    defaults::{BROKER_SESSION_TIMEOUT, RETRY_BACKOFF_MAX},
     periods::Period,
-    topology::{Node, PartitionState, Topic, TopicPartition},
+    topology::{Node, PartitionState, TopicPartition},
 };
-use crate::protocol::event::{MILLISECOND, Text, duration};
+use crate::protocol::event::{MILLISECOND, Text, counted, duration};
 use crate::protocol::schema::{
     ApiKey,
     error_codes::{LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND},
@@ -33,38 +34,62 @@ struct Offline<'t> {
     partition: &'t TopicPartition,
     first: &'t PartitionState,
     last_n: u32,
-    /// The time from the first to the last Metadata response without a leader.
-    nanos: i64,
+    /// From the first to the last Metadata response without a leader.
+    period: Period,
+    /// When it was last seen with a leader.
+    last_led: Option<i64>,
     is_over: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Cause {
+    /// The leader runs, but has no address for the client.
+    Listener,
+    /// Metadata lists all the replicas' brokers throughout, so none of them needs to be started.
+    Storage,
+    Brokers,
 }
 
 /// The results of [`without_listener`] by exchange. One response may have thousands of offline topics.
 type WithoutListener = HashMap<u32, HashSet<(String, i64)>>;
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let mut topics: BTreeMap<&Topic, Vec<Offline<'_>>> = BTreeMap::new();
-    for (partition, states) in &traffic.history.topology.partitions {
-        for offline in periods(partition, states) {
-            topics.entry(&partition.topic).or_default().push(offline);
-        }
-    }
-    let mut failed: HashMap<(&str, usize), Vec<u32>> = HashMap::default();
-    let responses = traffic.of_api(ApiKey::METADATA);
-    for exchange in responses.take_while(|_| !topics.is_empty()) {
-        let mut codes = traffic.index.sent_errors(&exchange).iter();
-        if codes.any(|&code| matches!(code, LEADER_NOT_AVAILABLE | LISTENER_NOT_FOUND)) {
-            for topic in traffic.index.topics(&exchange) {
-                failed.entry((topic, traffic.cluster(&exchange))).or_default().push(exchange.n);
-            }
-        }
-    }
+    let partitions = traffic.history.topology.partitions.iter();
+    let mut all =
+        Vec::from_iter(partitions.flat_map(|(partition, states)| periods(partition, states)));
+    all.sort_by_key(|offline| (offline.period.start, offline.last_led));
     let mut decoded = WithoutListener::default();
-    let incidents = topics.into_iter().filter_map(|(topic, periods)| {
+    let mut by_cause: BTreeMap<_, Vec<Vec<Offline<'_>>>> = BTreeMap::new();
+    for offline in all {
+        let key =
+            (offline.partition.topic.instance.cluster, Cause::of(traffic, &offline, &mut decoded));
+        let events = by_cause.entry(key).or_default();
+        match events
+            .last_mut()
+            .filter(|it| it.first().is_some_and(|first| offline.may_have_failed_with(first)))
+        {
+            Some(event) => event.push(offline),
+            None => events.push(vec![offline]),
+        }
+    }
+    // The same topics may go offline again and again.
+    let mut by_topics: BTreeMap<_, Vec<Offline<'_>>> = BTreeMap::new();
+    for (key, events) in by_cause {
+        for event in events {
+            let topics = BTreeSet::from_iter(event.iter().map(|it| &*it.partition.topic.name));
+            by_topics.entry((key, topics)).or_default().extend(event);
+        }
+    }
+    let incidents = by_topics.into_iter().filter_map(|(((cluster, cause), topics), periods)| {
+        let failed = traffic.of_api(ApiKey::METADATA).filter(|exchange| {
+            let mut codes = traffic.index.sent_errors(exchange).iter();
+            codes.any(|&code| matches!(code, LEADER_NOT_AVAILABLE | LISTENER_NOT_FOUND))
+                && traffic.cluster(exchange) == cluster
+                && traffic.index.topics(exchange).any(|topic| topics.contains(topic))
+        });
         Some(Incident {
-            explained_exchanges: failed
-                .remove(&(&*topic.name, topic.instance.cluster))
-                .unwrap_or_default(),
-            ..incident(traffic, topic, periods, &mut decoded)?
+            explained_exchanges: failed.map(|exchange| exchange.n).collect(),
+            ..incident(traffic, &topics, cause, periods)?
         })
     });
     incidents.collect()
@@ -75,83 +100,162 @@ fn periods<'t>(
     states: &'t [PartitionState],
 ) -> impl Iterator<Item = Offline<'t>> {
     let runs = states.chunk_by(|a, b| a.has_leader() == b.has_leader());
+    let mut previous = None;
     runs.filter_map(move |run| {
         let first = run.first()?;
         let last = run.last()?;
-        let nanos = last.last_time.saturating_sub(first.time);
-        (!first.has_leader() && nanos >= MIN_OFFLINE).then(|| Offline {
+        let period = Period::new(first.time, last.last_time);
+        let last_led = previous.replace(period.end);
+        (!first.has_leader() && period.length() >= MIN_OFFLINE).then(|| Offline {
             partition,
             first,
             last_n: last.last_n,
-            nanos,
+            period,
+            last_led,
             is_over: states.last().is_some_and(|end| end.time > last.time),
         })
     })
 }
 
+impl Offline<'_> {
+    /// Each client asks about its topics at another time, so only a leader in between tells two failures apart.
+    fn may_have_failed_with(&self, earlier: &Offline<'_>) -> bool {
+        (!earlier.is_over || self.period.overlaps(earlier.period))
+            && self.last_led < Some(earlier.period.start.saturating_add(RETRY_BACKOFF_MAX))
+    }
+}
+
 fn incident(
     traffic: &Traffic<'_>,
-    topic: &Topic,
+    topics: &BTreeSet<&str>,
+    cause: Cause,
     mut periods: Vec<Offline<'_>>,
-    decoded: &mut WithoutListener,
 ) -> Option<Incident> {
     periods.sort_by_key(|offline| (offline.partition, offline.first.time));
     let cite = |Offline { partition, .. }: &Offline<'_>, n| {
-        let field =
-            FieldRef::response(&["LeaderId"]).in_partition(topic.name.clone(), partition.index);
+        let field = FieldRef::response(&["LeaderId"])
+            .in_partition(partition.topic.name.clone(), partition.index);
         traffic.cite_response(n, field, "Metadata names no leader for " + partition.text())
     };
     let reports = periods
         .iter()
         .flat_map(|offline| [offline.first.n, offline.last_n].map(|n| cite(offline, n)));
     let evidence = reports.flatten().collect();
-    let span = |offline: &Offline<'_>| {
-        Period::new(offline.first.time, offline.first.time.saturating_add(offline.nanos))
-    };
-    let longest = periods.iter().max_by_key(|offline| offline.nanos)?;
-    let (reason, advice) = explain_listener(traffic, longest, decoded)
-        .or_else(|| explain_running(traffic, longest))
-        .unwrap_or(explain(longest.first));
+    let longest = periods.iter().max_by_key(|offline| offline.period.length())?;
     let mut partitions: Vec<_> = periods.iter().map(|offline| offline.partition).collect();
     partitions.dedup();
-    let verb = if periods.iter().all(|offline| offline.is_over) {
+    let (reason, advice) =
+        cause.explain(&Vec::from_iter(periods.iter().map(|it| it.first)), partitions.len());
+    let length = duration(longest.period.length());
+    let is_uniform = periods.iter().all(|it| duration(it.period.length()) == length);
+    let verb = if !is_uniform {
+        "had no leader for up to"
+    } else if periods.iter().all(|offline| offline.is_over) {
         "had no leader for"
     } else if partitions.len() > 1 {
         "have had no leader for at least"
     } else {
         "has had no leader for at least"
     };
+    let n_left = periods.iter().filter(|it| !is_uniform && !it.is_over).count();
+    let left = if n_left > 0 {
+        format!("; {n_left} still had none when last seen")
+    } else {
+        String::new()
+    };
+    let listed = list_partitions(partitions.iter().map(|partition| partition.name_and_index()));
+    let (subject, listed) = match topics.len() {
+        1 => (Text::named("topic", topics.first()?), listed),
+        n => (counted(n, "topic").into(), format!("{} partitions ({listed})", partitions.len())),
+    };
     let incident = Incident {
-        periods: periods.iter().map(span).collect(),
-        summary: format!(
-            "{} {verb} {}, because {reason}",
-            list_partitions(partitions.iter().map(|partition| partition.name_and_index())),
-            duration(longest.nanos),
-        ),
+        periods: periods.iter().map(|offline| offline.period).collect(),
+        summary: format!("{listed} {verb} {length}, because {reason}{left}"),
         advice: advice.to_owned(),
-        scope: Scope { topics: [topic.name.to_string()].into(), ..Scope::default() },
+        scope: Scope {
+            topics: topics.iter().map(|&name| name.to_owned()).collect(),
+            ..Scope::default()
+        },
         figures: vec![
             ("partitions", partitions.len() as i64),
-            ("duration_ms", longest.nanos / MILLISECOND),
+            ("duration_ms", longest.period.length() / MILLISECOND),
         ],
-        ..Incident::new(IncidentKind::OfflinePartition, Text::named("topic", &topic.name), evidence)
+        ..Incident::new(IncidentKind::OfflinePartition, subject, evidence)
     };
     Some(incident.naming(cite(longest, longest.first.n)?))
 }
 
-/// The reason and the advice if the leader runs, but has no address for the client.
-fn explain_listener(
-    traffic: &Traffic<'_>,
-    offline: &Offline<'_>,
-    decoded: &mut WithoutListener,
-) -> Option<(String, &'static str)> {
-    let n = offline.first.n;
-    let partitions =
-        decoded.entry(n).or_insert_with(|| without_listener(traffic, n).unwrap_or_default());
-    let (name, index) = offline.partition.name_and_index();
-    let reason = "the leader lacks the listener that the client connected to (LISTENER_NOT_FOUND)";
-    let advice = "give every broker a listener of that name, in listeners and advertised.listeners";
-    partitions.contains(&(name.to_owned(), index.into())).then(|| (reason.to_owned(), advice))
+impl Cause {
+    fn of(traffic: &Traffic<'_>, offline: &Offline<'_>, decoded: &mut WithoutListener) -> Cause {
+        let Offline { partition, first, period, .. } = offline;
+        let (name, index) = partition.name_and_index();
+        let unlisted = decoded
+            .entry(first.n)
+            .or_insert_with(|| without_listener(traffic, first.n).unwrap_or_default());
+        let brokers = &traffic.history.topology.brokers;
+        let is_running = |&id: &i64| {
+            let node = Node { cluster: partition.topic.instance.cluster, id };
+            brokers.addresses.contains_key(&node)
+                && brokers.first_omission(node, period.start).is_none_or(|time| time > period.end)
+        };
+        if unlisted.contains(&(name.to_owned(), index.into())) {
+            Cause::Listener
+        } else if !first.row.replicas.is_empty() && first.row.replicas.iter().all(is_running) {
+            Cause::Storage
+        } else {
+            Cause::Brokers
+        }
+    }
+
+    /// Why `n_partitions` in these `states` have no leader, with all their brokers, and the advice.
+    fn explain(self, states: &[&PartitionState], n_partitions: usize) -> (String, &'static str) {
+        let ids = BTreeSet::from_iter(states.iter().flat_map(|state| state.row.replicas.iter()));
+        let ids = Vec::from_iter(ids);
+        let its = if n_partitions == 1 { "its" } else { "their" };
+        let is_unreplicated = states.iter().all(|state| state.row.replicas.len() == 1);
+        let reason = match (self, ids.as_slice()) {
+            (Cause::Listener, _) => {
+                "the leader lacks the listener that the client connected to (LISTENER_NOT_FOUND)"
+                    .to_owned()
+            }
+            (Cause::Storage, [only]) => {
+                format!("{its} only replica is offline, although broker {only} is running")
+            }
+            (Cause::Storage, _) => {
+                format!("none of {its} replicas can lead, although brokers {ids:?} are running")
+            }
+            (Cause::Brokers, [only]) => format!("{its} only replica is on broker {only}"),
+            (Cause::Brokers, _) if is_unreplicated => {
+                format!("each has its only replica on one of brokers {ids:?}")
+            }
+            (Cause::Brokers, _) => {
+                format!("none of {its} replicas {ids:?} is both running and in sync")
+            }
+        };
+        let advice = match self {
+            Cause::Listener => {
+                "give every broker a listener of that name, in listeners and advertised.listeners"
+            }
+            Cause::Storage => {
+                "look for a full or failed disk: kafka-log-dirs.sh shows offline log directories, \
+                 and a broker uses one again only after a restart"
+            }
+            Cause::Brokers if ids.len() == 1 => {
+                "start that broker with its data, then raise the topic's replication factor by \
+                 reassigning its partitions (kafka-reassign-partitions.sh)"
+            }
+            Cause::Brokers if is_unreplicated => {
+                "start those brokers with their data, then raise the replication factor by \
+                 reassigning the partitions (kafka-reassign-partitions.sh)"
+            }
+            Cause::Brokers => {
+                "start the broker that was last in sync for each partition; an unclean election \
+                 (kafka-leader-election.sh) restores service sooner, but loses the records that only \
+                 that broker has"
+            }
+        };
+        (reason, advice)
+    }
 }
 
 /// The partitions that have `LISTENER_NOT_FOUND` in the response of exchange `n`.
@@ -165,41 +269,7 @@ fn without_listener(traffic: &Traffic<'_>, n: u32) -> Option<HashSet<(String, i6
     Some(partitions.collect())
 }
 
-/// The reason and the advice if Metadata lists all the replicas' brokers throughout the period, so
-/// that none of them needs to be started.
-fn explain_running(traffic: &Traffic<'_>, offline: &Offline<'_>) -> Option<(String, &'static str)> {
-    let Offline { partition, first, nanos, .. } = offline;
-    let cluster = partition.topic.instance.cluster;
-    let replicas = &first.row.replicas;
-    let is_running = |&id: &i64| {
-        let brokers = &traffic.history.topology.brokers;
-        let omitted = brokers.first_omission(Node { cluster, id }, first.time);
-        brokers.addresses.contains_key(&Node { cluster, id })
-            && omitted.is_none_or(|time| time > first.time.saturating_add(*nanos))
-    };
-    let reason = match &**replicas {
-        [] => return None,
-        [only] => format!("its only replica is offline, although broker {only} is running"),
-        _ => format!("none of its replicas can lead, although brokers {replicas:?} are running"),
-    };
-    let advice = "look for a full or failed disk: kafka-log-dirs.sh shows offline log directories, \
-                  and a broker uses one again only after a restart";
-    replicas.iter().all(is_running).then_some((reason, advice))
-}
-
 /// Why no other broker can lead a partition in this state, and the advice.
 pub(super) fn explain(state: &PartitionState) -> (String, &'static str) {
-    match &*state.row.replicas {
-        [only] => (
-            format!("its only replica is on broker {only}"),
-            "start that broker with its data, then raise the topic's replication factor by \
-             reassigning its partitions (kafka-reassign-partitions.sh)",
-        ),
-        replicas => (
-            format!("none of its replicas {replicas:?} is both running and in sync"),
-            "start the broker that was last in sync; an unclean election \
-             (kafka-leader-election.sh) restores service sooner, but loses the records that only \
-             that broker has",
-        ),
-    }
+    Cause::Brokers.explain(&[state], 1)
 }

@@ -11,6 +11,9 @@ use crate::protocol::event::{MILLISECOND, SECOND, duration, rounded_size};
 use crate::protocol::schema::Direction;
 use crate::source::session::Message;
 
+const BUFFER_LIMIT: &str =
+    "Linux caps an explicit size at net.core.rmem_max, and no longer autotunes it";
+
 pub(super) struct SlowTransfer {
     message: Message,
     connection: u32,
@@ -97,14 +100,18 @@ impl SlowTransfer {
                  time or a blocked I/O thread"
                     .to_owned()
             }
-            (Some(Cause::WindowFull), Direction::Response) => format!(
-                "each round trip carries one window, so enlarge the client's receive buffer{}",
-                buffer(" with ")
-            ),
-            (Some(Cause::WindowFull), Direction::Request) => {
-                "each round trip carries one window, so raise the broker's socket.receive.buffer.bytes"
+            (Some(Cause::WindowFull), _) if self.time.lacks_scaling => {
+                "each round trip carries one window, which no buffer can take beyond 64 KiB without window \
+                 scaling; enable net.ipv4.tcp_window_scaling on both hosts, or find what strips the option"
                     .to_owned()
             }
+            (Some(Cause::WindowFull), Direction::Response) => format!(
+                "each round trip carries one window, so enlarge the client's receive buffer{}; {BUFFER_LIMIT}",
+                buffer(" with ")
+            ),
+            (Some(Cause::WindowFull), Direction::Request) => format!(
+                "each round trip carries one window, so raise the broker's socket.receive.buffer.bytes; {BUFFER_LIMIT}"
+            ),
             (Some(Cause::WindowClosed), Direction::Response) => format!(
                 "shorten the client's pauses between polls{}",
                 buffer(", or absorb them with a larger ")

@@ -20,7 +20,7 @@ const MAX_WINDOW_SHIFT: u32 = 14;
 const MIN_EXACT_FILLS: usize = 10;
 
 /// A sender does not use the last part of a window that is smaller than a segment (RFC 9293 section
-/// 3.8.6.2.1). This is the usual size of one.
+/// 3.8.6.2.1). This is the usual size of one, if the handshake gives no larger MSS.
 const SEGMENT_LEN: i64 = 1_448;
 
 /// A copy that follows its original sooner than this was captured twice, or reordered.
@@ -47,6 +47,17 @@ pub(super) enum Cause {
 pub(super) struct TransferTime {
     parts: [i64; Cause::ALL.len()],
     total: i64,
+    /// Whether the window was near 64 KiB, which it cannot exceed without scaling (RFC 7323 section 2.2).
+    pub(super) lacks_scaling: bool,
+}
+
+/// What the handshake shows, if it was captured.
+#[derive(Default)]
+struct Opening {
+    /// The time that the receiver took to acknowledge the sender's SYN, before any queue had built up.
+    delay: Option<i64>,
+    mss: Option<u16>,
+    lacks_scaling: bool,
 }
 
 /// A segment of the sender with data, or an acknowledgment of the receiver.
@@ -91,15 +102,16 @@ impl TransferTime {
         if connection.has_dropped(period) {
             return split;
         }
-        let (mut events, handshake) = events(traffic, connection, period, direction);
-        let vantage = Vantage::of(connection, direction, handshake, &events);
+        let (mut events, opening) = events(traffic, connection, period, direction);
+        let vantage =
+            Vantage::of(connection, direction, opening.delay.filter(|&delay| delay > 0), &events);
         for event in &mut events {
             if matches!(event.kind, EventKind::Ack { .. }) {
                 event.time = event.time.saturating_add(vantage.to_sender);
             }
         }
         events.sort_by_key(|event| event.time);
-        let mut sender = Sender::new(vantage, infer_shift(&events));
+        let mut sender = Sender::new(vantage, infer_shift(&events), opening.mss);
         let mut now = period.start;
         for event in events {
             let time = event.time.clamp(now, period.end);
@@ -108,6 +120,7 @@ impl TransferTime {
             now = time;
         }
         sender.settle(&mut split);
+        split.lacks_scaling = opening.lacks_scaling && sender.max_window > i64::from(u16::MAX / 2);
         split
     }
 
@@ -129,16 +142,15 @@ impl TransferTime {
     }
 }
 
-/// The data and acknowledgments in `period`, after the last acknowledgment before it. Also the time
-/// that the receiver took to acknowledge the sender's SYN, before any queue had built up.
+/// The data and acknowledgments in `period`, after the last acknowledgment before it.
 fn events(
     traffic: &Traffic<'_>,
     connection: &TcpConnection<'_>,
     period: Period,
     direction: Direction,
-) -> (Vec<Event>, Option<i64>) {
+) -> (Vec<Event>, Opening) {
     let mut events = Vec::new();
-    let (mut syn_time, mut handshake) = (None, None);
+    let (mut syn_time, mut opening) = (None, Opening::default());
     traffic.session.visit_segments(traffic.index, [connection.n], &|| false, &mut |segment| {
         let (Some(packet), analysis) = (segment.packet, &segment.analysis) else {
             return ControlFlow::Continue(());
@@ -147,12 +159,16 @@ fn events(
         if time > period.end {
             return ControlFlow::Break(());
         }
+        if let Some(offer) = analysis.offer {
+            opening.mss = opening.mss.into_iter().chain(offer.mss).min();
+            opening.lacks_scaling |= offer.shift.is_none();
+        }
         if segment.direction != direction {
             if time < period.start {
                 events.clear();
             }
             let ack = analysis.ack.zip(analysis.window);
-            handshake = handshake.or(ack.and(syn_time).map(|syn_time| time - syn_time));
+            opening.delay = opening.delay.or(ack.and(syn_time).map(|syn_time| time - syn_time));
             events.extend(
                 ack.map(|(ack, window)| Event { time, kind: EventKind::Ack { ack, window } }),
             );
@@ -164,7 +180,7 @@ fn events(
         }
         ControlFlow::Continue(())
     });
-    (events, handshake.filter(|&delay| delay > 0))
+    (events, opening)
 }
 
 /// The receiver's window scale, if the handshake is missing but the sender's segments show it.
@@ -227,6 +243,8 @@ struct Sender {
     vantage: Vantage,
     /// The scale of windows that are not in bytes.
     shift: Option<u32>,
+    mss: i64,
+    max_window: i64,
     /// The end and time of each unacknowledged segment.
     in_flight: VecDeque<(i64, i64)>,
     /// The sequence numbers after the highest one sent, and the highest one acknowledged.
@@ -241,10 +259,12 @@ struct Sender {
 }
 
 impl Sender {
-    fn new(vantage: Vantage, shift: Option<u32>) -> Sender {
+    fn new(vantage: Vantage, shift: Option<u32>, mss: Option<u16>) -> Sender {
         Sender {
             vantage,
             shift,
+            mss: mss.map_or(SEGMENT_LEN, i64::from),
+            max_window: 0,
             in_flight: VecDeque::new(),
             next: i64::MIN,
             acked: i64::MIN,
@@ -257,8 +277,10 @@ impl Sender {
     /// Accounts for a `period` without events.
     fn wait(&mut self, period: Period, split: &mut TransferTime) {
         let nanos = period.length();
+        // Half of the largest window is always worth sending.
+        let segment_len = self.mss.min(self.max_window / 2).max(SEGMENT_LEN);
         let Some(&(_, oldest)) = self.in_flight.front() else {
-            if self.window.is_some_and(|window| window < SEGMENT_LEN) {
+            if self.window.is_some_and(|window| window < segment_len) {
                 split.add(Cause::WindowClosed, nanos);
             } else {
                 self.unsettled.add(Cause::SenderIdle, nanos);
@@ -271,7 +293,7 @@ impl Sender {
         }
         self.unsettled.total += nanos;
         let outstanding = self.next.saturating_sub(self.acked);
-        if self.window.is_some_and(|window| window - outstanding < SEGMENT_LEN.max(window / 10)) {
+        if self.window.is_some_and(|window| window - outstanding < segment_len.max(window / 10)) {
             // A later acknowledgment was held up by a queue, which a larger window would only lengthen.
             let due = oldest + 2 * self.vantage.round_trip() + MILLISECOND;
             self.unsettled.add(Cause::WindowFull, if period.end <= due { nanos } else { 0 });
@@ -283,6 +305,7 @@ impl Sender {
             EventKind::Ack { ack, window } if ack >= self.acked => {
                 let shift = if window.is_scaled || window.size == 0 { Some(0) } else { self.shift };
                 self.window = shift.map(|shift| i64::from(window.size) << shift);
+                self.max_window = self.max_window.max(self.window.unwrap_or(0));
                 let is_progress = ack > self.acked;
                 self.acked = ack;
                 self.in_flight.drain(..self.in_flight.partition_point(|&(end, _)| end <= ack));

@@ -6,19 +6,14 @@ use super::operations::{counts, is_essential, stops_application};
 use crate::analysis::check::incidents::traffic::Traffic;
 use crate::analysis::history::{
     ErrorClass,
-    defaults::RETRY_BACKOFF_MAX,
-    error_fates::{Failure, MAX_SILENCE, Owner, Run, RunEnd},
+    error_fates::{Failure, MAX_GAP, MAX_SILENCE, Owner, Run, RunEnd},
     offsets::ClientKey,
     periods::Period,
-    retries::{Resolution, is_transient, outlasts_retries},
+    retries::{Resolution, outlasts_retries},
 };
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::Exchange;
-
-/// When failures alternate with successes, they belong to one episode if they are at most twice
-/// `retry.backoff.max.ms` apart.
-const MAX_GAP: i64 = 2 * RETRY_BACKOFF_MAX;
 
 /// A client has given up after a fatal error if the capture goes on for this long without a retry.
 pub(super) const MIN_FINAL_SILENCE: i64 = Resolution::Unresolved.min_duration();
@@ -154,7 +149,7 @@ fn judge(traffic: &Traffic<'_>, attempts: &[Attempt<'_>]) -> Option<Verdict> {
         let times = attempts.iter().map(|(failure, _)| failure.sent);
         outlasts_retries(times, last.sent.saturating_sub(first.sent), resolution)
     };
-    let is_retriable = is_transient(last.code);
+    let is_retriable = last.class.is_retried();
     let unresolved =
         if is_retriable { Resolution::AwaitingFailover } else { Resolution::Unresolved };
     if run.end == RunEnd::Fatal && last.class != ErrorClass::Fatal {

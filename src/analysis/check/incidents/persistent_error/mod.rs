@@ -16,7 +16,7 @@ use super::{
 };
 use crate::analysis::check::evidence::{Evidence, FieldRef};
 use crate::analysis::history::{
-    Absence, Subject, error_fates::RunEnd, periods::Period, retries::is_transient,
+    Absence, Subject, error_fates::RunEnd, is_retried, periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::schema::{ApiKey, error_codes::REBALANCE_IN_PROGRESS};
@@ -61,7 +61,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 
 fn fault(traffic: &Traffic<'_>, episode: &Episode) -> Fault {
     match episode.exchanges.first() {
-        Some(first) if !is_transient(episode.code.0) => Fault::Request {
+        Some(first) if !is_retried(episode.code.0) => Fault::Request {
             group: episode.owner.group.clone(),
             remedy: remedy(traffic, first, episode.code),
         },

@@ -6,9 +6,7 @@ use crate::analysis::check::incidents::{
     requests::{is_read_only_admin, wording::named},
     traffic::Traffic,
 };
-use crate::analysis::history::{
-    ErrorClass, ErrorFate, error_fates::Failure, retries::is_transient,
-};
+use crate::analysis::history::{ErrorClass, ErrorFate, error_fates::Failure};
 use crate::protocol::schema::{ApiKey, error_codes::*};
 
 /// The requests without which an application cannot work, and what each does.
@@ -77,8 +75,8 @@ pub(super) fn counts(traffic: &Traffic<'_>, failure: &Failure) -> bool {
         // For Describe and List requests, a final error is a valid answer. Only a retriable error
         // means that the cluster was unable to answer.
         _ => {
-            code != REPLICA_NOT_AVAILABLE
-                && (!is_read_only_admin(api) || is_transient(code) && !is_unknown_topic)
+            !matches!(code, REPLICA_NOT_AVAILABLE | FETCH_SESSION_ID_NOT_FOUND)
+                && (!is_read_only_admin(api) || class.is_retried() && !is_unknown_topic)
         }
     }
 }

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::analysis::check::incidents::{
     incident::{Incident, retain_worst},
-    kind::IncidentKind,
+    kind::{Impact, IncidentKind},
     libraries::Library,
     mechanism::lacks_replicas,
     settings::Setting,
@@ -115,11 +115,10 @@ fn judge(
     // Under load, a healthy producer waits several seconds for the markers of its last transaction.
     let awaits_markers = streak.failures.iter().any(|it| it.code == CONCURRENT_TRANSACTIONS)
         && streak.duration() < MAX_ROUTINE_STREAK;
-    if !is_recurring && (awaits_markers || !streak.persists_if(false)) {
-        return None;
-    }
     let verdict = if streak.end == RunEnd::Abandoned {
         Verdict::Dropped
+    } else if !is_recurring && (awaits_markers || !streak.persists_if(false)) {
+        return None;
     } else if streak
         .persists_if(producers.is_retry_accepted(streak) || streak.end == RunEnd::Undecided)
     {
@@ -258,6 +257,10 @@ fn report(
         failures.all(|failure| failure.class == ErrorClass::CoordinatorLoading);
     if lacks_replicas(code) && !awaits_coordinator {
         incident.explained_exchanges.extend(refused_lookups(traffic, &streaks));
+    }
+    // No producer that needs all replicas can write to these partitions.
+    if code == NOT_ENOUGH_REPLICAS && !awaits_coordinator && lasted >= REQUEST_TIMEOUT {
+        incident.impact = Impact::Outage;
     }
     let n_failed = incident.evidence.len();
     let n_requests = count_requests(traffic, &streaks);

@@ -27,7 +27,13 @@ const MIN_DURATION: i64 = 5 * SECOND;
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let connections = traffic.endings.attempts();
     let progress = Progress::of(traffic, &connections);
-    let mut incidents = failed_connections::detect(traffic, &connections, &progress);
+    // The attempts of one client can fall into several outages, none of which has most of them.
+    let outages = traffic.history.brokers().outages.iter();
+    let explained =
+        foldhash::HashSet::from_iter(outages.flat_map(|(it, _)| &it.attempts).map(|it| it.n));
+    let others =
+        Vec::from_iter(connections.iter().copied().filter(|it| !explained.contains(&it.n)));
+    let mut incidents = failed_connections::detect(traffic, &others, &progress);
     incidents.extend(timeouts::detect(traffic, &connections));
     incidents.extend(lookups::detect(traffic, &progress));
     incidents

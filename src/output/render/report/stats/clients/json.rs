@@ -56,7 +56,7 @@ fn transfer_json(transfer: &Transfer) -> Json {
         "records": transfer.n_sent,
         "distinct_records": transfer.n_records,
         "repeats": transfer.n_repeats,
-        "lower_bound": transfer.is_lower_bound,
+        "lower_bound": transfer.precision.is_partial(),
         "includes_markers": transfer.has_markers,
         "topics": transfer.topics,
         "partitions": transfer.n_partitions,

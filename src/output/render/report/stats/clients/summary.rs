@@ -6,7 +6,7 @@ use super::{
     connections::{endings, failed_attempts, presence},
     lists::{commonest, names},
 };
-use crate::analysis::history::retries::is_transient;
+use crate::analysis::history::is_retried;
 use crate::analysis::stats::clients::{Activity, Pause, Transfer, is_preliminary, retry_api};
 use crate::output::render::report::stats::timeline::wording::clock;
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration, times};
@@ -210,7 +210,7 @@ fn other_work(activity: &Activity, length: Length) -> Fact {
 fn records(activity: &Activity, transfer: &Transfer, n: u64) -> String {
     let counts_markers = transfer.has_markers && transfer.n_partitions.is_none();
     let markers = if counts_markers { " or transaction markers" } else { "" };
-    match (n, activity.is_incomplete || transfer.is_lower_bound) {
+    match (n, activity.is_incomplete || transfer.precision.is_partial()) {
         (0, true) => "an unknown number of records".to_owned(),
         (0, false) => "nothing".to_owned(),
         (n, true) => format!("at least {}{markers}", counted(n, "record")),
@@ -223,7 +223,7 @@ fn share(activity: &Activity, transfer: &Transfer, length: Length) -> String {
     let is_crowded =
         transfer.topics.len() > 1 || activity.produced.is_some() && activity.fetched.is_some();
     match (transfer.n_partitions, transfer.n_topic_partitions) {
-        _ if activity.is_incomplete || transfer.is_lower_bound => String::new(),
+        _ if activity.is_incomplete || transfer.precision.is_partial() => String::new(),
         _ if is_crowded && length == Length::Brief => String::new(),
         (Some(1), Some(1)) => "the only partition of ".to_owned(),
         (Some(n @ 1..), Some(total)) if n < total => format!("{n} of {total} partitions of "),
@@ -263,7 +263,7 @@ fn errors(activity: &Activity, length: Length) -> Vec<Fact> {
     all.retain(|(_, errors)| length == Length::Full || !errors.is_routine);
     let has_cost_records = |api| api == ApiKey::PRODUCE && activity.fates.n_refused > 0;
     all.sort_by_key(|&(&(api, code), errors)| {
-        (!has_cost_records(api), is_transient(code), Reverse(errors.count()), errors.first)
+        (!has_cost_records(api), is_retried(code), Reverse(errors.count()), errors.first)
     });
     let facts = all.into_iter().map(|(&(api, code), errors)| {
         let mut text = format!("{api} got {} {}", ErrorCode(code), times(errors.count()));
@@ -275,7 +275,7 @@ fn errors(activity: &Activity, length: Length) -> Vec<Fact> {
         let retry = retry_api(api, code);
         let delay = errors.delay().filter(|&delay| {
             delay >= MILLISECOND
-                && is_transient(code)
+                && is_retried(code)
                 && is_retried_at_once(retry)
                 && !activity.is_incomplete
         });

@@ -1,0 +1,83 @@
+//! A filter selects the findings about what it names.
+
+use serde_json::json;
+
+use crate::support::{
+    network_scene::{CLIENT, METADATA, Network, SERVER, cluster, metadata, tls_hello},
+    program::kafscope,
+    random::Random,
+};
+
+/// Of brokers 1 to 5, only 1 is left. Topic `tN` has the only replicas of its partitions on `brokers[N]`.
+fn outage(brokers: &[[usize; 2]]) -> Network {
+    let (mut net, mut sockets) = cluster(1);
+    let mut response = metadata(&[1], 1);
+    let topics = brokers.iter().enumerate().map(|(n, brokers)| {
+        let partitions = brokers.iter().enumerate().map(|(index, &id)| {
+            let (leader, error) = if id == 1 { (1, 0) } else { (-1, 5) };
+            json!({"PartitionIndex": index, "LeaderId": leader, "ErrorCode": error, "ReplicaNodes": [id]})
+        });
+        json!({"Name": format!("t{n}"), "Partitions": Vec::from_iter(partitions)})
+    });
+    response["Topics"] = topics.collect();
+    for _ in 0..5 {
+        net.wait(5_000);
+        net.exchange(&mut sockets[0], METADATA, &response);
+    }
+    net
+}
+
+#[test]
+fn partitions_that_went_offline_together_are_one_warning() {
+    let finding = outage(&[[2, 3], [1, 1], [4, 1], [5, 2]]).only("offline-partition");
+    assert_eq!(finding["figures"]["partitions"], 5);
+    assert_eq!(finding["topics"], json!(["t0", "t2", "t3"]));
+    assert!(finding["message"].as_str().unwrap().contains("[2, 3, 4, 5]"), "{finding}");
+}
+
+#[test]
+fn a_topic_or_partition_fails_only_if_it_is_offline() {
+    let mut random = Random(5);
+    let brokers = Vec::from_iter((0..10).map(|_| [(); 2].map(|()| 1 + random.below(2))));
+    let net = outage(&brokers);
+    let fails = |name: String| kafscope(&["check", "--filter", &name, "-"], &net.file).status == 1;
+    for (n, brokers) in brokers.iter().enumerate() {
+        assert_eq!(fails(format!("t{n}")), brokers.contains(&2), "t{n}");
+        assert_eq!(fails(format!("t{n}-1")), brokers[1] == 2, "t{n}-1");
+    }
+}
+
+#[test]
+fn an_empty_selection_is_no_all_clear() {
+    let filter = r#""t0-0" in partitions && client_id == "nobody""#;
+    let text = kafscope(&["check", "--filter", filter, "-"], outage(&[[2, 2]]).file).stdout;
+    assert!(text.contains("the filter matches nothing") && !text.contains("no known"), "{text}");
+}
+
+#[test]
+fn a_period_selects_failed_connections() {
+    let (mut net, mut sockets) = cluster(1);
+    net.close(&mut sockets[0], SERVER);
+    net.refuse(1, 9092, 50);
+    let mut socket = net.connect(1, 9092);
+    for _ in 0..10 {
+        net.exchange(&mut socket, METADATA, &metadata(&[1], 1));
+        net.wait(10_000);
+    }
+    for (since, status) in [("12:00:03", 1), ("12:01:00", 0)] {
+        assert_eq!(kafscope(&["check", "--since", since, "-"], &net.file).status, status);
+    }
+}
+
+#[test]
+fn an_alert_after_the_close_is_no_finding() {
+    for is_closed in [false, true] {
+        let mut net = Network::new();
+        let mut socket = net.connect(1, 9093);
+        net.packet(&mut socket, CLIENT, ".", &tls_hello(CLIENT));
+        net.packet(&mut socket, SERVER, if is_closed { "F." } else { "." }, &[]);
+        net.wait(13);
+        net.packet(&mut socket, CLIENT, ".", &[21, 3, 3, 0, 2, 2, 50]);
+        assert_eq!(net.findings().iter().any(|it| it["kind"] == "tls"), !is_closed);
+    }
+}
