@@ -205,6 +205,11 @@ impl Keyring {
         self.files.iter().map(|file| (Some(file.name()), &file.parser)).chain([(None, &self.log)])
     }
 
+    /// The lines that have been read from all key logs.
+    pub(super) fn n_lines(&self) -> u64 {
+        self.files.iter().map(|file| &file.parser).chain([&self.log]).map(KeyLog::n_lines).sum()
+    }
+
     /// Whether more secrets may still appear.
     pub(super) fn may_grow(&self) -> bool {
         self.may_have_embedded || self.is_following()

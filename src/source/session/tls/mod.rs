@@ -120,7 +120,7 @@ impl<'a> TlsStage<'a> {
     /// Whether a live key log has grown since the last call.
     pub(super) fn has_new_secrets(&mut self) -> bool {
         self.keyring.read_file();
-        let n_lines = self.keyring.log().n_lines();
+        let n_lines = self.keyring.n_lines();
         self.keyring.is_following() && mem::replace(&mut self.n_lines_seen, n_lines) < n_lines
     }
 
