@@ -58,6 +58,9 @@ fn client_harm(incident: &Incident) -> Option<Text> {
         SlowBroker => subject + " kept clients waiting",
         SlowReplication => "writes were acknowledged late".into(),
         Throttled => "requests of " + subject + " were delayed",
+        NetworkStall if incident.figure("failed_attempts").is_some() => {
+            "connections could not be opened".into()
+        }
         NetworkStall => "messages were held up in TCP".into(),
         LongWait => "clients waited long for responses".into(),
         OfflinePartition => "reads and writes of " + subject + " were blocked",

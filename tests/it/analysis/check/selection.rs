@@ -81,3 +81,19 @@ fn an_alert_after_the_close_is_no_finding() {
         assert_eq!(net.findings().iter().any(|it| it["kind"] == "tls"), !is_closed);
     }
 }
+
+#[test]
+fn a_broker_that_leaves_later_is_another_outage() {
+    let (mut net, mut sockets) = cluster(3);
+    for (name, lost, brokers) in [("a", 2, &[1, 3][..]), ("b", 3, &[1])] {
+        let mut response = metadata(brokers, 1);
+        response["Topics"] =
+            json!([{"Name": name, "Partitions": [{"LeaderId": -1, "ReplicaNodes": [lost]}]}]);
+        for _ in 0..3 {
+            net.wait(10_000);
+            net.exchange(&mut sockets[0], METADATA, &response);
+        }
+    }
+    let subjects = Vec::from_iter(net.findings().iter().map(|it| it["subject"].clone()));
+    assert_eq!(subjects, ["topic a", "topic b"]);
+}

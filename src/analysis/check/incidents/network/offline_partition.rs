@@ -64,10 +64,9 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         let key =
             (offline.partition.topic.instance.cluster, Cause::of(traffic, &offline, &mut decoded));
         let events = by_cause.entry(key).or_default();
-        match events
-            .last_mut()
-            .filter(|it| it.first().is_some_and(|first| offline.may_have_failed_with(first)))
-        {
+        match events.last_mut().filter(|it| {
+            it.first().is_some_and(|first| offline.may_have_failed_with(traffic, first))
+        }) {
             Some(event) => event.push(offline),
             None => events.push(vec![offline]),
         }
@@ -118,10 +117,23 @@ fn periods<'t>(
 }
 
 impl Offline<'_> {
-    /// Each client asks about its topics at another time, so only a leader in between tells two failures apart.
-    fn may_have_failed_with(&self, earlier: &Offline<'_>) -> bool {
+    /// Each client asks about its topics at another time. So two failures differ only if this partition
+    /// still had its leader, or one of its brokers left, after the `earlier` one.
+    fn may_have_failed_with(&self, traffic: &Traffic<'_>, earlier: &Offline<'_>) -> bool {
+        let since =
+            Period::new(earlier.period.start.saturating_add(RETRY_BACKOFF_MAX), self.period.start);
+        let has_left_since = |&id: &i64| {
+            let node = Node { cluster: self.partition.topic.instance.cluster, id };
+            traffic
+                .history
+                .topology
+                .brokers
+                .first_omission(node, earlier.period.start)
+                .is_some_and(|time| since.contains(time))
+        };
         (!earlier.is_over || self.period.overlaps(earlier.period))
-            && self.last_led < Some(earlier.period.start.saturating_add(RETRY_BACKOFF_MAX))
+            && self.last_led < Some(since.start)
+            && !self.first.row.replicas.iter().any(has_left_since)
     }
 }
 

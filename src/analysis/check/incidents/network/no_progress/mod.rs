@@ -31,9 +31,11 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let outages = traffic.history.brokers().outages.iter();
     let explained =
         foldhash::HashSet::from_iter(outages.flat_map(|(it, _)| &it.attempts).map(|it| it.n));
-    let others =
-        Vec::from_iter(connections.iter().copied().filter(|it| !explained.contains(&it.n)));
-    let mut incidents = failed_connections::detect(traffic, &others, &progress);
+    let mut incidents = failed_connections::detect(traffic, &connections, &progress);
+    incidents.retain(|incident| {
+        let attempts = &incident.explained_connections;
+        attempts.is_empty() || !attempts.iter().all(|n| explained.contains(n))
+    });
     incidents.extend(timeouts::detect(traffic, &connections));
     incidents.extend(lookups::detect(traffic, &progress));
     incidents
