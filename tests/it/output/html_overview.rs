@@ -83,7 +83,7 @@ fn the_charts_have_a_time_axis_the_findings_and_a_lane_for_each_broker_and_group
 }
 
 #[test]
-fn a_page_keeps_the_cited_rows_of_its_first_findings_and_stays_bounded() {
+fn a_page_keeps_the_cited_rows_of_a_finding_and_stays_bounded() {
     // The healthy topics alone have more rows than a page shows of a message.
     let (n_healthy, n_offline) = (700, 1_500);
     let mut traffic = Traffic::new();
@@ -101,10 +101,9 @@ fn a_page_keeps_the_cited_rows_of_its_first_findings_and_stays_bounded() {
     let all = elements(&traffic.run(&["export", "--format", "html"]).stdout);
     let links = all.windows(2).filter(|pair| has_class(&pair[0], "evidence")).map(|pair| &pair[1]);
     let links = Vec::from_iter(links);
-    assert_eq!(links.len(), 2 * n_offline);
+    // The partitions went offline together, and their finding lists its first evidence.
+    assert_eq!(links.len(), 5);
     assert!(links.iter().all(|link| link.text.ends_with("LeaderId")));
-    // Some later partitions have a row too, because of their error code.
-    let has_row = Vec::from_iter(links.iter().map(|link| link.attributes["href"].contains("-n")));
-    assert!(!has_row[..1_000].contains(&false) && has_row.contains(&false));
+    assert!(links.iter().all(|link| link.attributes["href"].contains("-n")));
     assert!(all.iter().filter(|it| it.name == "tr").count() < 45_000);
 }

@@ -27,18 +27,26 @@ const MIN_DURATION: i64 = 5 * SECOND;
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let connections = traffic.endings.attempts();
     let progress = Progress::of(traffic, &connections);
-    // The attempts of one client can fall into several outages, none of which has most of them.
-    let outages = traffic.history.brokers().outages.iter();
-    let explained =
-        foldhash::HashSet::from_iter(outages.flat_map(|(it, _)| &it.attempts).map(|it| it.n));
     let mut incidents = failed_connections::detect(traffic, &connections, &progress);
+    // The attempts of one client can fall into several outages, none of which has most of them.
     incidents.retain(|incident| {
         let attempts = &incident.explained_connections;
-        attempts.is_empty() || !attempts.iter().all(|n| explained.contains(n))
+        attempts.is_empty() || !attempts.iter().all(|&n| is_during_outage(traffic, n))
     });
     incidents.extend(timeouts::detect(traffic, &connections));
     incidents.extend(lookups::detect(traffic, &progress));
     incidents
+}
+
+/// Whether attempt `n` failed while the broker on its host was down. That may have further listeners.
+fn is_during_outage(traffic: &Traffic<'_>, n: u32) -> bool {
+    let Some(attempt) = traffic.endings.connection(n).filter(|it| it.never_connected()) else {
+        return false;
+    };
+    traffic.history.brokers().outages.iter().any(|(outage, _)| {
+        (outage.start..outage.recovered.unwrap_or(i64::MAX)).contains(&attempt.tcp.start)
+            && outage.servers.iter().any(|server| server.addr == attempt.server().addr)
+    })
 }
 
 /// How far a connection or a client got.
