@@ -2,6 +2,7 @@
 //! the dots that end it. Any text of the right length satisfies a size prefix, so that is no proof.
 //!
 //! Invariant: such text is data only within the last string of a message that has no problem.
+//! Likewise, the final zero that gdb omits is restored only if the message then has no problem.
 
 use super::{
     doubt::TextDoubt,
@@ -16,7 +17,7 @@ use crate::message::tree::NodeId;
 use crate::protocol::event::{Role, Severity};
 use crate::protocol::schema::Catalogue;
 use crate::protocol::wire::BufferId;
-use crate::text::hextext::{Family, LineColumn, Part};
+use crate::text::hextext::{Family, LineColumn, ParseWarning, Part};
 
 /// Merges each candidate that only adds trailing text to another one into that, part by part.
 pub(super) fn settle_trailing_text(
@@ -49,15 +50,23 @@ fn merge(
     longer: &ParsedBytes,
     shorter: &mut ParsedBytes,
 ) {
-    let mut judge = Judge { text: &[], role: TextRole::Unrelated };
+    let mut judge = Judge { text: &[], role: TextRole::Unrelated, allows_zero: false };
     let mut decoder = PartDecoder::new(catalogue, options, &mut judge);
     for (long, short) in longer.parts.iter().zip(&mut shorter.parts) {
         let text = long.places.get(short.bytes.len()..).unwrap_or_default();
-        *decoder.visitor() = Judge { text, role: TextRole::Unrelated };
+        *decoder.visitor() = Judge { text, role: TextRole::Unrelated, allows_zero: false };
         let (Ok(()), Some(&place)) = (decoder.decode(long), text.first()) else {
             continue;
         };
-        let role = decoder.visitor().role;
+        let Judge { role, allows_zero, .. } = *decoder.visitor();
+        if long.bytes.get(short.bytes.len()..) == Some(&[0]) {
+            if allows_zero {
+                let text = "restored a final zero, which gdb omits from a char array and the size prefix counts";
+                shorter.warnings.push(ParseWarning { place, text: text.to_owned() });
+                short.clone_from(long);
+            }
+            continue;
+        }
         let has_more_words = long.notes.iter().any(|note| note.place > place);
         let doubt = match role {
             TextRole::LastString => has_more_words.then_some(TextDoubt::CompletesString(place)),
@@ -87,6 +96,8 @@ enum TextRole {
 struct Judge<'a> {
     text: &'a [LineColumn],
     role: TextRole,
+    /// Whether the last message has no problem, and does not end in a value that the zero would change.
+    allows_zero: bool,
 }
 
 impl PasteVisitor for Judge<'_> {
@@ -105,6 +116,7 @@ impl PasteVisitor for Judge<'_> {
         let is_flawless = item_fit(&item).0 == Fit::Sound
             && tree.span(NodeId::ROOT).end() == places.len()
             && tree.problems().iter().all(|found| found.problem.severity == Severity::Note);
+        self.allows_zero = is_flawless && tree.text_or_bytes(leaf).is_none_or(|it| it.is_empty());
         if is_in_string && is_flawless && tree.span(leaf).end() == places.len() {
             self.role = TextRole::LastString;
         } else if is_in_string || is_flawless {

@@ -184,6 +184,23 @@ fn only_gdb_omits_the_last_zero() {
 }
 
 #[test]
+fn a_wrong_size_gets_no_zero_from_gdb() {
+    let text = r#"$1 = "\000\000\000\033\000*\000\000\000\000\000\a\000\004shop\000\000\000\001\000\006orders""#;
+    let notes = kafscope(&["decode", "--repair", "-"], text).stderr;
+    assert!(
+        notes.contains("the size prefix is 27, expected 26") && !notes.contains("zero"),
+        "{notes}"
+    );
+}
+
+#[test]
+fn a_cut_name_gets_no_zero_from_gdb() {
+    let text = r#"$1 = "\000\000\000\032\000*\000\000\000\000\000\a\000\004shop\000\000\000\001\000\006order""#;
+    let run = kafscope(&["decode", "-"], text);
+    assert!(run.stdout.contains("1 missing") && !run.stderr.contains("zero"), "{}", run.stdout);
+}
+
+#[test]
 fn the_length_of_a_packet_is_not_a_size() {
     let summary = "14:13:20.000000 IP 10.0.0.1.40112 > 10.0.0.2.9092: Flags [P.], seq 1:31, win 512, length 30";
     let run = kafscope(&["decode", "-"], summary);

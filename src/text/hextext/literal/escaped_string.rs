@@ -75,23 +75,27 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     if quoted {
         add_alternative(rules, TrailingDots::Verbatim, "if the trailing dots are data");
     }
-    restore_last_zeros(&scan.code, &mut candidate);
+    if let Some(restored) = with_last_zeros(&scan.code, &candidate) {
+        found.add(restored);
+    }
     found.add(candidate);
 }
 
-/// gdb does not print the zero that ends a char array. Restores it where the size prefix counts it.
-fn restore_last_zeros(code: &[u8], candidate: &mut RawCandidate) {
-    for part in &mut candidate.parts {
-        if let (Some(&first), Some(&last)) = (part.offsets.first(), part.offsets.last())
-            && part.gaps.is_empty()
-            && follows_history_number(slice(code, 0..first))
+/// gdb does not print the zero that ends a char array. This alternative has it wherever the size prefix
+/// counts one more byte. Only decoding can confirm it, since the size may be wrong instead.
+fn with_last_zeros(code: &[u8], printed: &RawCandidate) -> Option<RawCandidate> {
+    let lacks_zero = |part: &RawPart| {
+        part.gaps.is_empty()
+            && part.offsets.first().is_some_and(|&at| follows_history_number(slice(code, 0..at)))
             && are_frames(&[&part.bytes[..], &[0]].concat())
-        {
-            part.push(0, last);
-            let text = "restored a final zero, which gdb omits from a char array and the size prefix counts";
-            candidate.warnings.push((last, text.to_owned()));
-        }
+    };
+    let mut restored = printed.parts.iter().any(lacks_zero).then(|| printed.clone())?;
+    restored.confidence -= 1;
+    restored.why = "if gdb omitted a final zero".into();
+    for part in restored.parts.iter_mut().filter(|part| lacks_zero(part)) {
+        part.push(0, *part.offsets.last()?);
     }
+    Some(restored)
 }
 
 /// Whether `before` ends as in `$1 = "`.
