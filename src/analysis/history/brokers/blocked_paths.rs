@@ -15,9 +15,11 @@ pub(crate) struct BlockedPath<'c> {
     pub(crate) host: IpAddr,
     pub(crate) server: Endpoint,
     pub(crate) attempts: Vec<&'c TcpConnection<'c>>,
-    /// The host's other connections to the broker that were retransmitting meanwhile.
+    /// The host's other connections that were retransmitting meanwhile, or that a controller closed.
     pub(crate) stalled: Vec<&'c TcpConnection<'c>>,
     pub(crate) periods: Vec<Period>,
+    /// Whether the server is a controller that stopped, and whose resignation could not have been read.
+    pub(crate) may_be_planned: bool,
 }
 
 pub(super) fn find<'c>(by_server: &ByServer<'c>) -> Vec<BlockedPath<'c>> {
@@ -117,6 +119,6 @@ impl<'c> BlockedPath<'c> {
                 periods.push(Period::new(stall.start, stall.end));
             }
         }
-        Some(BlockedPath { host, server, attempts, stalled, periods })
+        Some(BlockedPath { host, server, attempts, stalled, periods, may_be_planned: false })
     }
 }

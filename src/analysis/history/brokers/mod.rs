@@ -80,7 +80,9 @@ impl<'a> BrokerHistory<'a> {
             it.is_of_controller()
                 && !controllers::has_broker_failed(it, &by_server, &identities, &history.topology)
         });
-        blocked_paths.extend(of_controllers.flat_map(|(it, _)| controllers::paths(&it)));
+        blocked_paths.extend(
+            of_controllers.flat_map(|(it, _)| controllers::paths(&it, &by_server, &identities)),
+        );
         blocked_paths.sort_by_key(|path| (path.server, path.host));
         let mut brokers = BrokerHistory {
             outages,

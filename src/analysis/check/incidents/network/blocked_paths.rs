@@ -6,7 +6,7 @@ use std::{
     net::IpAddr,
 };
 
-use super::connections::{cluster_of, outcome, path_name, scope_of};
+use super::connections::{TcpConnection, cluster_of, outcome, path_name, scope_of};
 use crate::analysis::check::incidents::{
     incident::Incident,
     kind::{Impact, IncidentKind},
@@ -16,8 +16,8 @@ use crate::analysis::check::incidents::{
 use crate::analysis::history::{brokers::BlockedPath, periods::Period};
 use crate::protocol::event::{MILLISECOND, counted, duration};
 
-/// Returns one incident for the brokers of a cluster that the same hosts cannot reach. Leaves out
-/// the paths that `incidents` already explain.
+/// Returns one incident for the brokers of a cluster that the same hosts cannot reach, and one for its
+/// controllers, which connect to each other. Leaves out the paths that `incidents` already explain.
 pub(super) fn detect(
     traffic: &Traffic<'_>,
     paths: &[BlockedPath<'_>],
@@ -31,23 +31,28 @@ pub(super) fn detect(
         .collect();
     let mut by_hosts: BTreeMap<_, Vec<&BlockedPath<'_>>> = BTreeMap::new();
     for to_server in unexplained.chunk_by(|a, b| a.server == b.server) {
-        let mut hosts: Vec<_> = to_server.iter().map(|path| path.host).collect();
-        hosts.dedup();
         let is_controller = to_server.iter().any(|path| path.is_to_controller());
+        let hosts = (!is_controller).then(|| hosts_of(to_server));
         let attempt = to_server.iter().find_map(|path| path.attempts.first());
         let cluster = attempt.map(|attempt| cluster_of(traffic, attempt));
-        by_hosts.entry((cluster, is_controller, hosts)).or_default().extend(to_server);
+        for path in to_server {
+            by_hosts.entry((cluster, hosts.clone(), path.may_be_planned)).or_default().push(path);
+        }
     }
-    by_hosts.iter().filter_map(|((.., hosts), paths)| incident(traffic, hosts, paths)).collect()
+    by_hosts.values().filter_map(|paths| incident(traffic, paths)).collect()
 }
 
-fn incident(
-    traffic: &Traffic<'_>,
-    hosts: &[IpAddr],
-    paths: &[&BlockedPath<'_>],
-) -> Option<Incident> {
+fn hosts_of(paths: &[&BlockedPath<'_>]) -> Vec<IpAddr> {
+    Vec::from_iter(BTreeSet::from_iter(paths.iter().map(|path| path.host)))
+}
+
+/// `paths` are sorted by server.
+fn incident(traffic: &Traffic<'_>, paths: &[&BlockedPath<'_>]) -> Option<Incident> {
+    let hosts = &hosts_of(paths);
     let attempts: Vec<_> = paths.iter().flat_map(|path| &path.attempts).copied().collect();
-    let stalled: Vec<_> = paths.iter().flat_map(|path| &path.stalled).copied().collect();
+    let mut stalled: Vec<_> = paths.iter().flat_map(|path| &path.stalled).copied().collect();
+    stalled.sort_by_key(|connection| connection.n);
+    stalled.dedup_by_key(|connection| connection.n);
     let periods: Vec<_> = paths.iter().flat_map(|path| &path.periods).copied().collect();
     let whole = periods.iter().copied().reduce(Period::union)?;
     let lengths = || periods.iter().map(|period| period.length());
@@ -55,21 +60,38 @@ fn incident(
     let connections = [attempts.as_slice(), stalled.as_slice()].concat();
     let mut symptoms =
         vec![format!("{} {}", counted(attempts.len(), "connection attempt"), outcome(&attempts))];
+    let is_controller = paths.iter().any(|path| path.is_to_controller());
+    let may_be_planned = paths.iter().all(|path| path.may_be_planned);
     if !stalled.is_empty() {
-        symptoms.push(format!("{} stalled", counted(stalled.len(), "connection")));
+        let how = if is_controller { "interrupted" } else { "stalled" };
+        symptoms.push(format!("{} {how}", counted(stalled.len(), "connection")));
     }
     let mut advice =
         "look for a firewall rule, network policy or missing route on this path".to_owned();
-    let (subject, target) = if paths.iter().any(|path| path.is_to_controller()) {
-        advice.insert_str(0, "check that the controller was running, then ");
-        let target = if servers.len() == 1 { "a controller" } else { "controllers" };
-        (format!("path from {} to {}", list(hosts), list(&servers)), target.to_owned())
+    let (subject, target) = if is_controller {
+        let first_step = if may_be_planned {
+            "unless the controller was stopped on purpose, read its log"
+        } else {
+            "check that the controller was running"
+        };
+        advice = format!("{first_step}, then {advice}");
+        let routes = paths.chunk_by(|a, b| a.server == b.server).filter_map(|to_server| {
+            Some(format!("from {} to {}", list(hosts_of(to_server)), to_server.first()?.server))
+        });
+        let noun = if servers.len() == 1 { "path" } else { "paths" };
+        (format!("{noun} {}", list(routes)), "a controller".to_owned())
     } else {
         let target = if servers.len() == 1 { "a broker" } else { "brokers" };
         (
             path_name(traffic, hosts, &servers, whole.start),
             format!("{target} that kept serving other hosts"),
         )
+    };
+    // A connection between controllers has the errors of every election, of which most are unrelated.
+    let (explained, explained_exchanges) = if is_controller {
+        (&attempts, open_during(&stalled, &periods))
+    } else {
+        (&connections, Vec::new())
     };
     let evidence = attempts.iter().map(|attempt| attempt.failed_attempt());
     Some(Incident {
@@ -89,10 +111,21 @@ fn incident(
             ("failed_attempts", attempts.len() as i64),
             ("duration_ms", whole.length() / MILLISECOND),
         ],
-        impact: Impact::Outage,
+        impact: if may_be_planned { Impact::Waste } else { Impact::Outage },
         periods,
         end: Some(whole.end),
-        explained_connections: connections.iter().map(|connection| connection.n).collect(),
+        explained_exchanges,
+        explained_connections: explained.iter().map(|connection| connection.n).collect(),
         ..Incident::new(IncidentKind::NetworkStall, subject, evidence.collect())
     })
+}
+
+/// The exchanges of `connections` that awaited their response in any of `periods`.
+fn open_during(connections: &[&TcpConnection<'_>], periods: &[Period]) -> Vec<u32> {
+    let exchanges = connections.iter().flat_map(|connection| connection.exchanges());
+    let open = exchanges.filter(|it| {
+        let wait = Period::new(it.time(), it.response.map_or(i64::MAX, |it| it.last_time));
+        periods.iter().any(|period| period.overlaps(wait))
+    });
+    open.map(|exchange| exchange.n).collect()
 }

@@ -89,7 +89,9 @@ pub(super) fn detect(
     incidents: &mut Vec<Incident>,
 ) {
     incidents.extend(black_hole::detect(traffic, connections));
-    let explained = stalled_connections(incidents);
+    let mut explained = stalled_connections(incidents);
+    let blocked = traffic.history.brokers().blocked_paths.iter().filter(|it| it.is_to_controller());
+    explained.extend(blocked.flat_map(|path| &path.stalled).map(|connection| connection.n));
     let is_stalled = |connection: &&TcpConnection<'_>| {
         !connection.tcp.stalls.is_empty() && !explained.contains(&connection.n)
     };
