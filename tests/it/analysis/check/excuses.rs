@@ -3,7 +3,7 @@
 use serde_json::{Value as Json, json};
 
 use crate::support::{
-    network_scene::{CLIENT, METADATA, Network, SERVER, Socket, cluster, metadata},
+    network_scene::{CLIENT, METADATA, Network, SERVER, Socket, cluster, metadata, tls_session},
     program::kafscope,
     random::Random,
 };
@@ -11,22 +11,26 @@ use crate::support::{
 const NONE: i16 = 0;
 const LEADER_NOT_AVAILABLE: i16 = 5;
 const NOT_LEADER_OR_FOLLOWER: i16 = 6;
+const REQUEST_TIMED_OUT: i16 = 7;
+const COORDINATOR_NOT_AVAILABLE: i16 = 15;
 const NOT_ENOUGH_REPLICAS: i16 = 19;
 const UNKNOWN_MEMBER_ID: i16 = 25;
+const INVALID_PRODUCER_EPOCH: i16 = 47;
 const FENCED_LEADER_EPOCH: i16 = 74;
 const PING: (&str, i16) = ("ApiVersions", 0);
 const CONTROLLER_PORT: u16 = 9093;
 
-fn write(net: &mut Network, socket: &mut Socket, value: u8, error: i16) {
+fn write_request(value: u8) -> Json {
     let records = json!([{"records": [{"value": format!("00{value:02x}")}]}]);
-    let topics = json!([{"Name": "audit", "PartitionData": [{"Records": records}]}]);
-    let results = json!([{"Name": "audit", "PartitionResponses": [{"ErrorCode": error}]}]);
-    net.call(
-        socket,
-        ("Produce", 9),
-        &json!({"Acks": -1, "TopicData": topics}),
-        &json!({"Responses": results}),
-    );
+    json!({"Acks": -1, "TopicData": [{"Name": "audit", "PartitionData": [{"Records": records}]}]})
+}
+
+fn write_response(error: i16) -> Json {
+    json!({"Responses": [{"Name": "audit", "PartitionResponses": [{"ErrorCode": error}]}]})
+}
+
+fn write(net: &mut Network, socket: &mut Socket, value: u8, error: i16) {
+    net.call(socket, ("Produce", 9), &write_request(value), &write_response(error));
 }
 
 fn fetch(net: &mut Network, socket: &mut Socket, epoch: i32, error: i16) {
@@ -149,6 +153,18 @@ fn service_between_two_outages_is_no_blocked_path() {
 }
 
 #[test]
+fn a_client_is_not_blamed_if_most_attempts_met_an_outage() {
+    let mut net = Network::new();
+    net.refuse(1, 9092, 3);
+    net.wait(1_000);
+    let mut other = net.connect_from(2, 1, 9092);
+    idle(&mut net, &mut other, 30);
+    net.close(&mut other, SERVER);
+    net.refuse(1, 9092, 20);
+    net.only("broker-unavailable");
+}
+
+#[test]
 fn a_controller_is_not_its_broker() {
     for is_killed in [true, false] {
         let (mut net, mut sockets) = cluster(2);
@@ -205,4 +221,161 @@ fn an_open_connection_shows_that_a_path_is_blocked() {
         net.refuse(1, 9092, 1);
     }
     net.only("network-stall");
+}
+
+#[test]
+fn an_unreadable_controller_may_have_stopped_in_order() {
+    for is_broker_serving in [true, false] {
+        let mut net = Network::new();
+        let mut readable = net.connect(1, CONTROLLER_PORT);
+        net.exchange(&mut readable, ("Vote", 0), &json!({}));
+        net.close(&mut readable, CLIENT);
+        let mut encrypted = net.connect(1, CONTROLLER_PORT);
+        for (from, record) in tls_session(3) {
+            net.packet(&mut encrypted, from, ".", &record);
+        }
+        net.wait(1_000);
+        net.close(&mut encrypted, SERVER);
+        let mut served = net.connect(if is_broker_serving { 1 } else { 2 }, 9092);
+        for _ in 0..20 {
+            net.refuse(1, CONTROLLER_PORT, 1);
+            idle(&mut net, &mut served, 1);
+        }
+        assert_eq!(kinds(&net), Vec::from_iter(is_broker_serving.then_some("network-stall")));
+        let text = kafscope(&["check", "-"], &net.file).stdout;
+        assert!(text.contains("cannot reach a controller"), "{text}");
+    }
+}
+
+#[test]
+fn a_blocked_controller_port_is_one_warning() {
+    let mut net = Network::new();
+    let mut sockets = [1, 2].map(|id| net.connect_from(id, id, CONTROLLER_PORT));
+    for socket in &mut sockets {
+        net.exchange(socket, ("Vote", 0), &json!({}));
+    }
+    net.exchange(&mut sockets[0], ("Vote", 0), &json!({"ErrorCode": FENCED_LEADER_EPOCH}));
+    net.wait(60_000);
+    let [request, _] = net.frames(("Vote", 0), &json!({}));
+    for id in [1, 2].repeat(3) {
+        net.packet(&mut sockets[0].clone(), CLIENT, ".", &request);
+        let mut attempt = net.socket(id, CONTROLLER_PORT);
+        attempt.ends[CLIENT].0[3] = id;
+        for millis in [1_000, 2_000, 4_000] {
+            net.wait(millis);
+            net.packet(&mut attempt.clone(), CLIENT, "S", &[]);
+        }
+    }
+    let finding = net.only("network-stall");
+    assert!(!finding["symptoms"].to_string().contains("FENCED"), "{finding}");
+    assert_eq!(
+        finding["subject"],
+        "paths from 10.0.0.1 to 10.0.1.1:9093 and from 10.0.0.2 to 10.0.1.2:9093"
+    );
+}
+
+#[test]
+fn attempts_during_an_outage_show_no_wrong_listener() {
+    let mut net = Network::new();
+    net.bootstrap(1, 9092);
+    let mut other = net.connect_from(2, 2, 9092);
+    idle(&mut net, &mut other, 5);
+    net.close(&mut other, SERVER);
+    net.refuse(2, 9092, 50);
+    net.wait(1_000);
+    other = net.connect_from(2, 2, 9092);
+    idle(&mut net, &mut other, 5);
+    net.only("broker-unavailable");
+}
+
+#[test]
+fn coordinator_errors_are_symptoms_only_if_they_coincide_with_the_refused_writes() {
+    let mut random = Random(5);
+    for (is_together, has_pause) in [(true, false), (false, false), (true, true)].repeat(3) {
+        let (mut net, mut sockets) = cluster(1);
+        let mut member = net.connect_from(2, 1, 9092);
+        let onset = if is_together { random.below(8) } else { 11 + random.below(20) };
+        for second in 0..180 {
+            let is_accepted = has_pause && (35..145).contains(&second);
+            write(
+                &mut net,
+                &mut sockets[0],
+                1,
+                if is_accepted { NONE } else { NOT_ENOUGH_REPLICAS },
+            );
+            let error = if second < onset { NONE } else { COORDINATOR_NOT_AVAILABLE };
+            let request = json!({"GroupId": "readers", "GenerationId": 1, "MemberId": "member"});
+            net.call(&mut member, ("Heartbeat", 4), &request, &json!({"ErrorCode": error}));
+            net.wait(1_000);
+        }
+        let n_findings = if is_together && !has_pause { 1 } else { 2 };
+        assert_eq!(kinds(&net), ["produce-failures", "persistent-error"][..n_findings]);
+    }
+}
+
+#[test]
+fn refused_writes_precede_slow_ones() {
+    let (mut net, mut sockets) = cluster(1);
+    let mut writer = net.connect(1, 9092);
+    idle(&mut net, &mut writer, 1);
+    net.wait(1_000);
+    let [request, response] = net.encode(("Produce", 9), &write_request(0), &write_response(NONE));
+    net.packet(&mut writer, CLIENT, ".", &request);
+    net.wait(2);
+    net.packet(&mut writer, SERVER, ".", &[]);
+    for _ in 0..7 {
+        net.wait(500);
+        net.exchange(&mut sockets[0], METADATA, &metadata(&[1], 1));
+    }
+    net.wait(1_000);
+    net.packet(&mut writer, SERVER, ".", &response);
+    for _ in 0..40 {
+        net.wait(1_000);
+        write(&mut net, &mut writer, 1, NOT_ENOUGH_REPLICAS);
+    }
+    assert_eq!(kinds(&net), ["produce-failures", "slow-replication"]);
+}
+
+#[test]
+fn an_outage_precedes_the_duplicates_of_its_time() {
+    for is_during in [true, false] {
+        let (mut net, mut sockets) = cluster(2);
+        idle(&mut net, &mut sockets[1], 1);
+        net.close(&mut sockets[1], SERVER);
+        net.refuse(2, 9092, 50);
+        if !is_during {
+            idle(&mut net, &mut sockets[0], 60);
+        }
+        let mut writer = net.connect_from(2, 1, 9092);
+        // The write that timed out was stored at offset 1.
+        for (value, error, offset) in [(0, NONE, 0), (1, REQUEST_TIMED_OUT, -1), (1, NONE, 2)] {
+            let mut response = write_response(error);
+            response["Responses"][0]["PartitionResponses"][0]["BaseOffset"] = offset.into();
+            net.call(&mut writer, ("Produce", 9), &write_request(value), &response);
+            net.wait(100);
+        }
+        let mut expected = ["duplicate-writes", "broker-unavailable"];
+        if is_during {
+            net.refuse(2, 9092, 50);
+            expected.reverse();
+        }
+        assert_eq!(kinds(&net), expected);
+    }
+}
+
+#[test]
+fn a_transaction_can_be_lost_at_its_offset_commit() {
+    let (mut net, mut socket) = after_shutdown();
+    let topics = |partition| json!([{"Name": "orders", "Partitions": [partition]}]);
+    let request =
+        json!({"TransactionalId": "ledger", "GroupId": "readers", "Topics": topics(json!({}))});
+    let response = json!({"Topics": topics(json!({"ErrorCode": INVALID_PRODUCER_EPOCH}))});
+    net.wait(500);
+    net.call(&mut socket, ("TxnOffsetCommit", 3), &request, &response);
+    idle(&mut net, &mut socket, 10);
+    let text = kafscope(&["check", "-"], &net.file).stdout;
+    assert!(
+        text.contains("fatal errors meanwhile: app at 10.0.0.1 (INVALID_PRODUCER_EPOCH)"),
+        "{text}"
+    );
 }

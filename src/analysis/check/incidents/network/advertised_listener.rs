@@ -28,7 +28,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, blocked: &[BlockedPath<'_>]) -> Vec<
     let mut failed: BTreeMap<_, Vec<&Miss<'_>>> = BTreeMap::new();
     for miss in &traffic.history.reach().misses {
         match &miss.kind {
-            MissKind::Failed { attempts, .. } if is_blocked(traffic, blocked, attempts) => {}
+            MissKind::Failed { attempts, .. }
+                if is_blocked(traffic, blocked, attempts) || was_down(traffic, attempts) => {}
             MissKind::Failed { elsewhere, .. } => {
                 let port = miss.listing.server().port;
                 let key = (port, traffic.cluster(&miss.listing), elsewhere.is_empty());
@@ -65,6 +66,18 @@ fn is_blocked(
                 && other.is_established()
                 && traffic.history.topology.broker_at(other.server(), i64::MAX).is_some()
         })
+}
+
+/// Whether each attempt met an outage of a broker that served at that address before and after it.
+fn was_down(traffic: &Traffic<'_>, attempts: &[&TcpConnection<'_>]) -> bool {
+    attempts.iter().all(|attempt| {
+        traffic.history.brokers().outages.iter().any(|(outage, _)| {
+            outage.interrupted.iter().any(|it| it.server() == attempt.server())
+                && outage
+                    .recovered
+                    .is_some_and(|end| (outage.start..end).contains(&attempt.tcp.start))
+        })
+    })
 }
 
 fn failed_attempts(traffic: &Traffic<'_>, misses: &[&Miss<'_>]) -> Incident {

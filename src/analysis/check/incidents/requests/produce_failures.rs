@@ -22,9 +22,9 @@ use crate::analysis::check::incidents::{
 };
 use crate::analysis::history::{
     ErrorClass,
-    defaults::{DELIVERY_TIMEOUT, MAX_IN_FLIGHT, REQUEST_TIMEOUT},
+    defaults::{BROKER_SESSION_TIMEOUT, DELIVERY_TIMEOUT, MAX_IN_FLIGHT, REQUEST_TIMEOUT},
     error_fates::{Failure, RunEnd},
-    periods::Period,
+    periods::{Period, Periods},
     retries::Resolution,
 };
 use crate::protocol::event::{MILLISECOND, duration};
@@ -257,6 +257,7 @@ fn report(
         failures.all(|failure| failure.class == ErrorClass::CoordinatorLoading);
     if lacks_replicas(code) && !awaits_coordinator {
         incident.explained_exchanges.extend(refused_lookups(traffic, &streaks));
+        incident.explained_exchanges.extend(coordinator_errors(traffic, &streaks));
     }
     // No producer that needs all replicas can write to these partitions.
     if code == NOT_ENOUGH_REPLICAS && !awaits_coordinator && lasted >= REQUEST_TIMEOUT {
@@ -340,6 +341,29 @@ fn refused_lookups(traffic: &Traffic<'_>, writes: &[Streak<'_>]) -> Vec<u32> {
         lookup.period().is_some_and(|own| periods.any(|period| period.overlaps(own)))
     });
     lookups.flat_map(|lookup| lookup.failures).map(|failure| failure.n).collect()
+}
+
+/// The requests that coordinators refused while `writes` lacked replicas, if both began together. A
+/// coordinator answers COORDINATOR_NOT_AVAILABLE when its own topic lacks replicas.
+fn coordinator_errors(traffic: &Traffic<'_>, writes: &[Streak<'_>]) -> Vec<u32> {
+    let Some(shortage) = writes.iter().filter_map(Streak::period).reduce(Period::union) else {
+        return Vec::new();
+    };
+    let cluster = writes.first().and_then(|it| traffic.cluster_at(it.failures.first()?.n));
+    let recent = Period::new(shortage.start - REQUEST_TIMEOUT, shortage.end);
+    let failures = traffic.history.error_fates().runs().iter().flat_map(|run| &run.failures);
+    let refused = failures.filter(|it| {
+        it.code == COORDINATOR_NOT_AVAILABLE
+            && it.api != ApiKey::FIND_COORDINATOR
+            && recent.contains(it.sent)
+            && traffic.cluster_at(it.n) == cluster
+    });
+    let onset = refused.clone().map(|it| it.sent).min();
+    if onset.is_none_or(|time| (time - shortage.start).abs() > BROKER_SESSION_TIMEOUT) {
+        return Vec::new();
+    }
+    let periods = Periods::from_iter(writes.iter().filter_map(Streak::period));
+    refused.filter(|it| periods.contains(it.sent.max(shortage.start))).map(|it| it.n).collect()
 }
 
 /// The number of Produce requests that the clients of some streaks sent to their topics.

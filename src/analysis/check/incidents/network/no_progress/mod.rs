@@ -28,10 +28,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let connections = traffic.endings.attempts();
     let progress = Progress::of(traffic, &connections);
     let mut incidents = failed_connections::detect(traffic, &connections, &progress);
-    // The attempts of one client can fall into several outages, none of which has most of them.
+    // Several outages together can explain most of the attempts, although none does alone.
     incidents.retain(|incident| {
         let attempts = &incident.explained_connections;
-        attempts.is_empty() || !attempts.iter().all(|&n| is_during_outage(traffic, n))
+        attempts.iter().filter(|&&n| is_during_outage(traffic, n)).count() * 2 <= attempts.len()
     });
     incidents.extend(timeouts::detect(traffic, &connections));
     incidents.extend(lookups::detect(traffic, &progress));
