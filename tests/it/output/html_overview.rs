@@ -1,5 +1,7 @@
 //! The findings and charts at the top of an HTML export.
 
+use std::ops::Range;
+
 use serde_json::json;
 
 use crate::support::{
@@ -83,27 +85,41 @@ fn the_charts_have_a_time_axis_the_findings_and_a_lane_for_each_broker_and_group
 }
 
 #[test]
-fn a_page_keeps_the_cited_rows_of_a_finding_and_stays_bounded() {
+fn a_page_keeps_the_cited_rows_of_its_first_findings_and_stays_bounded() {
     // The healthy topics alone have more rows than a page shows of a message.
-    let (n_healthy, n_offline) = (700, 1_500);
+    let (n_healthy, n_offline) = (700, 520);
+    let n_topics = n_healthy + n_offline;
     let mut traffic = Traffic::new();
-    for round in 0..3 {
-        let topics = (0..n_healthy + n_offline).map(|idx| {
-            let (leader, error) = if round == 0 || idx < n_healthy { (1, 0) } else { (-1, 5) };
+    let mut describe = |topics: Range<usize>, is_offline: bool| {
+        let topics = topics.map(|idx| {
+            let leader = if is_offline && idx >= n_healthy { -1 } else { 1 };
             json!({"Name": format!("topic-{idx}"), "Partitions": [
-                {"ErrorCode": error, "LeaderId": leader, "ReplicaNodes": [1], "IsrNodes": [1]}]})
+                {"LeaderId": leader, "ReplicaNodes": [1], "IsrNodes": [1]}]})
         });
         let brokers = json!([{"NodeId": 1, "Host": "10.1.0.1", "Port": 9092}]);
         let response = json!({"Brokers": brokers, "Topics": Vec::from_iter(topics)});
-        traffic.exchange(1, "app", ("Metadata", 4), &json!({"Topics": null}), &response);
+        traffic.exchange(1, "app", ("Metadata", 4), &json!({}), &response);
         traffic.wait(10_000_000);
+    };
+    // Each topic fails at its own time, and so is a finding.
+    for idx in n_healthy..n_topics {
+        describe(idx..idx + 1, false);
+        describe(idx..idx + 1, true);
     }
-    let all = elements(&traffic.run(&["export", "--format", "html"]).stdout);
+    describe(0..n_topics, true);
+    let n_exchanges = (2 * n_offline + 1).to_string();
+    let all =
+        elements(&traffic.run(&["export", "--format", "html", "--messages", &n_exchanges]).stdout);
     let links = all.windows(2).filter(|pair| has_class(&pair[0], "evidence")).map(|pair| &pair[1]);
     let links = Vec::from_iter(links);
-    // The partitions went offline together, and their finding lists its first evidence.
-    assert_eq!(links.len(), 5);
-    assert!(links.iter().all(|link| link.text.ends_with("LeaderId")));
-    assert!(links.iter().all(|link| link.attributes["href"].contains("-n")));
-    assert!(all.iter().filter(|it| it.name == "tr").count() < 45_000);
+    assert_eq!(links.len(), 2 * n_offline);
+    // The second link of each finding is into the large response.
+    for (idx, link) in links.into_iter().enumerate().skip(1).step_by(2) {
+        assert!(link.text.ends_with("LeaderId"), "{}", link.text);
+        assert_eq!(link.attributes["href"].contains("-n"), idx < 1_000, "link {idx}");
+    }
+    let prefix = format!("x{n_exchanges}r-n");
+    let ids = all.iter().filter_map(|it| it.attributes.get("id"));
+    let n_rows = ids.filter(|id| id.starts_with(&prefix)).count();
+    assert!((500..15_000).contains(&n_rows), "{n_rows}");
 }
