@@ -1,7 +1,8 @@
 //! Compares kafscope's decoder with the typed decoder of the `kafka-protocol` crate on the same
 //! bytes.
 //!
-//! `cargo bench --bench decoding [-- TITLE]` runs the cases whose title contains `TITLE`.
+//! `cargo bench --features bench-decoding --bench decoding [-- TITLE]` runs the cases whose title
+//! contains `TITLE`.
 //!
 //! kafscope emits every node, with its name, type, meaning, value and span, to a sink that discards
 //! it. `kafka-protocol` decodes the header, body and record batches into structs. Both validate

@@ -25,7 +25,6 @@
 //! The other modules at the crate root are the program's layers (see `docs/ARCHITECTURE.md`). They
 //! are hidden from this documentation, and stay public for code written against earlier releases.
 
-#[cfg(feature = "fuzzing")]
 #[doc(hidden)]
 pub use api::fuzzing;
 pub use api::{

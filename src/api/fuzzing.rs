@@ -1,5 +1,5 @@
-//! Entry points into private layers for `tests/fuzz` and the score of the diagnosis. They exist only with the `fuzzing` feature,
-//! which the tests enable, and are not part of the API.
+//! Entry points into private layers for `tests/fuzz` and the score of the diagnosis. They are not part of
+//! the documented API.
 
 use std::{io, ops::ControlFlow};
 

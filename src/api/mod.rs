@@ -3,7 +3,6 @@
 mod decode;
 mod error;
 mod field;
-#[cfg(feature = "fuzzing")]
 pub mod fuzzing;
 mod message;
 mod trace;

@@ -24,11 +24,9 @@ pub(crate) use candidates::fits_only;
 pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans, version_list};
 pub use candidates::{CONTROL_KEY, Candidate, VERSIONED, only_response, response_candidates};
 pub use compat::*;
-#[cfg(feature = "fuzzing")]
-pub(crate) use diagnosis::costed_readings;
 pub(crate) use diagnosis::{
-    Confidence, DiagnosisNote, Doubt, Fix, Premises, diagnose_given, diagnose_records,
-    diagnosis_note, differences,
+    Confidence, DiagnosisNote, Doubt, Fix, Premises, costed_readings, diagnose_given,
+    diagnose_records, diagnosis_note, differences,
 };
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
 pub(crate) use diagnosis::{ResponseGuess, as_guesses, guess_response};

@@ -67,7 +67,6 @@ impl Sources {
     }
 
     /// Sources with one schema for values, which last as long as the process.
-    #[cfg(feature = "fuzzing")]
     pub(crate) fn of_text(schema: &str) -> Result<&'static Sources, String> {
         let mut sources = Sources::default();
         sources.values.files.push(SchemaFile::of_text(schema)?);

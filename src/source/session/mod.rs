@@ -49,9 +49,9 @@ pub use index::{
 pub(crate) use index::{InferredNames, Precision, TcpTrouble};
 pub(crate) use packet_scan::{WriteOptions, write_all_packets};
 pub(crate) use position::Position;
-#[cfg(feature = "fuzzing")]
-pub(crate) use redaction::write_redacted_capture;
-pub(crate) use redaction::{RedactedCopy, Selection, unconfirmed_exchanges};
+pub(crate) use redaction::{
+    RedactedCopy, Selection, unconfirmed_exchanges, write_redacted_capture,
+};
 pub(crate) use relays::{MAX_RELAY_DELAY, Relays};
 pub(crate) use retrieve::{
     ClientClusters, Entity, Partition, PartitionReader, PartitionRow, PartitionRules, Projection,

@@ -109,7 +109,6 @@ pub(crate) fn diagnose_given(
 }
 
 /// The cost and the faults of the likeliest readings, for those who tune the costs.
-#[cfg(feature = "fuzzing")]
 pub(crate) fn costed_readings(
     subject: Subject,
     premises: Premises<'_>,

@@ -12,6 +12,5 @@ mod topic_names;
 
 pub(crate) use boundaries::unconfirmed_exchanges;
 pub(crate) use capture::Selection;
-#[cfg(feature = "fuzzing")]
 pub(crate) use capture::write_redacted_capture;
 pub(crate) use copy::RedactedCopy;
