@@ -87,7 +87,7 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
             "Time is lost in TCP: to retransmissions, closed or small windows, delayed ACKs, or \
              a path that is blocked or drops only large packets. The broker itself is not slow.",
             Some("show --connection N"),
-            "With the number of the cited connection, this lists its TCP segments.",
+            "It lists the TCP segments of connection N.",
         ),
         IncidentKind::Throttled => Explanation::new(
             "A client exceeds a quota. The broker delays it on purpose.",
@@ -111,7 +111,7 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
             "An operation fails for good, or for longer than retries should take. No other finding \
              explains its error code.",
             Some("error NAME"),
-            "With the name of the error, this says what the error means and what to do.",
+            "It gives the error's meaning and remedy.",
         ),
         IncidentKind::LostRecords => Explanation::new(
             "Records that were acknowledged or read are not in the log, because it was \
@@ -222,8 +222,8 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
             "The group's timeline has the duration of the rebalance.",
         ),
         IncidentKind::RebalanceLoop => Explanation::new(
-            "A group rebalances again and again, or a member keeps restarting. The group does \
-             not read during that time.",
+            "A group rebalances again and again, or a member keeps restarting. Partitions are not \
+             read while they have no owner.",
             Some("stats --groups"),
             "The group's timeline has the cause of each rebalance.",
         ),
@@ -252,7 +252,7 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
             "One or several producers put the same key in different partitions. The records of \
              that key are not in order.",
             Some("records --key KEY"),
-            "With the quoted key, this lists records in several partitions.",
+            "The quoted key is in several partitions.",
         ),
         IncidentKind::NewGroupSkip => Explanation::new(
             "A client came back in a new group, at the end of the log. It skipped what was \
