@@ -32,7 +32,7 @@ jobs:
       - run: |
           rust=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
           rustup toolchain install "$rust" --profile minimal
-          cargo "+$rust" check --locked --all-targets
+          cargo "+$rust" check --locked --all-targets --all-features
 
   # A release fails on any advisory, so pushes report them earlier.
   advisories:

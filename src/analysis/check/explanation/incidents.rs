@@ -87,7 +87,7 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
             "Time is lost in TCP: to retransmissions, closed or small windows, delayed ACKs, or \
              a path that is blocked or drops only large packets. The broker itself is not slow.",
             Some("show --connection N"),
-            "It lists the TCP segments of connection N.",
+            "It lists the cited connection's TCP segments.",
         ),
         IncidentKind::Throttled => Explanation::new(
             "A client exceeds a quota. The broker delays it on purpose.",
@@ -111,7 +111,7 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
             "An operation fails for good, or for longer than retries should take. No other finding \
              explains its error code.",
             Some("error NAME"),
-            "It gives the error's meaning and remedy.",
+            "It explains the cited error.",
         ),
         IncidentKind::LostRecords => Explanation::new(
             "Records that were acknowledged or read are not in the log, because it was \

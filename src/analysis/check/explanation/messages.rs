@@ -42,7 +42,7 @@ pub(super) fn explain(kind: Kind) -> Explanation {
             "Bytes that an endpoint sent were not captured. Bytes that their receiver was still \
              waiting for are a network-stall instead.",
             Some("show --connection N"),
-            "It lists the TCP segments of connection N.",
+            "It lists the cited connection's TCP segments.",
         ),
         Kind::SnapCut => Explanation::new(
             "Packets were truncated by the snap length.",
@@ -53,17 +53,17 @@ pub(super) fn explain(kind: Kind) -> Explanation {
         Kind::Conflict => Explanation::new(
             "A retransmitted segment differs from the original.",
             Some("show --connection N"),
-            "It lists the TCP segments of connection N.",
+            "It lists the cited connection's TCP segments.",
         ),
         Kind::GivenUp => Explanation::new(
             "Bytes of a connection were skipped because no message was found in them.",
             Some("show --connection N"),
-            "It lists the TCP segments of connection N.",
+            "It lists the cited connection's TCP segments.",
         ),
         Kind::LostFraming => Explanation::new(
             "The data of a connection stopped being valid messages.",
             Some("show N --provenance"),
-            "Look at the segments around the connection's last good exchange.",
+            "N is the connection's last good exchange; look at the segments around it.",
         ),
         Kind::Unlisted => Explanation::new(
             "The capture has too many gaps and similar findings to list them all.",
@@ -90,23 +90,23 @@ pub(super) fn explain(kind: Kind) -> Explanation {
             "A message or its records violate the definition. The first occurrence is \
              diagnosed.",
             Some("show N"),
-            "It marks the bytes in exchange N.",
+            "It marks the bytes in the cited exchange.",
         ),
         Kind::Checksum => Explanation::new(
             "A checksum does not match the bytes that it covers.",
             Some("show N"),
-            "It gives the stored and the computed checksum of exchange N.",
+            "It gives the stored and the computed checksum of the cited exchange.",
         ),
         Kind::Irregular => Explanation::new(
             "A message violates the protocol but can be decoded, or its subscription or \
              assignment is malformed.",
             Some("show N"),
-            "It marks the bytes in exchange N.",
+            "It marks the bytes in the cited exchange.",
         ),
         Kind::Incomplete => Explanation::new(
             "A message was only partly captured, or the connection ended inside it.",
             Some("show N --provenance"),
-            "It shows which bytes of exchange N were captured.",
+            "It shows which bytes of the cited exchange were captured.",
         ),
         Kind::UnknownApi => Explanation::new(
             "kafscope has no definition for the API key of a request.",
@@ -141,7 +141,7 @@ pub(super) fn explain(kind: Kind) -> Explanation {
         Kind::ErrorResponse => Explanation::new(
             "A response has an error code.",
             Some("error NAME"),
-            "It gives the error's meaning and remedy.",
+            "It explains the cited error.",
         ),
         Kind::OffsetOrder => Explanation::new(
             "A batch starts at an earlier offset, or far ahead of its neighbours.",
