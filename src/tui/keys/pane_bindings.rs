@@ -20,7 +20,7 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
                 &[Char('e')],
                 Only(Pane::Exchanges),
                 NextProblem,
-                "next flagged exchange: a failure, or evidence of a warning (marked !)",
+                "next flagged exchange: failed, or evidence of a warning (marked !)",
             ),
             bind(&[Char('E')], Only(Pane::Exchanges), PreviousProblem, "previous flagged exchange"),
             bind(
