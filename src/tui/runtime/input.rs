@@ -18,7 +18,7 @@ const MIN_BYTES: usize = 8;
 
 /// The wait for input that has already arrived. With a timeout of zero, crossterm reads nothing. On
 /// Windows, it also has to read past the events of Shift.
-const PENDING: Duration = Duration::from_micros(if cfg!(windows) { 5000 } else { 50 });
+const PENDING: Duration = Duration::from_micros(if cfg!(windows) { 5000 } else { 200 });
 
 /// The pause that ends a burst of at least [`MIN_CHARS`]. It is shorter than that of key repeat.
 const BURST_GAP: Duration = Duration::from_millis(10);
@@ -65,7 +65,12 @@ impl Input {
     /// Queues keys and appends their characters to `text`, until another event or a pause.
     fn read_burst(&mut self, text: &mut String, first: Duration, gap: Duration) -> io::Result<()> {
         let mut timeout = first;
-        while self.lookahead.is_none() && event::poll(timeout)? {
+        while self.lookahead.is_none() {
+            // If the thread is preempted, a short timeout expires before crossterm has looked.
+            let has_event = event::poll(timeout)? || !text.is_empty() && event::poll(PENDING)?;
+            if !has_event {
+                break;
+            }
             let Some(event) = self.keys.normalise(event::read()?) else {
                 timeout = timeout.min(gap.max(BURST_GAP));
                 continue;
