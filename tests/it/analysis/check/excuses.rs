@@ -165,6 +165,31 @@ fn a_client_is_not_blamed_if_most_attempts_met_an_outage() {
 }
 
 #[test]
+fn an_outage_does_not_excuse_a_wrong_port() {
+    let mut random = Random(7);
+    for is_listener in [true, false].repeat(4) {
+        let mut net = Network::new();
+        let peer = is_listener.then(|| net.connect_from(3, 1, 9092));
+        let mut other = net.connect_from(2, 1, 19092);
+        idle(&mut net, &mut other, 5);
+        match peer {
+            Some(mut peer) => net.close(&mut peer, SERVER),
+            None => net.refuse(1, 9092, random.below(30)),
+        }
+        net.close(&mut other, SERVER);
+        for _ in 0..60 + random.below(60) {
+            net.refuse(1, 9092, 1);
+            let mut attempt = net.socket(1, 19092);
+            attempt.ends[CLIENT].0[3] = 2;
+            net.packet(&mut attempt, CLIENT, "S", &[]);
+            net.packet(&mut attempt, SERVER, "R.", &[]);
+        }
+        let n_findings = if is_listener { 1 } else { 2 };
+        assert_eq!(kinds(&net), ["broker-unavailable", "no-progress"][..n_findings]);
+    }
+}
+
+#[test]
 fn a_controller_is_not_its_broker() {
     for is_killed in [true, false] {
         let (mut net, mut sockets) = cluster(2);

@@ -8,7 +8,7 @@ mod lookups;
 mod replacements;
 mod timeouts;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::connections::{TcpConnection, canonical};
 use crate::analysis::check::incidents::{
@@ -18,7 +18,7 @@ use crate::analysis::check::incidents::{
 use crate::analysis::history::reach::is_for_any_broker;
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::ApiKey;
-use crate::source::session::Exchange;
+use crate::source::session::{Endpoint, Exchange};
 
 /// How long a client must get nothing done. That is several retries at the longest default backoff
 /// of Java's clients, and more than any client needs to start.
@@ -28,24 +28,31 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let connections = traffic.endings.attempts();
     let progress = Progress::of(traffic, &connections);
     let mut incidents = failed_connections::detect(traffic, &connections, &progress);
+    let in_use =
+        connections.iter().filter(|it| it.is_established()).map(|it| it.server()).collect();
     // Several outages together can explain most of the attempts, although none does alone.
     incidents.retain(|incident| {
         let attempts = &incident.explained_connections;
-        attempts.iter().filter(|&&n| is_during_outage(traffic, n)).count() * 2 <= attempts.len()
+        attempts.iter().filter(|&&n| met_outage(traffic, n, &in_use)).count() * 2 <= attempts.len()
     });
     incidents.extend(timeouts::detect(traffic, &connections));
     incidents.extend(lookups::detect(traffic, &progress));
     incidents
 }
 
-/// Whether attempt `n` failed while the broker on its host was down. That may have further listeners.
-fn is_during_outage(traffic: &Traffic<'_>, n: u32) -> bool {
+/// Whether attempt `n` failed at a listener of a broker that was down. Another port of its host counts
+/// as its listener if it is `in_use`; otherwise the client may have dialled the wrong port.
+fn met_outage(traffic: &Traffic<'_>, n: u32, in_use: &HashSet<Endpoint>) -> bool {
     let Some(attempt) = traffic.endings.connection(n).filter(|it| it.never_connected()) else {
         return false;
     };
+    let dialled = attempt.server();
+    let is_same_broker = |server: &Endpoint| {
+        *server == dialled || server.addr == dialled.addr && in_use.contains(&dialled)
+    };
     traffic.history.brokers().outages.iter().any(|(outage, _)| {
         (outage.start..outage.recovered.unwrap_or(i64::MAX)).contains(&attempt.tcp.start)
-            && outage.servers.iter().any(|server| server.addr == attempt.server().addr)
+            && outage.servers.iter().any(is_same_broker)
     })
 }
 
