@@ -66,8 +66,10 @@ impl Input {
     fn read_burst(&mut self, text: &mut String, first: Duration, gap: Duration) -> io::Result<()> {
         let mut timeout = first;
         while self.lookahead.is_none() {
-            // If the thread is preempted, a short timeout expires before crossterm has looked.
-            let has_event = event::poll(timeout)? || !text.is_empty() && event::poll(PENDING)?;
+            // If the thread is preempted, a short timeout expires before crossterm has looked. With
+            // the coarse timer of Windows, two waits could last as long as the pause of key repeat.
+            let should_retry = !cfg!(windows) && !text.is_empty();
+            let has_event = event::poll(timeout)? || should_retry && event::poll(PENDING)?;
             if !has_event {
                 break;
             }
