@@ -67,6 +67,15 @@ impl Broker {
     }
 }
 
+impl Drop for Broker {
+    /// Stops listening at once. A process that another test is starting holds a copy of the socket
+    /// until its exec, so closing is not enough.
+    fn drop(&mut self) {
+        // Only Linux supports this for a listener.
+        let _ = rustix::net::shutdown(&self.0, rustix::net::Shutdown::Both);
+    }
+}
+
 /// A running `kafscope … --proxy`. Its duration ends a test that waits in vain.
 pub(super) struct Proxy {
     child: Child,
