@@ -42,12 +42,18 @@ pub(super) fn select_records(
     select_and_count_skipped(schema, values, filter, paths).0
 }
 
+/// How many records a filter could not decide, by reason.
+struct Skipped {
+    n_unusable: usize,
+    n_beyond_limit: usize,
+}
+
 fn select_and_count_skipped(
     schema: Option<(&str, &str)>,
     (root, values): (&str, &[Vec<u8>]),
     filter: &str,
     paths: &[&str],
-) -> (String, usize) {
+) -> (String, Skipped) {
     let (name, text) = schema.unwrap_or_default();
     let (dir, schema) = schema_file(&format!("schema-{name}"), text);
     let batch = values
@@ -68,21 +74,27 @@ fn select_and_count_skipped(
         let notes = run.stderr.lines().filter(|it| !it.contains("without framing"));
         let (skipped, notes): (Vec<_>, Vec<_>) =
             notes.map(str::to_owned).partition(|it| it.contains("--filter: skipped"));
-        let n_skipped = skipped.concat().split(' ').find_map(|word| word.parse::<usize>().ok());
-        ((run.stdout, notes), n_skipped)
+        let count = |reason| {
+            let notes = skipped.iter().filter(|it| it.contains(reason));
+            notes.flat_map(|it| it.split(' ')).find_map(|word| word.parse().ok()).unwrap_or(0)
+        };
+        let skipped = Skipped { n_unusable: count("failed"), n_beyond_limit: count("limit") };
+        ((run.stdout, notes), skipped)
     };
     // A value in a list is read whole, and the columns then share it.
     let whole = filter.replace('$', "[~_fields][0]");
     let (full, max_skipped) = run(format!("[~_fields, value_fields].size() == 2 && ({whole})"));
-    let (early, n_skipped) = run(filter.replace('$', "~_fields"));
+    let (early, skipped) = run(filter.replace('$', "~_fields"));
     assert_eq!(early, full, "{filter}");
     // In an array, a missing member can reject a record before a comparison fails.
     if [".all(", ".exists("].iter().any(|it| filter.contains(it)) {
-        assert!(n_skipped <= max_skipped, "{filter}")
+        assert!(skipped.n_unusable <= max_skipped.n_unusable, "{filter}")
     } else {
-        assert_eq!(n_skipped, max_skipped, "{filter}")
+        assert_eq!(skipped.n_unusable, max_skipped.n_unusable, "{filter}")
     }
-    (full.0, n_skipped.unwrap_or(0))
+    // The members that a filter names can rule out a value that is too deep to read whole.
+    assert!(skipped.n_beyond_limit <= max_skipped.n_beyond_limit, "{filter}");
+    (full.0, skipped)
 }
 
 fn path() -> impl Strategy<Value = String> {
@@ -251,6 +263,23 @@ proptest! {
     }
 }
 
+#[test]
+fn a_value_beyond_a_limit_is_counted_if_it_could_match() {
+    let mut random = Random(4);
+    let deep = format!(r#""deep": {}{}"#, "[".repeat(102), "]".repeat(102));
+    let numbers = Vec::from_iter((0..40).map(|_| random.below(3)));
+    let values = Vec::from_iter(numbers.iter().map(|n| {
+        let mut members = [format!(r#""n": {n}"#), deep.clone()];
+        members.rotate_left(random.below(2));
+        format!("{{{}}}", members.join(",")).into_bytes()
+    }));
+    let n_matches = numbers.iter().filter(|&&n| n == 1).count();
+    for filter in ["$.n == 1", "!($.n != 1)", "$.n > 0 && $.n < 2"] {
+        let (rows, skipped) = select_and_count_skipped(None, ("value", &values), filter, &[]);
+        assert_eq!((&*rows, skipped.n_beyond_limit), ("", n_matches), "{filter}");
+    }
+}
+
 /// These conditions are simple enough to reject a record before the rest of it is read.
 #[test]
 #[ignore = "slow"]
@@ -284,7 +313,9 @@ const MIXED_TYPES: &[u8] = br#"{"n": 1, "s": "a", "xs": [{"s": "a"}]}"#;
 #[ignore = "slow"]
 fn a_record_counts_as_skipped_if_a_failed_comparison_could_select_it() {
     let values = [MIXED_TYPES.to_vec()];
-    let count = |filter: String| select_and_count_skipped(None, ("value", &values), &filter, &[]).1;
+    let count = |filter: String| {
+        select_and_count_skipped(None, ("value", &values), &filter, &[]).1.n_unusable
+    };
     for failed in ["$.s < 2", "$.xs.all(x, x.s < 2)"] {
         // The counts with `||` and with `&&`.
         for (other, plain, negated) in [
@@ -337,7 +368,7 @@ proptest! {
     #[ignore = "slow"]
     fn a_record_is_skipped_if_only_some_results_select_it((filter, results) in filter_with_results()) {
         let values = [MIXED_TYPES.to_vec()];
-        let (_, n_skipped) = select_and_count_skipped(None, ("value", &values), &filter, &[]);
+        let n_skipped = select_and_count_skipped(None, ("value", &values), &filter, &[]).1.n_unusable;
         let selects = |result: &Option<bool>| *result == Some(true);
         let is_undecided = results.iter().any(selects) && !results.iter().all(selects);
         prop_assert_eq!(n_skipped, usize::from(is_undecided), "{}", filter);
