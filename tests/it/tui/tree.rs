@@ -306,7 +306,7 @@ fn every_row_has_its_offset_and_a_type_from_80_columns() {
             assert!(place(row).is_some(), "{row}\n{}", tui.text());
             if has_types && row.contains("+-- length ") {
                 n_numbers += 1;
-                let (before_value, _) = row.split_once("  = ").unwrap();
+                let (before_value, _) = row.split_once(" = ").unwrap();
                 assert!(before_value.contains("int"), "{row}\n{}", tui.text());
             }
         }
