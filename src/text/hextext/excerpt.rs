@@ -122,11 +122,16 @@ impl Lines {
         for part in parts {
             let rows = part.places.chunk_by(|one, next| one.line == next.line);
             let n_rows = rows.clone().count();
+            let mut unread = part.bytes.as_slice();
             for (row_idx, row) in rows.enumerate() {
+                let bytes = unread.split_off(..row.len()).unwrap_or_default();
                 let (Some(&first), Some(last)) = (row.iter().min(), row.iter().max()) else {
                     continue;
                 };
                 if row_idx == 0 || row_idx + 1 == n_rows {
+                    if let Some(line) = self.0.get_mut(index(first)) {
+                        line.remove_ascii_column(bytes, last.column);
+                    }
                     ends.entry(index(first)).or_default().push(first.column..=last.column);
                 } else {
                     self.remove(index(first)..index(first) + 1);
@@ -231,6 +236,18 @@ impl Line {
             likeness,
             own_likeness: likeness,
             is_removed: false,
+        }
+    }
+
+    /// Removes the text that repeats `bytes` after the column of the last, as it may look like hex.
+    fn remove_ascii_column(&mut self, bytes: &[u8], last_column: u32) {
+        let shown = |&byte| if matches!(byte, b' '..=b'~') { char::from(byte) } else { '.' };
+        let column = String::from_iter(bytes.iter().map(shown));
+        if let Some(cells) = self.pasted.trim_end().strip_suffix(column.trim_end())
+            && cells.ends_with("  ")
+            && cells.chars().count() > last_column as usize
+        {
+            self.pasted = format!("{cells}\n");
         }
     }
 

@@ -92,8 +92,12 @@ fn assert_read_exactly(tool: &str, all_options: &[&str], file_of: fn(&[u8]) -> V
                     .windows(2)
                     .any(|it| it[0] & 0x7f == b'^' && !it[1].is_ascii_lowercase())
                     || *options != "-A" && plain_end.any(|&it| it == b'\n'));
+            // A paste of a final line feed looks like this too, if it lacks the last line break.
+            let is_final_mark = request.ends_with(b"$") && run.stderr.contains("the final `$`");
             assert!(
-                is_exact || is_ambiguous && run.stderr.contains("could also be literal text"),
+                is_exact
+                    || is_final_mark
+                    || is_ambiguous && run.stderr.contains("could also be literal text"),
                 "{tool} {options}\n{}\n{}",
                 String::from_utf8_lossy(&text),
                 run.stderr
@@ -147,6 +151,32 @@ fn dumps_of_a_message_are_read_exactly() {
 fn dumps_of_a_capture_are_read_exactly() {
     assert_read_exactly("ngrep", &["-x -I", "-q -t -x -I"], capture);
     assert_read_exactly("tcpdump", &["-n -X -r", "-n -XX -r", "-n -x -r", "-n -v -X -r"], capture);
+}
+
+fn assert_data_is_read(tool: &str, options: &str, data: &[u8]) {
+    let request = request(data);
+    let Some(text) = dump(tool, options, &request) else { return };
+    let run = kafscope(&["decode", "--repair", "-"], &text);
+    assert_eq!((run.status, run.stdout.trim()), (0, &*hex(&request)), "{options}: {}", run.stderr);
+}
+
+#[test]
+#[ignore = "slow"]
+fn rows_of_spaces_are_read_in_two_formats() {
+    for options in ["-c -tx1", "-v -c -tx1", "-cb", "-c -tu1", "-An -v -tx1 -c"] {
+        for n_spaces in [1, 16, 23, 56, 82] {
+            assert_data_is_read("od", options, &vec![b' '; n_spaces]);
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn data_may_resemble_offsets_hex_or_a_comment() {
+    // In octal, these rows start with 16 and 31.
+    assert_data_is_read("od", "-An -v -tx1 -c", b"zzzzzzzzzzzzzzzz zzzzzzzzzzzzzzz7zzz");
+    assert_data_is_read("xxd", "-c32", b"12 34 dead beef 12 34 \x16");
+    assert_data_is_read("cat", "-v", b"zz\n-- 5\xed");
 }
 
 #[test]

@@ -148,9 +148,12 @@ fn build_big_endian(code: &[u8], rows: &DumpRows, layout: &DumpLayout, found: &m
 /// Confidence that the rows are a dump, or `None` if they are not.
 fn confidence(code: &[u8], rows: &DumpRows, layout: &DumpLayout, first: &DumpRow) -> Option<u8> {
     let style = first.style;
+    // Among many rows of plain hex, two first bytes can differ by the length of a row.
+    let may_be_plain = first.offset.len() == 2 && !style.marked() && rows.rows().nth(3).is_some();
     Some(match (layout.links, layout.breaks, layout.matching_columns) {
         (links, breaks, _) if breaks > links => return None,
         (2.., 0, _) | (1.., 0, 1..) => 98,
+        (1, 0, 0) if may_be_plain => 75,
         (1.., 0, _) => 93,
         (1.., _, 1..) => 90,
         (1.., _, _) => 70,

@@ -57,10 +57,18 @@ fn continues_od_row(row: &[u8], line: &[u8]) -> bool {
                 .is_some_and(|it| it.bytes.iter().map(|it| Some(it.0)).eq(values));
     }
     let start = indent + width;
+    // In `od -c -tx1`, a row of spaces shows only its offset.
+    let has_cells = content.get(width).map_or_else(|| spells_spaces(line), |&next| next == b' ');
     matches!(width, 6 | 7)
-        && content.get(width) == Some(&b' ')
+        && has_cells
         && line.get(..=start).is_some_and(|margin| margin.trim_ascii().is_empty())
         && (line.len() == row.len() || cells::characters(line, start..line.len()).is_some())
+}
+
+/// Whether every cell of `line` is the number of a space, as a byte or in a hex word.
+fn spells_spaces(line: &[u8]) -> bool {
+    let mut cells = line.split(u8::is_ascii_whitespace);
+    cells.all(|cell| matches!(cell, b"" | b"20" | b"32" | b"040" | b"2020" | b"0020"))
 }
 
 /// Where `line` repeats its pairs of hex digits exactly. A short row must do so in the `known` column.

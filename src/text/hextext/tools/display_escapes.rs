@@ -137,16 +137,21 @@ pub(crate) fn find(scan: &Scan, raw: &Scan, found: &mut Findings) {
         let is_framed = in_angles && parser.parts.iter().all(RawPart::is_frame);
         let first = parser.parts.first().and_then(|part| part.offsets.first());
         let caveat = parser.ambiguous.or(first.copied()).unwrap_or(0);
+        let mut warnings = match (style, parser.ambiguous) {
+            (EscapeStyle::Percent | EscapeStyle::QuotedPrintable, None) => Vec::new(),
+            _ => vec![(caveat, style.caveat().to_owned())],
+        };
+        if let Some(at) = parser.final_line_mark() {
+            let text = "read the final `$` as a line feed, but it could also be literal text";
+            warnings.push((at, text.to_owned()));
+        }
         found.add(RawCandidate {
             family: Family::Escaped,
             notation: style.name(),
             is_table: false,
             confidence: if is_framed { 89 } else { 88 },
             why: format!("{} bytes are escaped, {} of them NUL", parser.escapes, parser.nuls),
-            warnings: match (style, parser.ambiguous) {
-                (EscapeStyle::Percent | EscapeStyle::QuotedPrintable, None) => Vec::new(),
-                _ => vec![(caveat, style.caveat().to_owned())],
-            },
+            warnings,
             parts: parser.parts,
             comments: scan.comments.clone(),
         });
@@ -276,8 +281,10 @@ impl RunParser<'_> {
         let is_marked = self.style == EscapeStyle::Caret
             && slice(text, 0..line_end(text, 0)).ends_with(b"$")
             && text.split(|&it| it == b'\n').rev().skip(2).all(|line| line.ends_with(b"$"));
-        // After the last escape, only that mark tells a line of data from a prompt.
-        let mut end = line_end(raw, last);
+        // The last escape may be in an apparent comment. After it, only that mark tells a line of data
+        // from a prompt.
+        let last_escape = (last..raw.len()).rfind(|&at| self.style.escape_at(raw, at).is_some());
+        let mut end = line_end(raw, last_escape.unwrap_or(last));
         while is_marked && end < raw.len() && byte(raw, end - 1) == b'$' {
             end = line_end(raw, end + 1);
         }
@@ -313,6 +320,14 @@ impl RunParser<'_> {
             joined.truncate(len);
             self.parts = vec![joined];
         }
+    }
+
+    /// The offset of a `$` that was read as a line feed although no line break follows it. A paste
+    /// often lacks its last line break.
+    fn final_line_mark(&self) -> Option<usize> {
+        let part = self.parts.last()?;
+        let at = *part.offsets.last()?;
+        (part.bytes.ends_with(b"\n") && self.raw.get(at..)? == b"$").then_some(at)
     }
 
     /// Continues across quoted-printable soft line breaks (`=` at the end of a line).
