@@ -180,6 +180,16 @@ fn data_may_resemble_offsets_hex_or_a_comment() {
 }
 
 #[test]
+fn short_offsets_are_set_apart_by_their_gap() {
+    let text = "00  00 00 00 18 00 0c 00 00 00 00 00 07 00 04 73 68\n\
+                10  6f 70 00 01 67 00 00 00 03 00 01 6d\n\n\
+                00  00 00 00 06 00 00 00 07 00 00\n\n\
+                00  00 00 00 06 00 00 00 08 00 00\n";
+    let run = kafscope(&["decode", "--repair", "-"], text);
+    assert_eq!((run.status, run.stdout.lines().count()), (0, 3), "{}", run.stderr);
+}
+
+#[test]
 fn stray_bytes_hide_no_message() {
     let mut random = Random(8);
     let frames = Vec::from_iter((100..120_i32).flat_map(|id| {

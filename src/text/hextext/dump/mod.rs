@@ -149,7 +149,9 @@ fn build_big_endian(code: &[u8], rows: &DumpRows, layout: &DumpLayout, found: &m
 fn confidence(code: &[u8], rows: &DumpRows, layout: &DumpLayout, first: &DumpRow) -> Option<u8> {
     let style = first.style;
     // Among many rows of plain hex, two first bytes can differ by the length of a row.
-    let may_be_plain = first.offset.len() == 2 && !style.marked() && rows.rows().nth(3).is_some();
+    let is_spaced_evenly = matches!(rows.cells(first), [a, b, ..] if a.end + style.gap == b.start);
+    let is_like_cell = first.offset.len() == 2 && !style.marked() && is_spaced_evenly;
+    let may_be_plain = is_like_cell && rows.rows().nth(3).is_some();
     Some(match (layout.links, layout.breaks, layout.matching_columns) {
         (links, breaks, _) if breaks > links => return None,
         (2.., 0, _) | (1.., 0, 1..) => 98,
