@@ -190,6 +190,19 @@ fn short_offsets_are_set_apart_by_their_gap() {
 }
 
 #[test]
+fn the_end_of_a_pasted_line_is_not_its_last_byte() {
+    let text = "^@^@^@^X^@^L^@^@^@^@^@^G^@^Dshop^@^Ag^@^@^@^C^@^Am^@^@^@^F^@^@^@^G^@";
+    let repair = |end| kafscope(&["decode", "--repair", "-"], format!("{text}{end}"));
+    for end in ["$", "$\n", "$\r\n"] {
+        assert_eq!(repair(end).stdout.lines().last(), Some("0000000600000007000a"), "{end:?}");
+    }
+    // Without the mark, the line break may be the terminal's.
+    for end in ["\n", "\r\n"] {
+        assert_eq!(repair(end).status, 1, "{end:?}");
+    }
+}
+
+#[test]
 fn stray_bytes_hide_no_message() {
     let mut random = Random(8);
     let frames = Vec::from_iter((100..120_i32).flat_map(|id| {

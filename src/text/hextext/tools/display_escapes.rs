@@ -278,19 +278,20 @@ impl RunParser<'_> {
         let mut at = first;
         // `cat -A` ends every line with `$`, except an unterminated last line.
         let text = slice(raw, first..raw.len().min(line_end(raw, last) + 1));
+        let has_mark = |line: &[u8]| line.ends_with(b"$") || line.ends_with(b"$\r");
         let is_marked = self.style == EscapeStyle::Caret
-            && slice(text, 0..line_end(text, 0)).ends_with(b"$")
-            && text.split(|&it| it == b'\n').rev().skip(2).all(|line| line.ends_with(b"$"));
+            && has_mark(slice(text, 0..line_end(text, 0)))
+            && text.split(|&it| it == b'\n').rev().skip(2).all(has_mark);
         // The last escape may be in an apparent comment. After it, only that mark tells a line of data
         // from a prompt.
         let last_escape = (last..raw.len()).rfind(|&at| self.style.escape_at(raw, at).is_some());
         let mut end = line_end(raw, last_escape.unwrap_or(last));
-        while is_marked && end < raw.len() && byte(raw, end - 1) == b'$' {
+        while is_marked && end < raw.len() && has_mark(slice(raw, 0..end)) {
             end = line_end(raw, end + 1);
         }
         while at < end {
             let here = byte(raw, at);
-            let rest = slice(raw, at..end.min(at + 3));
+            let rest = slice(raw, at..raw.len().min(at + 3));
             at += match self.style.escape_at(raw, at) {
                 Some((value, len)) => {
                     joined.push(value, at);
@@ -299,7 +300,11 @@ impl RunParser<'_> {
                 None if self.style == EscapeStyle::QuotedPrintable && rest.starts_with(b"=\n") => 2,
                 None if self.style == EscapeStyle::QuotedPrintable && rest == b"=\r\n" => 3,
                 None if rest.starts_with(b"\r\n") => 1,
-                None if is_marked && rest.starts_with(b"$\n") => 1,
+                None if is_marked && matches!(rest, [b'$', b'\r' | b'\n', ..]) => 1,
+                None if is_marked && rest == b"$" => {
+                    joined.push(b'\n', at);
+                    1
+                }
                 None => {
                     joined.push(here, at);
                     1
