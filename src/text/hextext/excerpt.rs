@@ -107,6 +107,23 @@ impl Lines {
         }
     }
 
+    /// Records that the lines after the row at `place` hold bytes, as long as they start with offsets
+    /// like its own. Only the final offset tells how many spaces or repeated rows end a dump.
+    pub(crate) fn mark_further_offsets(&mut self, place: LineColumn) {
+        let offset_len = |line: &Line| {
+            let first = *words(&line.normalised).first()?;
+            is_padded_offset(first).then_some(first.len())
+        };
+        let lines = self.0.iter_mut().skip(index(place));
+        let mut rows = lines.filter(|line| line.normalised.contains(char::is_alphanumeric));
+        let Some(len) = rows.next().and_then(|row| offset_len(row)) else {
+            return;
+        };
+        for row in rows.take_while(|row| offset_len(row) == Some(len)) {
+            row.likeness = Likeness::Bytes;
+        }
+    }
+
     /// Keeps a comment that has its line to itself out of the excerpts, until lines are removed.
     pub(crate) fn mark_as_comment(&mut self, start: LineColumn) {
         if let Some(line) = self.0.get_mut(index(start))
@@ -344,6 +361,10 @@ fn is_hex(word: &str) -> bool {
     !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
+fn is_padded_offset(word: &str) -> bool {
+    word.starts_with("00") && is_hex(word)
+}
+
 fn is_base64(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || b"+/-_".contains(&byte)
 }
@@ -409,7 +430,7 @@ fn continues(previous: &str, line: &str) -> bool {
     }
     match (data.first(), rest) {
         (_, []) => has_prefix && own.last().is_some_and(|word| is_hex(word)),
-        (_, [offset]) if offset.starts_with("00") && is_hex(offset) => true,
+        (_, [offset]) if is_padded_offset(offset) => true,
         (Some(cell), [first, ..]) if is_cell(cell) => {
             let fits = |word: &&str| {
                 is_cell(word) && (word.len() <= cell.len().max(3) || word.starts_with(['0', '-']))

@@ -139,6 +139,9 @@ fn mark_message(lines: &mut Lines, part: &Part, parsed: Option<&ParsedBytes>, tr
     places.retain(|&place| lines.likeness(place) >= least);
     if let (Some(&first), Some(&last)) = (places.first(), places.last()) {
         lines.mark_as_bytes(first, last);
+        if parsed.is_some_and(|parsed| parsed.family == Some(Family::Dump)) {
+            lines.mark_further_offsets(last);
+        }
     }
 }
 

@@ -180,6 +180,48 @@ fn data_may_resemble_offsets_hex_or_a_comment() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_wrong_size_loses_no_end_of_a_dump() {
+    let mut random = Random(32);
+    for options in ["-c", "-Ax -c", "-c -tx1", "-Ad -v -c -tx1", "-tx1 -c", "-cb", "-xc"] {
+        for _ in 0..sweep::size(4, 16) {
+            let mut data = vec![b'z'; 16 * random.below(16)];
+            data.extend(vec![b" x"[random.below(2)]; 1 + random.below(34)]);
+            let request = request(&data);
+            // The size counts itself.
+            let sent = [&(request.len() as u32).to_be_bytes(), &request[4..]].concat();
+            let Some(text) = dump("od", options, &sent) else { return };
+            let run = kafscope(&["decode", "--repair", "-"], &text);
+            let text = String::from_utf8_lossy(&text);
+            assert_eq!(
+                (run.status, run.stdout.trim()),
+                (0, &*hex(&request)),
+                "{text}{}",
+                run.stderr
+            );
+        }
+    }
+}
+
+#[test]
+fn line_breaks_do_not_complete_a_truncated_message() {
+    // The topic `orders` lacks its last letter.
+    let one_line = "^@^@^@^Z^@^C^@^A^@^@^@^\\^@^Dshop^@^@^@^A^@^Forder";
+    let two_lines = "^@^@^@ ^@^C^@^A^@^@^@^\\^@$\nproducer-1^@^@^@^A^@^Forder";
+    for text in [one_line, two_lines] {
+        for after in ["\n", "\n# ^@ is a NUL\n"] {
+            for line_break in ["\n", "\r\n"] {
+                let repair = |letter| {
+                    let paste = format!("{text}{letter}{after}").replace('\n', line_break);
+                    kafscope(&["decode", "--repair", "-"], paste).status
+                };
+                assert_eq!((repair("s"), repair("")), (0, 1), "{text}{after}{line_break:?}");
+            }
+        }
+    }
+}
+
+#[test]
 fn short_offsets_are_set_apart_by_their_gap() {
     let text = "00  00 00 00 18 00 0c 00 00 00 00 00 07 00 04 73 68\n\
                 10  6f 70 00 01 67 00 00 00 03 00 01 6d\n\n\

@@ -274,6 +274,17 @@ impl RunParser<'_> {
         if self.code == raw && self.parts.iter().all(RawPart::is_frame) {
             return;
         }
+        // An escape in a later comment may be data, or only a remark about the notation.
+        let in_comment = (last + 1..raw.len()).rfind(|&at| self.style.escape_at(raw, at).is_some());
+        let frames = self.joined_frames(first, last);
+        if let Some(frames) = frames.or_else(|| self.joined_frames(first, in_comment?)) {
+            self.parts = vec![frames];
+        }
+    }
+
+    /// The complete frames that start at `first`, include the byte at `last` and end with a line.
+    fn joined_frames(&self, first: usize, last: usize) -> Option<RawPart> {
+        let raw = self.raw;
         let mut joined = RawPart::default();
         let mut at = first;
         // `cat -A` ends every line with `$`, except an unterminated last line.
@@ -282,10 +293,8 @@ impl RunParser<'_> {
         let is_marked = self.style == EscapeStyle::Caret
             && has_mark(slice(text, 0..line_end(text, 0)))
             && text.split(|&it| it == b'\n').rev().skip(2).all(has_mark);
-        // The last escape may be in an apparent comment. After it, only that mark tells a line of data
-        // from a prompt.
-        let last_escape = (last..raw.len()).rfind(|&at| self.style.escape_at(raw, at).is_some());
-        let mut end = line_end(raw, last_escape.unwrap_or(last));
+        // After the last escape, only that mark tells a line of data from a prompt.
+        let mut end = line_end(raw, last);
         while is_marked && end < raw.len() && has_mark(slice(raw, 0..end)) {
             end = line_end(raw, end + 1);
         }
@@ -320,11 +329,9 @@ impl RunParser<'_> {
         };
         let len = frame_ends(&joined.bytes)
             .find(ends_line)
-            .or(joined.is_frame().then_some(joined.bytes.len()));
-        if let Some(len) = len {
-            joined.truncate(len);
-            self.parts = vec![joined];
-        }
+            .or(joined.is_frame().then_some(joined.bytes.len()))?;
+        joined.truncate(len);
+        Some(joined)
     }
 
     /// The offset of a `$` that was read as a line feed although no line break follows it. A paste
@@ -347,11 +354,16 @@ impl RunParser<'_> {
             if next >= self.code.len() {
                 return;
             }
-            let line = slice(self.code, next..line_end(self.code, next));
-            let len = line.strip_suffix(b"\r").unwrap_or(line).len();
-            *at = next + len;
-            self.decode_run(next..next + len, part);
+            *at = self.decode_line(next, part);
         }
+    }
+
+    /// Decodes the line at `start` without its line break, and returns its end.
+    fn decode_line(&mut self, start: usize, part: &mut RawPart) -> usize {
+        let line = slice(self.code, start..line_end(self.code, start));
+        let end = start + line.strip_suffix(b"\r").unwrap_or(line).len();
+        self.decode_run(start..end, part);
+        end
     }
 
     /// Continues across soft line breaks and lines that `cat -A` ends with `$`.
@@ -369,9 +381,7 @@ impl RunParser<'_> {
             if is_last || next >= self.code.len() {
                 return;
             }
-            let run = next..line_end(self.code, next);
-            *at = run.end;
-            self.decode_run(run, part);
+            *at = self.decode_line(next, part);
         }
     }
 }
