@@ -179,6 +179,27 @@ fn data_may_resemble_offsets_hex_or_a_comment() {
     assert_data_is_read("cat", "-v", b"zz\n-- 5\xed");
 }
 
+/// `frame` with a size that counts itself.
+fn with_wrong_size(frame: &[u8]) -> Vec<u8> {
+    [&(frame.len() as u32).to_be_bytes(), &frame[4..]].concat()
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_final_offset_casts_no_doubt_on_the_next_dump() {
+    let mut random = Random(33);
+    for (tool, options) in [("hexdump", "-C"), ("od", "-tx1"), ("od", "-Ax -tx1z"), ("od", "-c")] {
+        for _ in 0..sweep::size(2, 10) {
+            let [first, second] = [b'x', b'y'].map(|it| request(&vec![it; random.below(32)]));
+            let Some(mut text) = dump(tool, options, &first) else { return };
+            text.extend(dump(tool, options, &with_wrong_size(&second)).unwrap());
+            let run = kafscope(&["decode", "--repair", "-"], &text);
+            let expected = format!("{}\n{}\n", hex(&first), hex(&second));
+            assert_eq!((run.status, run.stdout), (0, expected), "{options}: {}", run.stderr);
+        }
+    }
+}
+
 #[test]
 #[ignore = "slow"]
 fn a_wrong_size_loses_no_end_of_a_dump() {
@@ -188,9 +209,7 @@ fn a_wrong_size_loses_no_end_of_a_dump() {
             let mut data = vec![b'z'; 16 * random.below(16)];
             data.extend(vec![b" x"[random.below(2)]; 1 + random.below(34)]);
             let request = request(&data);
-            // The size counts itself.
-            let sent = [&(request.len() as u32).to_be_bytes(), &request[4..]].concat();
-            let Some(text) = dump("od", options, &sent) else { return };
+            let Some(text) = dump("od", options, &with_wrong_size(&request)) else { return };
             let run = kafscope(&["decode", "--repair", "-"], &text);
             let text = String::from_utf8_lossy(&text);
             assert_eq!(

@@ -67,10 +67,12 @@ pub(crate) fn skipped_text(input: &[u8], parts: &[Part]) -> Vec<SkippedText> {
         }
     }
     let mut skipped = Vec::new();
+    let mut offset_above = None;
     for (part_idx, extent) in extents.into_iter().enumerate() {
         if let Some(part) = extent.and_then(|extent| PartText::new(&words, &bytes, extent)) {
-            let found = part.skipped().into_iter();
+            let found = part.skipped().into_iter().filter(|it| Some(it.0) != offset_above);
             skipped.extend(found.map(|(place, kind)| SkippedText { part_idx, place, kind }));
+            offset_above = part.final_offset();
         }
     }
     skipped
@@ -138,6 +140,13 @@ impl<'a, 't> PartText<'a, 't> {
             }
         }
         skipped
+    }
+
+    /// The place of the offset that closes a dump. The next dump may start on the line below it.
+    fn final_offset(&self) -> Option<LineColumn> {
+        let line = self.lines.last().filter(|line| line.len() == 1)?;
+        let run = self.runs(line).next()?;
+        (run.first.text.len() > 2 && self.is_own_offset(&run)).then_some(run.first.place)
     }
 
     /// The runs of unread words in `line` that the notation allows.
