@@ -109,7 +109,7 @@ fn diff_shows_the_first_difference_wherever_it_is() {
 #[test]
 fn a_filter_reports_the_values_beyond_a_limit() {
     let deep = format!(r#"{{"a":1,"b":{}{}}}"#, "[".repeat(200), "]".repeat(200));
-    let traffic = produced(&[&deep, r#"{"a":1}"#, r#"{"a":1,"#]);
+    let traffic = produced(&[deep.as_str(), r#"{"a":1}"#, r#"{"a":1,"#]);
     let errors = traffic.run(&["records", "--raw", "--columns=value_error"]).stdout;
     assert!(
         errors.starts_with("JSON nesting exceeds") && errors.contains("\ninvalid JSON"),
