@@ -188,11 +188,22 @@ fn with_wrong_size(frame: &[u8]) -> Vec<u8> {
 #[ignore = "slow"]
 fn a_final_offset_casts_no_doubt_on_the_next_dump() {
     let mut random = Random(33);
-    for (tool, options) in [("hexdump", "-C"), ("od", "-tx1"), ("od", "-Ax -tx1z"), ("od", "-c")] {
-        for _ in 0..sweep::size(2, 10) {
-            let [first, second] = [b'x', b'y'].map(|it| request(&vec![it; random.below(32)]));
-            let Some(mut text) = dump(tool, options, &first) else { return };
-            text.extend(dump(tool, options, &with_wrong_size(&second)).unwrap());
+    for (tool, options, n_skipped) in [
+        ("hexdump", "-C", 0),
+        ("od", "-tx1", 0),
+        ("od", "-Ax -tx1z", 0),
+        ("od", "-c", 0),
+        ("hexdump", "-C -s 66", 66),
+        ("od", "-Ax -tx1z -j 66", 66),
+    ] {
+        let dump = |frame: &[u8]| dump(tool, options, &[&vec![0; n_skipped], frame].concat());
+        let drawn = (0..sweep::size(2, 10)).map(|_| [random.below(32), random.below(32)]);
+        // The last rows of 80 equal bytes are printed as an asterisk.
+        for [first_len, second_len] in drawn.chain([[80, 4]]) {
+            let first = request(&vec![b'x'; first_len]);
+            let second = request(&vec![b'y'; second_len]);
+            let Some(mut text) = dump(&first) else { return };
+            text.extend(dump(&with_wrong_size(&second)).unwrap());
             let run = kafscope(&["decode", "--repair", "-"], &text);
             let expected = format!("{}\n{}\n", hex(&first), hex(&second));
             assert_eq!((run.status, run.stdout), (0, expected), "{options}: {}", run.stderr);

@@ -72,7 +72,7 @@ pub(crate) fn skipped_text(input: &[u8], parts: &[Part]) -> Vec<SkippedText> {
         if let Some(part) = extent.and_then(|extent| PartText::new(&words, &bytes, extent)) {
             let found = part.skipped().into_iter().filter(|it| Some(it.0) != offset_above);
             skipped.extend(found.map(|(place, kind)| SkippedText { part_idx, place, kind }));
-            offset_above = part.final_offset();
+            offset_above = part.final_offset(&words);
         }
     }
     skipped
@@ -142,11 +142,17 @@ impl<'a, 't> PartText<'a, 't> {
         skipped
     }
 
-    /// The place of the offset that closes a dump. The next dump may start on the line below it.
-    fn final_offset(&self) -> Option<LineColumn> {
-        let line = self.lines.last().filter(|line| line.len() == 1)?;
-        let run = self.runs(line).next()?;
-        (run.first.text.len() > 2 && self.is_own_offset(&run)).then_some(run.first.place)
+    /// The place of the offset that closes a dump: a lone word below the last row that continues its
+    /// offset. The next dump may start directly below it.
+    fn final_offset(&self, words: &[Word<'_>]) -> Option<LineColumn> {
+        let row = *self.rows.last()?;
+        let row_line = row.first()?.place.line;
+        let idx = words.partition_point(|word| word.place.line <= row_line);
+        let word = words.get(idx)?;
+        let is_lone = words.get(idx + 1).is_none_or(|next| next.place.line != word.place.line);
+        let run = Run { before: &[], first: word, words: std::slice::from_ref(word), after: &[] };
+        let around = Neighbours { above: Some(row), below: None };
+        (is_lone && continues_offsets(&run, around)).then_some(word.place)
     }
 
     /// The runs of unread words in `line` that the notation allows.
