@@ -295,11 +295,13 @@ impl Session {
             // `RwLock` is not fair, so block until the waiting readers have acquired the index.
             drop(self.reader_gate.write());
         }
+        // Lock first, so that a reader that waits for final numbers also gets the last summaries.
+        let mut index = self.index_mut();
         self.set_packet_order(PacketOrder::File);
         if !self.was_abandoned() {
-            indexer.finish(&mut self.index_mut())
+            indexer.finish(&mut index)
         } else {
-            indexer.flush(&mut self.index_mut())
+            indexer.flush(&mut index)
         }
         PacketOrder::File
     }

@@ -94,6 +94,7 @@ impl App {
         if idx < len {
             self.jump_to(idx);
             self.layout.focus = Pane::Tree;
+            self.scroll_to_selection();
         } else if len > 0 {
             let n = idx + 1;
             self.notify(format!("there is no {noun} {n}; {nouns} are numbered 1 to {len}"));

@@ -175,7 +175,7 @@ impl App {
         Effect::None
     }
 
-    fn scroll_to_selection(&mut self) {
+    pub(super) fn scroll_to_selection(&mut self) {
         if let Some(wanted) = self.wanted_message().filter(|_| self.shows_capture()) {
             self.panes.settle(wanted);
         }

@@ -189,9 +189,6 @@ fn event_loop(
         }
         changed |= bookmarks.advance(app);
         changed |= follow_live_input(app, exchanges, launch);
-        if exchanges.session().is_none_or(|session| session.is_numbering_final()) {
-            changed |= app.open_wanted_exchange();
-        }
         let was_idle = !worker.is_busy();
         for result in worker.results() {
             let effect = match result {
@@ -253,6 +250,10 @@ fn event_loop(
         if was_idle && is_indexed && !mem::replace(&mut are_provisional_fields_final, true) {
             submit(worker, &app.refresh_provisional().unwrap_or(Effect::None));
             changed = true;
+        }
+        // The row decides which side opens, so no other update may come between these two steps.
+        if exchanges.session().is_none_or(|session| session.is_numbering_final()) {
+            changed |= app.open_wanted_exchange();
         }
         if changed {
             let (first, wanted) = app.wanted_rows();

@@ -39,6 +39,9 @@ const DA1_QUERY: &[u8] = b"\x1b[c";
 
 const DA1_REPLY: &[u8] = b"\x1b[?62c";
 
+/// Hides the cursor, which ratatui does after each frame that has no prompt.
+const FRAME_END: &str = "\x1b[?25l";
+
 /// The emulated screen, shared with the thread that reads the program's output.
 struct SharedScreen {
     parser: Mutex<Parser>,
@@ -158,6 +161,20 @@ impl Terminal {
     /// Waits until `text` is on the screen and returns the screen's text.
     pub(crate) fn wait_for(&self, text: &str) -> String {
         self.wait(text, |screen| screen.contents().contains(text))
+    }
+
+    /// The text of every frame that the program has drawn, if the terminal has not been resized.
+    pub(crate) fn frames(&self) -> Vec<String> {
+        let (rows, columns) = self.shared.parser.lock().unwrap().screen().size();
+        let mut parser = Parser::new(rows, columns, 0);
+        let output = self.shared.output.lock().unwrap();
+        let output = String::from_utf8_lossy(&output);
+        let frames = output.split_inclusive(FRAME_END).filter(|it| it.ends_with(FRAME_END));
+        let replay = |frame: &str| {
+            parser.process(frame.as_bytes());
+            parser.screen().contents()
+        };
+        frames.map(replay).collect()
     }
 
     /// Waits until the program has set the clipboard with OSC 52, and returns its latest text.

@@ -22,6 +22,25 @@ fn restores_the_terminal_on_quit() {
     }
 }
 
+/// Exchange 70 is a Fetch with records, below the first screen of the list. Which thread comes first
+/// differs from start to start.
+#[test]
+fn the_exchange_of_the_command_line_opens_with_its_row_and_on_its_final_side() {
+    for _ in 0..5 {
+        let mut terminal = Terminal::start(&["samples/cluster.pcap.zst", "70"], 120, 40);
+        terminal.wait_for("response: FetchResponse");
+        let mut frames = terminal.frames();
+        frames.retain(|frame| frame.contains("exchange 70 of"));
+        assert!(!frames.is_empty());
+        for frame in frames {
+            assert!(frame.contains("99/1058"), "the row is missing:\n{frame}");
+            assert!(frame.contains("▌response") && !frame.contains("FetchRequest"), "{frame}");
+        }
+        terminal.send("q");
+        assert!(terminal.end().success());
+    }
+}
+
 #[cfg(unix)]
 #[test]
 #[ignore = "slow"]
