@@ -295,7 +295,7 @@ impl Session {
             // `RwLock` is not fair, so block until the waiting readers have acquired the index.
             drop(self.reader_gate.write());
         }
-        // Lock first, so that a reader that waits for final numbers also gets the last summaries.
+        // Lock first: if the numbering becomes final here, readers also see the last summaries.
         let mut index = self.index_mut();
         self.set_packet_order(PacketOrder::File);
         if !self.was_abandoned() {

@@ -300,7 +300,7 @@ impl App {
     fn wanted_side(&self) -> Side {
         let (idx, row) = (self.list.selected_exchange(), self.list.selected_row());
         match self.subject() {
-            None => self.panes.choice.side_for(idx, row),
+            None => self.panes.choice.side_for(idx, row, self.panes.active_id),
             Some(Subject::Layout(id, _)) => id.side,
             Some(Subject::Segments(_) | Subject::Evidence(_)) => {
                 self.wanted_message().unwrap_or_default().1

@@ -28,7 +28,7 @@ pub(crate) struct MessagePanes {
     pub tree_options: TreeOptions,
     pub(super) active: Option<OpenMessage>,
     /// The identity of `active`, even after it has been invalidated; `None` for a pasted message.
-    pub(super) active_id: Option<MessageId>,
+    pub active_id: Option<MessageId>,
     /// The captured message that is loaded and up to date, or known not to have been captured.
     pub(super) loaded: Option<MessageId>,
     /// The message most recently requested for the active pane.

@@ -22,9 +22,14 @@ pub(crate) struct SideChoice {
 }
 
 impl SideChoice {
-    /// The side to show for exchange `idx`, whose row may not have been loaded yet. The user's choice
-    /// comes first, then an error, and then the records.
-    pub(crate) fn side_for(&self, idx: Option<usize>, row: Option<&Row>) -> Side {
+    /// The side to show for exchange `idx`. The user's choice comes first, then an error, and then
+    /// the records. While there is no row, as when a new filter runs, message `open` keeps its side.
+    pub(crate) fn side_for(
+        &self,
+        idx: Option<usize>,
+        row: Option<&Row>,
+        open: Option<MessageId>,
+    ) -> Side {
         if row.is_some_and(|row| row.has_response && !row.has_request) {
             return Side::Response;
         }
@@ -32,7 +37,8 @@ impl SideChoice {
             return side;
         }
         let Some(row) = row else {
-            return Side::Request;
+            let open = open.filter(|&(open, _)| idx.is_none_or(|idx| idx == open));
+            return open.map_or(Side::Request, |(_, side)| side);
         };
         if let Some(&side) = self.sides.get(row.text(ExchangeField::Api)) {
             return side;

@@ -251,7 +251,7 @@ fn event_loop(
             submit(worker, &app.refresh_provisional().unwrap_or(Effect::None));
             changed = true;
         }
-        // The row decides which side opens, so no other update may come between these two steps.
+        // The row decides which side opens, so load the rows directly after this jump.
         if exchanges.session().is_none_or(|session| session.is_numbering_final()) {
             changed |= app.open_wanted_exchange();
         }

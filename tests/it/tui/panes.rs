@@ -2,8 +2,12 @@
 
 use std::{collections::BTreeMap, ops::Range};
 
-use kafscope::{records::Codec, schema::Catalogue, tui::SessionSource};
-use ratatui::style::Modifier;
+use kafscope::{
+    records::Codec,
+    schema::Catalogue,
+    tui::{Effect, Msg, SessionSource},
+};
+use ratatui::{crossterm::event::KeyCode, style::Modifier};
 use regex::Regex;
 use serde_json::json;
 
@@ -145,6 +149,22 @@ fn a_key_with_many_fields_leaves_room_for_the_value() {
     let tui = Tui::open(&traffic, 80, 24);
     assert!(tui.line("▸ key ").contains(r#"{"a":1,"#), "{}", tui.text());
     assert!(tui.line("+-- value ").contains("paid"), "{}", tui.text());
+}
+
+#[test]
+fn a_response_stays_open_while_a_new_filter_runs() {
+    let mut tui = Tui::open(&shop(), 120, 40);
+    tui.press("j j").find("response: FetchResponse");
+    tui.press("f n > 1");
+    let app = &mut tui.session.app;
+    let query = app.update(Msg::Key(KeyCode::Enter.into()));
+    assert!(matches!(query, Effect::Choose { .. }), "{query:?}");
+    let (first, wanted) = app.wanted_rows();
+    assert!(wanted.is_empty(), "{wanted:?}");
+    app.update(Msg::Rows { first, rows: Vec::new() });
+    tui.find("response: FetchResponse");
+    tui.session.carry(query);
+    tui.find("response: FetchResponse");
 }
 
 #[test]

@@ -22,8 +22,8 @@ fn restores_the_terminal_on_quit() {
     }
 }
 
-/// Exchange 70 is a Fetch with records, below the first screen of the list. Which thread comes first
-/// differs from start to start.
+/// Exchange 70 is a Fetch with records, below the first screen of the list. The start is repeated
+/// because the worker thread races with the event loop.
 #[test]
 fn the_exchange_of_the_command_line_opens_with_its_row_and_on_its_final_side() {
     for _ in 0..5 {
