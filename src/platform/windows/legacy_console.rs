@@ -85,9 +85,10 @@ pub(crate) fn paint(buffer: &Buffer) -> io::Result<()> {
 fn character_info(cell: &Cell) -> CHAR_INFO {
     let attribute = |colour| COLOURS.iter().position(|&it| it == colour);
     let (text, background) = (attribute(cell.fg).unwrap_or(7), attribute(cell.bg).unwrap_or(0));
-    let attributes = match cell.modifier.contains(Modifier::REVERSED) {
-        true => text << 4 | background,
-        false => background << 4 | text,
+    let attributes = if cell.modifier.contains(Modifier::REVERSED) {
+        text << 4 | background
+    } else {
+        background << 4 | text
     };
     let character = cell.symbol().chars().next().unwrap_or(' ');
     CHAR_INFO {
