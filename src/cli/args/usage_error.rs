@@ -13,7 +13,7 @@ use crate::analysis::query::{Filter, RecordFilter, text_literal};
 use crate::protocol::schema::{ApiKey, nearest};
 
 /// What other tools call a command.
-const COMMAND_SYNONYMS: [(&str, &str); 12] = [
+const COMMAND_SYNONYMS: [(&str, &str); 13] = [
     ("version", "--version"),
     ("ls", "list"),
     ("cat", "records"),
@@ -26,6 +26,7 @@ const COMMAND_SYNONYMS: [(&str, &str); 12] = [
     ("timeline", "stats --timeline"),
     ("lag", "stats --by offsets"),
     ("findings", "check"),
+    ("proxy", "--proxy HOST:PORT"),
 ];
 
 /// What other tools call the default command, which has no name.

@@ -80,6 +80,13 @@ fn every_command_has_examples_that_work() {
 }
 
 #[test]
+fn the_proxy_is_an_option_and_no_command() {
+    for line in ["proxy", "proxy localhost:9092"] {
+        assert!(run(line).stderr.contains("did you mean --proxy HOST:PORT?"), "{line}");
+    }
+}
+
+#[test]
 fn typos_get_a_suggestion_and_the_right_help_page() {
     for (line, meant, command) in [
         ("stat FILE", "stats", "stats"),
