@@ -48,7 +48,9 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
         if let Some(member) = member.and_then(|member| group.members.get_mut(member)) {
             previous_epoch = member.epoch.or((request_epoch > JOIN_EPOCH).then_some(request_epoch));
             update_member(member, &request);
+            // A member that leaves may send an empty subscription.
             if request_epoch >= JOIN_EPOCH {
+                update_subscription(member, &request);
                 record_join(member, exchange, request_epoch == JOIN_EPOCH);
             }
             if request.array("TopicPartitions").or(request.array("ActiveTasks")).is_some() {
@@ -142,6 +144,10 @@ fn update_member(member: &mut Member, request: &Fields) {
     if let Some(timeout) = request.int("RebalanceTimeoutMs").filter(|&ms| ms >= 0) {
         member.rebalance_timeout_ms = Some(timeout);
     }
+    member.left = None;
+}
+
+fn update_subscription(member: &mut Member, request: &Fields) {
     if request.array("SubscribedTopicNames").is_some() {
         let topics = request.texts("SubscribedTopicNames");
         member.topics = topics.map(Into::into).collect();
@@ -158,7 +164,6 @@ fn update_member(member: &mut Member, request: &Fields) {
         member.topics = sources("SourceTopics");
         member.topic_patterns = sources("SourceTopicRegex");
     }
-    member.left = None;
 }
 
 /// Records a heartbeat that joins the group or changes the member's subscription.
