@@ -24,7 +24,7 @@ const MIN_WITHOUT_RESTART: i64 = 2 * CONNECT_OFFSET_FLUSH_INTERVAL;
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let incidents =
         by_consumer(traffic).into_iter().filter_map(|((consumer, cluster), partitions)| {
-            let id = consumer.group()?;
+            let id = consumer.group().filter(|id| !is_console_group(id))?;
             let group = offsets
                 .groups
                 .get(id)
@@ -119,4 +119,9 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             })
         });
     incidents.collect()
+}
+
+/// Without `--group`, the console consumer makes up a group for one run, and turns off its commits.
+fn is_console_group(id: &str) -> bool {
+    id.strip_prefix("console-consumer-").is_some_and(|number| number.parse::<u32>().is_ok())
 }
