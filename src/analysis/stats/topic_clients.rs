@@ -10,7 +10,7 @@ use super::{
 };
 use crate::analysis::history::{
     ExchangeFilter, FetchAttribution,
-    offsets::{ClientKey, Detail, Offsets, batches_of},
+    offsets::{ClientKey, Detail, Offsets, batches_of, n_unacquired},
     topology::Topology,
 };
 use crate::protocol::records::BatchMeter;
@@ -47,6 +47,8 @@ pub(crate) struct Usage {
     pub(crate) codecs: BTreeMap<&'static str, BatchTotals>,
     /// The size on the wire of all batches, also of markers and of one that ends a fetch early.
     pub(crate) bytes: u64,
+    /// The records that a share consumer was sent but did not acquire.
+    pub(crate) n_skipped: u64,
     /// That of the counts and sizes.
     pub(crate) precision: Precision,
     pub(crate) exchanges: Vec<u32>,
@@ -116,6 +118,7 @@ pub(crate) fn topic_clients<'a>(
                         usage.precision = Precision::AtLeast;
                     }
                 }
+                usage.n_skipped += n_unacquired(&exchange, row, reader.records(row));
                 usage.is_inferred |= inferred.contains(&row.partition.topic);
                 usage.acks.extend(reader.body.acks);
                 usage.bytes += row.record_bytes;

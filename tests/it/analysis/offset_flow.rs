@@ -565,3 +565,82 @@ fn recordings_give_the_figures_of_their_incidents() {
         assert_eq!(found[0]["figures"][figure], expected, "{name}");
     }
 }
+
+#[test]
+fn the_console_consumer_commits_only_in_a_named_group() {
+    for (group, n_warnings) in [("console-consumer-4711", 0), ("console-consumer-audit", 1)] {
+        let mut traffic = Traffic::new();
+        for offset in 0..125 {
+            fetch(&mut traffic, 1, offset..offset + 1);
+            traffic.exchange(1, "app", ("Heartbeat", 4), &json!({"GroupId": group}), &json!({}));
+            traffic.wait(SECOND);
+        }
+        assert_eq!(warnings(&traffic).len(), n_warnings, "{group}");
+    }
+}
+
+#[test]
+fn a_consumer_that_read_nothing_is_said_to_have_started_at_the_log_end() {
+    // The committed offset if it was looked up, the fetch offset, and the bounds of the log.
+    for (committed, offset, [start, end], remark) in [
+        (Some(-1), 3, [0, 3], "; started at the log end (auto.offset.reset)"),
+        (Some(3), 3, [0, 3], "; started at the log end"),
+        (Some(-1), 3, [3, 3], ""),
+        (Some(1), 1, [0, 3], ""),
+        (None, 3, [0, 3], ""),
+    ] {
+        let mut traffic = Traffic::new();
+        heartbeat(&mut traffic, 1, 0);
+        committed.into_iter().for_each(|offset| resume(&mut traffic, 1, offset));
+        fetch_with(&mut traffic, 1, offset, json!({"LogStartOffset": start, "HighWatermark": end}));
+        let report = traffic.run(&["check"]).stdout;
+        assert!(
+            report.ends_with(&format!("read nothing from orders in group billing{remark}\n")),
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn info_and_the_totals_count_the_records_that_a_share_consumer_skips() {
+    let (mut random, mut traffic) = (Random(5), Traffic::new());
+    for _ in 0..20 {
+        let mut acquired = Vec::new();
+        let mut next = random.below(6);
+        while next < 20 {
+            let last = 19.min(next + random.below(25));
+            acquired.push(json!({"FirstOffset": next, "LastOffset": last, "DeliveryCount": 1}));
+            next = last + 1 + random.below(8);
+        }
+        let partition =
+            json!({"Records": [batch(0..7), batch(7..20)], "AcquiredRecords": acquired});
+        let response = json!({"Responses": [{"Partitions": [partition]}]});
+        traffic.exchange(1, "app", ("ShareFetch", 1), &json!({"GroupId": "g"}), &response);
+    }
+    let skipped = traffic.json(&["records", "--filter", "skipped"]);
+    for row in traffic.json(&["list", "--columns", "n,records,info"]) {
+        let end = match skipped.iter().filter(|it| it["exchange"] == row["n"]).count() {
+            0 => "20 records".to_owned(),
+            n => format!("20 records ({n} skipped)"),
+        };
+        assert!(row["info"].as_str().unwrap().ends_with(&end) && row["records"] == 20, "{row}");
+    }
+    let total = rows(&traffic, "--by=topic-clients", "topic-client").remove(0);
+    assert_eq!([&total["records"], &total["skipped"]], [400, skipped.len()]);
+    let clients = traffic.json(&["stats", "--by=client"]);
+    assert_eq!(clients.last().unwrap()["activity"][0]["fetched"]["skipped"], skipped.len());
+}
+
+#[test]
+fn a_member_that_leaves_keeps_its_subscription() {
+    for api in ["ConsumerGroupHeartbeat", "ShareGroupHeartbeat"] {
+        let mut traffic = Traffic::new();
+        for (epoch, topics, new_epoch) in [(0, json!(["orders"]), 1), (-1, json!([]), -1)] {
+            let request = json!({"GroupId": "g", "MemberId": "m", "MemberEpoch": epoch,
+                "SubscribedTopicNames": topics});
+            traffic.exchange(1, "app", (api, 1), &request, &json!({"MemberEpoch": new_epoch}));
+        }
+        let group = rows(&traffic, "--groups", "group").remove(0);
+        assert_eq!(group["members"][0]["topics"], json!(["orders"]), "{api}");
+    }
+}

@@ -7,8 +7,8 @@ use super::{
 };
 use crate::analysis::history::periods::Period;
 use crate::protocol::records::{ControlType, Overview};
-use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
-use crate::source::session::PartitionRow;
+use crate::protocol::schema::{ApiKey, error_codes::OFFSET_OUT_OF_RANGE};
+use crate::source::session::{Exchange, PartitionRow};
 
 /// The type of the control record that ends an aborted transaction.
 const ABORT: ControlType = ControlType(0);
@@ -68,6 +68,12 @@ impl RecordRange {
         let end = batch.last_offset.saturating_add(1);
         let start = batch.base_offset.unwrap_or(end.saturating_sub(n_records));
         RecordRange { start, end, n_records: n_records.unsigned_abs() }
+    }
+
+    /// The parts that a share consumer acquired, according to the `row` of its partition.
+    pub(crate) fn acquired(self, row: &PartitionRow) -> impl Iterator<Item = RecordRange> {
+        let ranges = row.acquired.iter();
+        ranges.filter_map(move |&(first, last, _)| self.within(first, last.saturating_add(1)))
     }
 
     /// The part from `start` up to, but excluding, `end`; `None` if it has no records.
@@ -229,6 +235,20 @@ impl Reading {
     pub(super) fn forget_open_transactions(&mut self) {
         self.open.clear();
     }
+}
+
+/// The number of `records` in a `row` of the response to `exchange` that a share consumer skips. A broker
+/// sends whole batches, even if it lets the consumer acquire only some of their records.
+pub(crate) fn n_unacquired(exchange: &Exchange, row: &PartitionRow, records: &[u8]) -> u64 {
+    // The acquired ranges follow the records, so a damaged response may lack only them.
+    if exchange.api_key() != ApiKey::SHARE_FETCH || !exchange.has_only_error_codes() {
+        return 0;
+    }
+    let in_batch = |(batch, bytes)| {
+        let range = RecordRange::of(&batch, bytes);
+        range.n_records.saturating_sub(range.acquired(row).map(|part| part.n_records).sum())
+    };
+    batches(records).map(in_batch).sum()
 }
 
 impl Delivery {

@@ -16,7 +16,7 @@ use crate::analysis::trouble::ignored_trailing_bytes;
 use crate::protocol::event::{Form, MILLISECOND, Naming, Text, duration, n_trailing_bytes};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::Kind;
-use apis::{Entry, count_aborted, read_empty_fetch, replica_id};
+use apis::{Entry, count_undelivered, read_empty_fetch, replica_id};
 use digest::Digest;
 use errors::Errors;
 use phrases::{Detail, Sides};
@@ -40,7 +40,7 @@ pub(crate) struct Info<'a> {
     response: Digest,
     errors: Errors,
     ignored_bytes: Option<usize>,
-    n_aborted: i64,
+    n_undelivered: u64,
 }
 
 impl<'a> Info<'a> {
@@ -60,8 +60,8 @@ impl<'a> Info<'a> {
         };
         let (errors, ignored_bytes) =
             (Errors::of(messages), ignored_trailing_bytes(row.session, row.index, row.exchange));
-        let n_aborted = count_aborted(messages, &response);
-        Info { messages, forwarded, entry, request, response, errors, ignored_bytes, n_aborted }
+        let n_undelivered = count_undelivered(messages, &response);
+        Info { messages, forwarded, entry, request, response, errors, ignored_bytes, n_undelivered }
     }
 
     /// The line with all details and whole names, as far as the length of the field allows.
@@ -153,7 +153,7 @@ impl<'a> Info<'a> {
             detail,
             abbreviates: false,
             lists_topics: false,
-            n_aborted: self.n_aborted,
+            n_undelivered: self.n_undelivered,
         }
     }
 

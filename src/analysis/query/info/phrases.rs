@@ -41,8 +41,8 @@ pub(super) struct Sides<'a> {
     pub abbreviates: bool,
     /// Whether a few topics are all named, instead of being counted after the first.
     pub lists_topics: bool,
-    /// The records of a Fetch response that its consumer drops.
-    pub n_aborted: i64,
+    /// The records of a response that its consumer drops.
+    pub n_undelivered: u64,
 }
 
 impl Sides<'_> {

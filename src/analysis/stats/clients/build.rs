@@ -8,6 +8,7 @@ use super::{
     Activity, ClientAccount, Clients, Recovery, connections, count_requests,
     errors::ErrorLog,
     is_preliminary,
+    start::{Start, looks_up_offsets},
     transfer::{TransferDraft, TransferReader},
 };
 use crate::analysis::history::{
@@ -201,6 +202,10 @@ impl<'a> Builder<'_, 'a> {
                 continue;
             };
             fetched.requested.insert(partition);
+            let first_run = reading.fetch_runs.0.first();
+            let start =
+                first_run.map_or(Start::Elsewhere, |run| Start::of(history, partition, run));
+            activity.start = activity.start.max(start);
             if !reading.deliveries.is_empty() {
                 fetched.is_traced = true;
                 fetched.partitions.insert(partition);
@@ -406,6 +411,9 @@ impl Draft {
             Membership::AskedToJoin => true,
             Membership::None | Membership::Served => false,
         };
+        if !is_complete || !looks_up_offsets(self.requests.iter().map(|&(_, api)| api)) {
+            self.activity.start = Start::Elsewhere;
+        }
         let appeared = self.requests.first().map_or(i64::MIN, |&(time, _)| time);
         let is_starting = reader.capture_end.saturating_sub(appeared) < MAX_STARTUP
             && self.connected.iter().any(|period| period.end == i64::MAX);

@@ -8,6 +8,7 @@ mod build;
 mod connections;
 mod errors;
 mod recovery;
+mod start;
 mod transfer;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,6 +17,7 @@ pub(crate) use crate::analysis::history::error_fates::Fates;
 pub(crate) use connections::{ConnectionEnd, EndCount, Stage};
 pub(crate) use errors::{ErrorCounts, retry_api};
 pub(crate) use recovery::{Cause, Recovery};
+pub(crate) use start::Start;
 pub(crate) use transfer::{Pause, Transfer};
 
 use crate::analysis::history::{offsets::ClientKey, periods::Period};
@@ -54,6 +56,8 @@ pub(crate) struct Activity {
     /// The most nanoseconds from the first byte of a Produce request to its response.
     pub(crate) slowest_produce: Option<i64>,
     pub(crate) fetched: Option<Transfer>,
+    /// Where it began to fetch.
+    pub(crate) start: Start,
     /// The groups for which the client fetched or sent heartbeats.
     pub(crate) groups: BTreeSet<String>,
     /// Whether the client looked for a group's coordinator or asked to join, and was never a member.

@@ -7,7 +7,7 @@ use foldhash::{HashMap, HashSet};
 use super::{RequestCounts, count_requests, median};
 use crate::analysis::history::{
     Absence, History,
-    offsets::{ClientKey, RecordRange, batches},
+    offsets::{ClientKey, RecordRange, batches, n_unacquired},
     periods::{Period, Periods},
     topology::Topic,
 };
@@ -26,6 +26,8 @@ pub(crate) struct Transfer {
     pub(crate) n_records: u64,
     /// How many more times records were sent: in retries, or because they were fetched again.
     pub(crate) n_repeats: u64,
+    /// Those among `n_sent` that a share consumer did not acquire.
+    pub(crate) n_skipped: u64,
     /// A lower bound if records are not counted: those of an incomplete or malformed message, or of a
     /// compressed message set, which counts as one.
     pub(crate) precision: Precision,
@@ -59,6 +61,7 @@ pub(super) struct TransferDraft {
     n_sent: u64,
     /// Those of the whole messages. Only they can be compared to find repeats.
     n_whole: u64,
+    n_skipped: u64,
     pub(super) has_markers: bool,
     /// The distinct records of a producer.
     pub(super) n_distinct: Option<u64>,
@@ -103,15 +106,11 @@ impl TransferDraft {
         reader.read(exchange, Direction::Response);
         for row in &reader.body.rows {
             for (batch, bytes) in batches(reader.records(row)) {
-                let range = RecordRange::of(&batch, bytes);
-                let parts = row
-                    .acquired
-                    .iter()
-                    .filter_map(|&(first, last, _)| range.within(first, last.saturating_add(1)));
-                parts.for_each(|part| {
-                    self.received.entry(row.partition).or_default().push((0, part))
-                });
+                for part in RecordRange::of(&batch, bytes).acquired(row) {
+                    self.received.entry(row.partition).or_default().push((0, part));
+                }
             }
+            self.n_skipped += n_unacquired(exchange, row, reader.records(row));
         }
     }
 
@@ -208,6 +207,7 @@ impl<'h, 'a> TransferReader<'h, 'a> {
             n_sent: draft.n_sent,
             n_records,
             n_repeats,
+            n_skipped: draft.n_skipped,
             precision: draft.precision.and(Precision::AtLeast.when(has_wrapper)),
             has_markers: draft.has_markers
                 || last_batches.iter().any(|batch| batch.attributes.is_control()),

@@ -5,7 +5,7 @@ use super::{
     records::{new_leader, records_of},
 };
 use crate::analysis::query::info::{
-    aborted::n_aborted,
+    aborted::n_undelivered,
     digest::{Digest, Partition, are_same},
     phrases::{Detail, MAX_LISTED, Sides, after, labelled, numbered, sorted, when},
     reader::{Messages, Paths},
@@ -149,17 +149,22 @@ fn fetched(it: Sides<'_>) -> Text {
     )
 }
 
-/// The records in aborted transactions, if the `response` lists any.
-pub(crate) fn count_aborted(messages: Messages<'_>, response: &Digest) -> i64 {
-    if response.len(ABORTED).is_some_and(|len| len > 0) { n_aborted(messages.row) } else { 0 }
+/// The records that are aborted or were not acquired, if the `response` can have any.
+pub(crate) fn count_undelivered(messages: Messages<'_>, response: &Digest) -> u64 {
+    let exchange = messages.row.exchange;
+    let may_have_any = response.len(ABORTED).is_some_and(|len| len > 0)
+        || exchange.api_key() == ApiKey::SHARE_FETCH && exchange.records > 0;
+    if may_have_any { n_undelivered(messages.row) } else { 0 }
 }
 
 /// The records that the application does not get, as in `(5 aborted, 3 markers)`.
 fn undelivered(it: Sides<'_>) -> Text {
     let batches = it.response.batches;
     let mut counts = Vec::new();
-    if it.n_aborted > 0 {
-        counts.push(format!("{} aborted", it.n_aborted));
+    if it.n_undelivered > 0 {
+        let is_shared = it.messages.row.exchange.api_key() == ApiKey::SHARE_FETCH;
+        let fate = if is_shared { "skipped" } else { "aborted" };
+        counts.push(format!("{} {fate}", it.n_undelivered));
     }
     if batches.has_data && batches.n_markers > 0 && it.detail <= Detail::Results {
         counts.push(counted(batches.n_markers, "marker"));

@@ -13,7 +13,7 @@ use super::{phrases::Sides, reader::Paths};
 use crate::protocol::event::Text;
 use crate::protocol::schema::ApiKey;
 
-pub(super) use fetch::{count_aborted, read_empty_fetch, replica_id};
+pub(super) use fetch::{count_undelivered, read_empty_fetch, replica_id};
 
 type Phrase = fn(Sides<'_>) -> Text;
 

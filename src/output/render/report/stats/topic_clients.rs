@@ -5,7 +5,8 @@ use serde_json::json;
 use super::{
     account::{AccountRow, AccountTable, note},
     cells::{
-        TableCell, TableColumn, address_column, bytes, number, number_column, text, text_column,
+        TableCell, TableColumn, address_column, bytes, count, number, number_column, text,
+        text_column,
     },
     json::marked,
 };
@@ -15,7 +16,7 @@ use crate::analysis::stats::{ClientRole, Decompress, topic_clients};
 use crate::protocol::event::{SECOND, Text};
 use crate::source::session::{Index, Session};
 
-const COLUMNS: [TableColumn; 11] = [
+const COLUMNS: [TableColumn; 12] = [
     text_column("topic", 12, 0),
     text_column("role", 8, 0),
     address_column("host", 1),
@@ -25,6 +26,7 @@ const COLUMNS: [TableColumn; 11] = [
     text_column("acks", 4, 3),
     text_column("compression", 6, 3),
     number_column("records", "recs", 10),
+    number_column("skipped", "skip", 9),
     number_column("records/s", "rec/s", 1),
     number_column("bytes/s", "B/s", 9),
 ];
@@ -84,6 +86,7 @@ pub(crate) fn clients_table(
         .map(|name| text(name.escaped(escape_unquoted)));
         let figures = [
             number(records).marked(precision),
+            count(usage.n_skipped),
             records_rate.map_or_else(TableCell::missing, |rate| {
                 TableCell::number(format!("{rate:.1}"), records).marked(precision.derived())
             }),
@@ -109,6 +112,7 @@ pub(crate) fn clients_table(
                     "acks": Vec::from_iter(usage.acks),
                     "compression": codecs,
                     "records": records,
+                    "skipped": usage.n_skipped,
                     "bytes": usage.bytes,
                     "records_per_second": records_rate,
                     "bytes_per_second": bytes_rate,

@@ -56,6 +56,7 @@ fn transfer_json(transfer: &Transfer) -> Json {
         "records": transfer.n_sent,
         "distinct_records": transfer.n_records,
         "repeats": transfer.n_repeats,
+        "skipped": transfer.n_skipped,
         "lower_bound": transfer.precision.is_partial(),
         "includes_markers": transfer.has_markers,
         "topics": transfer.topics,

@@ -7,7 +7,9 @@ use super::{
     lists::{commonest, names},
 };
 use crate::analysis::history::is_retried;
-use crate::analysis::stats::clients::{Activity, Pause, Transfer, is_preliminary, retry_api};
+use crate::analysis::stats::clients::{
+    Activity, Pause, Start, Transfer, is_preliminary, retry_api,
+};
 use crate::output::render::report::stats::timeline::wording::clock;
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration, times};
 use crate::protocol::explain::ErrorCode;
@@ -179,6 +181,17 @@ fn reads(activity: &Activity, fetched: &Transfer, length: Length) -> Fact {
         if fetched.n_partitions < fetched.n_topic_partitions {
             rank = Rank::Unusual;
         }
+    }
+    if fetched.n_sent == 0 {
+        text += match activity.start {
+            Start::ResetToLogEnd => "; started at the log end (auto.offset.reset)",
+            Start::LogEnd => "; started at the log end",
+            Start::EmptyLog | Start::Elsewhere => "",
+        };
+    }
+    if fetched.n_skipped > 0 && length == Length::Full {
+        text +=
+            &format!("; skipped {} that it did not acquire", counted(fetched.n_skipped, "record"));
     }
     with_age(rank, text, fetched)
 }
