@@ -88,6 +88,12 @@ pub(crate) fn dated_columns() -> Vec<Column> {
     columns.map(Column::of).collect()
 }
 
+/// The default columns for live input on a terminal. As in the TUI, `info` has the topics and errors.
+pub(crate) fn live_columns() -> Vec<Column> {
+    let kept = DEFAULT_COLUMNS.into_iter().filter(|field| !matches!(field, F::Topics | F::Errors));
+    kept.map(Column::of).chain(Column::named(INFO)).collect()
+}
+
 /// Parses a comma-separated list of columns.
 ///
 /// `+name` adds a column and `-name` removes one. A list with only such entries modifies the

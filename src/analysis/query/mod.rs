@@ -22,7 +22,9 @@ mod sort;
 mod types;
 
 pub use column::{Column, column_names, columns};
-pub(crate) use column::{ColumnSource, ListColumn, columns_from, dated_columns, default_columns};
+pub(crate) use column::{
+    ColumnSource, ListColumn, columns_from, dated_columns, default_columns, live_columns,
+};
 pub use compat::*;
 pub use error::QueryError;
 pub use filter::{Filter, conjunction, text_literal, time_literal};

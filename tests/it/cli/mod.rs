@@ -6,6 +6,8 @@ mod inferred_names;
 mod large_batches;
 mod large_values;
 mod list;
+#[cfg(unix)]
+mod live_tables;
 mod manual_links;
 mod many_topics;
 mod production;

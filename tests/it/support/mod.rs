@@ -11,6 +11,8 @@ pub(crate) mod filter;
 pub(crate) mod full_fetch;
 pub(crate) mod html_checker;
 pub(crate) mod id_traffic;
+#[cfg(unix)]
+pub(crate) mod live_terminal;
 pub(crate) mod network_scene;
 pub(crate) mod parquet;
 pub(crate) mod payload;

@@ -64,6 +64,7 @@ fn list(
             false if is_sorted => indexing::wait_for_end(&session, done),
             false => {
                 resolve_live_names(&args.filter, &session, &mut rows.selection.filter, output)?;
+                rows.expect_more(chosen.clone());
                 live::print_rows(&session, done, &mut rows, output)
             }
         })?;

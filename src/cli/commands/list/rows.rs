@@ -12,7 +12,7 @@ use anyhow::Context;
 use ratatui::crossterm::terminal;
 
 use crate::analysis::model::{ExchangeField, date};
-use crate::analysis::query::{Filter, Selection, columns};
+use crate::analysis::query::{Column, Filter, Selection, columns};
 use crate::analysis::stats::Stalls;
 use crate::cli::{args::ListArgs, support::output::Output};
 use crate::output::render::{ColumnLine, ColumnTable, ExchangeJson, ExchangeTable, stalls_text};
@@ -176,6 +176,13 @@ impl RowWriter {
             has_marks: output.is_terminal(),
             has_omitted_mark: false,
         })
+    }
+
+    /// Sizes a table on a terminal for rows that have yet to arrive.
+    pub(super) fn expect_more(&mut self, chosen: Option<Vec<Column>>) {
+        if let (RowFormat::ColumnTable(_), Some(width)) = (&self.format, self.width) {
+            self.format = RowFormat::columns(ColumnTable::live(chosen, width));
+        }
     }
 
     pub(super) fn has_started(&self) -> bool {

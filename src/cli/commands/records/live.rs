@@ -1,7 +1,8 @@
 //! Prints the records of a growing capture as their exchanges complete.
 //!
 //! A fetched record is printed when its response arrives. Produced records wait a bounded time for
-//! their outcome, and stay in order so that a retry follows the first attempt.
+//! their outcome, and stay in order so that a retry follows the first attempt. A table on a terminal is
+//! in time order, so that a record is produced before it is fetched.
 
 use std::{
     collections::VecDeque,
@@ -24,6 +25,10 @@ use crate::source::session::{Exchange, Index, Session, unresolved_note};
 /// How long produced records wait for their response.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// In time order, how long fetched records wait for earlier writes. A broker may answer the consumer just
+/// before the producer.
+const REORDER_TIMEOUT: Duration = Duration::from_millis(250);
+
 /// How often the index is checked for new exchanges.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
@@ -40,16 +45,21 @@ pub(super) fn print_rows(
     output: &mut Output,
 ) -> anyhow::Result<Totals> {
     let mut interrupt = Interrupt::register()?;
-    let (mut pending, mut history) = (Pending::default(), History::default());
+    let is_by_time = writer.is_table() && output.is_terminal();
+    let mut pending = Pending { is_by_time, ..Pending::default() };
+    let mut history = History::default();
     let mut totals = Totals::default();
     let (mut has_warned, mut n_released) = (false, 0);
     writer.expect_more();
     loop {
         let has_ended = done.wait(POLL_INTERVAL);
         let due = session.due();
-        let exchanges = pending.take_ready(&session.index(), has_ended, due.n_exchanges);
+        let mut exchanges = pending.take_ready(&session.index(), has_ended, due.n_exchanges);
         for exchange in &exchanges {
             history.add_exchange(session, &session.index(), exchange);
+        }
+        if is_by_time {
+            exchanges.sort_by_key(record_time);
         }
         let ready = Ready {
             session,
@@ -80,9 +90,18 @@ pub(super) fn print_rows(
     }
 }
 
+/// When the message with the records of an exchange was sent.
+fn record_time(exchange: &Exchange) -> i64 {
+    match (exchange.api_key(), exchange.response) {
+        (ApiKey::PRODUCE, _) | (_, None) => exchange.time(),
+        (_, Some(response)) => response.time,
+    }
+}
+
 /// The exchanges that have been indexed but not printed.
 #[derive(Default)]
 struct Pending {
+    is_by_time: bool,
     n_seen: usize,
     /// Produce requests and the ends of transactions, with the time when each was first seen.
     writes: VecDeque<(usize, Instant)>,
@@ -113,10 +132,18 @@ impl Pending {
             ready.push(exchange);
             self.writes.pop_front();
         }
+        let awaited = self.writes.front().and_then(|&(n, since)| {
+            let is_awaited = self.is_by_time && now - since < REORDER_TIMEOUT;
+            if is_awaited { index.exchange(n) } else { None }
+        });
+        let is_ready = |read: &Exchange| {
+            let is_held = awaited.is_some_and(|write| write.time() <= record_time(read));
+            is_final(read) && (!is_held || read.n as usize <= n_due)
+        };
         self.reads.retain(|&n| {
             let exchange = index.exchange(n);
-            ready.extend(exchange.filter(is_final));
-            exchange.is_some_and(|exchange| !is_final(&exchange))
+            ready.extend(exchange.filter(is_ready));
+            exchange.is_some_and(|exchange| !is_ready(&exchange))
         });
         let n_excess = self.reads.len().saturating_sub(MAX_PENDING_FETCHES);
         let given_up = self.reads.drain(..n_excess);

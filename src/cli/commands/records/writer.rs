@@ -100,8 +100,12 @@ impl Writer {
     /// Announces that [`Writer::write_all`] will be called repeatedly.
     pub(super) fn expect_more(&mut self) {
         if let Writer::Text(RecordText::Table(table), _) = self {
-            table.has_unmeasured_rows = true;
+            table.expect_more();
         }
+    }
+
+    pub(super) fn is_table(&self) -> bool {
+        matches!(self, Writer::Text(RecordText::Table(_), _))
     }
 
     /// Writes the header of an empty CSV, and reports the columns hidden to fit the terminal.

@@ -11,6 +11,7 @@ mod index_entries;
 mod json;
 mod parquet;
 mod records;
+mod reserved;
 mod row;
 mod table;
 

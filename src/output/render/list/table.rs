@@ -10,9 +10,10 @@ use unicode_width::UnicodeWidthStr;
 use super::{
     cache::{ColumnGroup, table_key},
     cells::{RowCells, push_exchange_latency, push_exchange_number, push_sizes},
+    reserved,
 };
 use crate::analysis::model::ExchangeField as F;
-use crate::analysis::query::{Column, ListColumn, dated_columns, default_columns};
+use crate::analysis::query::{Column, ListColumn, dated_columns, default_columns, live_columns};
 use crate::output::render::{
     names::{CellRoom, ColumnContent, Names},
     text::{
@@ -39,8 +40,12 @@ const ERROR_WIDTH: usize = 40;
 
 /// Default columns to drop, in this order, when the table does not fit. Their content can mostly be
 /// inferred from the rest of the row, or seen with `show`.
-const DROPPABLE_COLUMNS: [F; 7] =
-    [F::Client, F::Server, F::Connection, F::Bytes, F::ClientId, F::Date, F::Time];
+const DROPPABLE_COLUMNS: &[F] =
+    &[F::Client, F::Server, F::Connection, F::Bytes, F::ClientId, F::Date, F::Time];
+
+/// The same for live input.
+const DROPPABLE_LIVE_COLUMNS: &[F] =
+    &[F::Client, F::Server, F::Connection, F::Bytes, F::Version, F::ClientId, F::Time];
 
 /// Spaces between columns, normally and when the table does not fit otherwise.
 pub(super) const GAP: usize = 2;
@@ -55,8 +60,10 @@ pub struct ColumnTable {
     widths: Vec<usize>,
     groups: Vec<ColumnGroup>,
     spacing: Spacing,
-    /// Whether the user chose the columns, in which case none is dropped.
-    is_chosen: bool,
+    /// Empty if the user chose the columns.
+    droppable: &'static [F],
+    /// Whether the widths are for rows that have yet to arrive.
+    is_live: bool,
     /// The headings of the dropped columns.
     omitted: Vec<String>,
     names: Arc<Names>,
@@ -71,14 +78,15 @@ pub struct ColumnTable {
 impl ColumnTable {
     /// A table of `columns`, or of the default columns, with lines of at most `max_width`.
     pub fn new(columns: Option<Vec<Column>>, max_width: Option<usize>) -> ColumnTable {
-        let is_chosen = columns.is_some();
+        let droppable = if columns.is_some() { &[] } else { DROPPABLE_COLUMNS };
         let columns = columns.unwrap_or_else(default_columns);
         ColumnTable {
             widths: columns.iter().map(|c| c.heading.width()).collect(),
             groups: ColumnGroup::partition(&columns),
             columns,
             spacing: Spacing { max_width, gap: GAP },
-            is_chosen,
+            droppable,
+            is_live: false,
             omitted: Vec::new(),
             names: Arc::default(),
             rooms: Vec::new(),
@@ -89,7 +97,17 @@ impl ColumnTable {
 
     /// A table of the default columns with the date before the time.
     pub fn dated(max_width: Option<usize>) -> ColumnTable {
-        ColumnTable { is_chosen: false, ..ColumnTable::new(Some(dated_columns()), max_width) }
+        ColumnTable {
+            droppable: DROPPABLE_COLUMNS,
+            ..ColumnTable::new(Some(dated_columns()), max_width)
+        }
+    }
+
+    /// A table for live input on a terminal. Unless `columns` are chosen, it has `info`.
+    pub(crate) fn live(columns: Option<Vec<Column>>, max_width: usize) -> ColumnTable {
+        let droppable = if columns.is_some() { &[] } else { DROPPABLE_LIVE_COLUMNS };
+        let columns = columns.unwrap_or_else(live_columns);
+        ColumnTable { droppable, is_live: true, ..ColumnTable::new(Some(columns), Some(max_width)) }
     }
 
     /// The headings of the columns that were dropped to fit the width, in table order.
@@ -175,8 +193,16 @@ impl ColumnTable {
                 }
             }
         }
-        let mut droppable = Vec::from(DROPPABLE_COLUMNS.map(F::name));
-        droppable.retain(|&member| !self.is_chosen && self.sorted.as_deref() != Some(member));
+        if let (Some(max_width), true) = (self.spacing.max_width, self.is_live) {
+            for (content, column) in contents.iter_mut().zip(&self.columns) {
+                content.reserved = reserved::for_exchanges(column, max_width);
+                if column.is_info() {
+                    content.widest = max_width;
+                }
+            }
+        }
+        let mut droppable = Vec::from_iter(self.droppable.iter().map(|field| field.name()));
+        droppable.retain(|&member| self.sorted.as_deref() != Some(member));
         let (columns, omitted) = (&mut self.columns, &mut self.omitted);
         // An address without its port tells nothing, so it is dropped rather than truncated.
         let is_whole = |column: &Column| {
@@ -315,15 +341,17 @@ impl Spacing {
             return measured.iter().map(|content| content.widest).collect();
         };
         let wanted = columns.iter().zip(&*measured).map(|(column, content)| {
-            let full = content.widest;
+            let full = content.widest.max(content.reserved);
             let min = match (column.is_number(), is_whole(column)) {
                 (true, _) => full,
-                (false, true) => full.min(MIN_TEXT_WIDTH.max(max_width / 2)),
+                (false, true) => content.widest.min(MIN_TEXT_WIDTH.max(max_width / 2)),
                 (false, false) => full.min(MIN_TEXT_WIDTH),
             };
             let mut ranks = droppable.iter().rev().zip(1..);
             let rank = ranks.find(|(member, _)| **member == column.member());
-            let legible = if column.member() == F::Errors.name() {
+            let legible = if content.reserved > 0 {
+                content.reserved
+            } else if column.member() == F::Errors.name() {
                 (max_width / 3).clamp(LEGIBLE_WIDTH, ERROR_WIDTH)
             } else {
                 content.name_width(max_width, 0).max(LEGIBLE_WIDTH)

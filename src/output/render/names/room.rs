@@ -53,6 +53,9 @@ impl CellRoom {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ColumnContent {
     pub(crate) widest: usize,
+    /// The width for rows that have yet to arrive, which the column gets before others grow; 0 if there
+    /// are none.
+    pub(crate) reserved: usize,
     /// Those of the cells that have names.
     shapes: BTreeSet<Shape>,
     has_names: bool,

@@ -9,6 +9,7 @@ use crate::analysis::query::{ListColumn, RecordColumn};
 use crate::output::render::{
     list::{
         cells::push_joined,
+        reserved,
         table::{GAP, Spacing},
     },
     names::{ColumnContent, Names},
@@ -22,6 +23,9 @@ use crate::source::record_scan::{Headers, Outcome, OwnedRecord};
 
 /// Default columns to drop, in this order, when the table does not fit.
 const DROPPABLE_COLUMNS: [F; 5] = [F::Time, F::Batch, F::RecordTime, F::ClientId, F::Direction];
+
+/// The same for live input, whose exchanges cannot be looked up by their number.
+const DROPPABLE_LIVE_COLUMNS: [F; 3] = [F::Exchange, F::Time, F::ClientId];
 
 /// A table of records.
 #[derive(Clone, Debug)]
@@ -39,6 +43,20 @@ pub(crate) struct RecordTable {
     pub(crate) sorted: Option<String>,
     /// Whether rows will follow that have not been measured, and may fill a column that is empty.
     pub(crate) has_unmeasured_rows: bool,
+    sizing: Sizing,
+    /// The columns that are mostly empty and sometimes long. They have no width of their own, but end the
+    /// line at the cost of the value.
+    trailing: Vec<RecordColumn>,
+}
+
+/// How the columns get their widths.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Sizing {
+    /// They grow with the rows that are measured.
+    Measured,
+    /// They will be chosen once, for the first rows of live input and those to come.
+    Reserved,
+    Fixed,
 }
 
 impl RecordTable {
@@ -61,7 +79,34 @@ impl RecordTable {
             names: Arc::default(),
             sorted: None,
             has_unmeasured_rows: false,
+            sizing: Sizing::Measured,
+            trailing: Vec::new(),
         }
+    }
+
+    /// Prepares for live input. A table with a maximum width then keeps its first widths.
+    pub(crate) fn expect_more(&mut self) {
+        self.has_unmeasured_rows = true;
+        let Some(max_width) = self.spacing.max_width else {
+            return;
+        };
+        self.sizing = Sizing::Reserved;
+        if self.may_drop {
+            let is_rare = |column: &mut RecordColumn| is_one_of(column, &[F::Outcome, F::Marks]);
+            self.trailing = self.columns.extract_if(.., is_rare).collect();
+        }
+        let content = |column: &RecordColumn| {
+            let is_value = is_one_of(column, &[F::Value]);
+            let heading = width_of(self.heading(column).as_bytes());
+            let mut content = ColumnContent::of_width(if is_value { max_width } else { heading });
+            content.reserved = reserved::for_records(column, max_width);
+            content
+        };
+        self.measured = self.columns.iter().map(content).collect();
+    }
+
+    fn is_live(&self) -> bool {
+        self.sizing != Sizing::Measured
     }
 
     /// Sets the names that a fitted table shortens.
@@ -73,6 +118,11 @@ impl RecordTable {
 
     /// Widens the columns for `records`, as far as the maximum width allows.
     pub(crate) fn measure(&mut self, records: &[OwnedRecord]) {
+        match self.sizing {
+            Sizing::Measured => {}
+            Sizing::Reserved => self.sizing = Sizing::Fixed,
+            Sizing::Fixed => return,
+        }
         let max_width = self.spacing.max_width;
         let widest = max_width.unwrap_or(MAX_ALIGNED_WIDTH);
         let may_drop = max_width.is_some() && std::mem::take(&mut self.may_drop);
@@ -95,7 +145,9 @@ impl RecordTable {
             self.columns.remove(idx);
             self.measured.remove(idx);
         }
-        let mut droppable = Vec::from(DROPPABLE_COLUMNS.map(F::name));
+        let fields: &[F] =
+            if self.is_live() { &DROPPABLE_LIVE_COLUMNS } else { &DROPPABLE_COLUMNS };
+        let mut droppable = Vec::from_iter(fields.iter().map(|field| field.name()));
         droppable.retain(|&member| may_drop && self.sorted.as_deref() != Some(member));
         self.widths = self.spacing.fit(
             &mut self.columns,
@@ -112,12 +164,20 @@ impl RecordTable {
     }
 
     pub(super) fn head(&self, out: &mut Vec<u8>) {
-        self.line(out, |out, _, column| push_text(out, column.heading()));
+        let start = out.len();
+        self.push_cells(out, |out, _, column| push_text(out, self.heading(column)));
+        let headings = self.trailing.iter().map(ListColumn::heading);
+        self.end_line(out, start, Vec::from_iter(headings).join(" ").as_bytes());
+    }
+
+    fn heading<'c>(&self, column: &'c RecordColumn) -> &'c str {
+        if self.is_live() && is_one_of(column, &[F::Partition]) { "part" } else { column.heading() }
     }
 
     pub(super) fn row(&self, out: &mut Vec<u8>, row: &RecordRow<'_>) {
         let is_fitted = self.spacing.max_width.is_some();
-        self.line(out, |out, idx, column| {
+        let start = out.len();
+        self.push_cells(out, |out, idx, column| {
             let name = is_fitted.then(|| name_cell(column, row)).flatten();
             match (name, self.measured.get(idx).zip(self.widths.get(idx))) {
                 (Some(name), Some((content, &width))) => {
@@ -126,22 +186,60 @@ impl RecordTable {
                 _ => push_cell(out, column, row, is_fitted),
             }
         });
+        let mut tail = Vec::new();
+        for column in &self.trailing {
+            push_cell(&mut tail, column, row, is_fitted);
+            tail.push(b' ');
+        }
+        self.end_line(out, start, tail.trim_ascii());
     }
 
     #[inline]
-    fn line(&self, out: &mut Vec<u8>, push: impl Fn(&mut Vec<u8>, usize, &RecordColumn)) {
-        let start = out.len();
+    fn push_cells(&self, out: &mut Vec<u8>, push: impl Fn(&mut Vec<u8>, usize, &RecordColumn)) {
         for (idx, (column, &width)) in self.columns.iter().zip(&self.widths).enumerate() {
             let (from, is_last) = (out.len(), idx + 1 == self.columns.len());
             push(out, idx, column);
             // Text in the last column may use the rest of the line.
             if !is_last || column.is_number() {
+                let cell = out.get(from..).unwrap_or_default();
+                let width = self.width_for(column, cell, width);
                 self.spacing.align(out, from, column, width, is_last);
                 push_spaces(out, self.spacing.gap);
             }
         }
-        self.spacing.end_line(out, start);
     }
+
+    /// The first rows of live input may have no key or error. A later one shifts the rest of its row, by up
+    /// to half a line, instead of being cut.
+    #[inline]
+    fn width_for(&self, column: &RecordColumn, cell: &[u8], width: usize) -> usize {
+        if self.is_live() && is_one_of(column, &[F::Key, F::Outcome, F::Marks]) {
+            width_of(cell).min(self.spacing.max_width.unwrap_or(0) / 2).max(width)
+        } else {
+            width
+        }
+    }
+
+    /// Ends the line that began at `start`, with `tail` at its right edge.
+    #[inline]
+    fn end_line(&self, out: &mut Vec<u8>, start: usize, tail: &[u8]) {
+        let (Some(max_width), false) = (self.spacing.max_width, tail.is_empty()) else {
+            return self.spacing.end_line(out, start);
+        };
+        let room = max_width.saturating_sub(width_of(tail) + GAP);
+        Spacing { max_width: Some(room), ..self.spacing }.end_line(out, start);
+        out.pop();
+        push_spaces(
+            out,
+            (room + GAP).saturating_sub(width_of(out.get(start..).unwrap_or_default())),
+        );
+        out.extend_from_slice(tail);
+        out.push(b'\n');
+    }
+}
+
+fn is_one_of(column: &RecordColumn, fields: &[F]) -> bool {
+    fields.iter().any(|field| field.name() == column.member())
 }
 
 /// The escaped cell of a column of names.
