@@ -1,8 +1,11 @@
 //! Measures memory, temporary space and packet loss while traffic streams through a live capture.
 //!
 //! Run `cargo bench --bench live [-- SECONDS RATE CASE...]` on Linux, with a rate such as `200MB/s`.
-//! The cases are `dumpcap`, `list`, `records`, `tui` and `pipe`; all but the last need permission to
+//! The cases are `dumpcap`, `list`, `records`, `tui`, `pipe` and `idle`; the first four need permission to
 //! capture. The traffic stays on the loopback interface.
+//!
+//! `idle` instead measures the CPU time of the TUI while it watches an idle consumer, and compares it with
+//! that of the binary that `BASELINE` names, if it is set.
 
 #![allow(
     clippy::expect_used,
@@ -35,7 +38,7 @@ use std::{
 use command::{kafscope, number_argument, peak_memory};
 use pty::Terminal;
 use rustix::process::{Pid, Signal, geteuid, kill_process};
-use traffic::stream::{Load, Sent, repeated_exchanges};
+use traffic::stream::{IdleConsumer, Load, Sent, repeated_exchanges};
 
 /// The name and shell command of each case. dumpcap has the arguments that kafscope gives it.
 const CASES: [(&str, &str); 5] = [
@@ -52,6 +55,9 @@ const SHORT_SECONDS: u64 = 60;
 /// The pipe gets this fraction of the rate, which is still several times as many exchanges.
 const PIPE_RATE_DIVISOR: u64 = 10;
 
+/// The exchanges that the TUI has read before it is measured watching an idle consumer.
+const N_EARLIER_EXCHANGES: u64 = 6_000;
+
 /// Time for a capture to start, and for the last packets to pass through it.
 const SETTLE_TIME: Duration = Duration::from_secs(2);
 
@@ -63,7 +69,10 @@ fn main() {
     let rate = env::args().find_map(|argument| argument.strip_suffix("MB/s")?.parse().ok());
     let bytes_per_second = rate.unwrap_or(200) * 1_000_000;
     let is_named = |name: &str| env::args().any(|argument| argument == name);
-    let runs_all = !CASES.iter().any(|(name, _)| is_named(name));
+    let runs_all = !CASES.iter().any(|(name, _)| is_named(name)) && !is_named("idle");
+    if runs_all || is_named("idle") {
+        compare_idle(Duration::from_secs(seconds.min(SHORT_SECONDS)));
+    }
     if !geteuid().is_root() {
         println!("Not root: temporary files that are mapped but closed are not counted.");
     }
@@ -100,6 +109,52 @@ fn main() {
             dumpcap_loss = Some(loss);
         }
     }
+}
+
+fn compare_idle(duration: Duration) {
+    println!("\nidle: the TUI after {N_EARLIER_EXCHANGES} exchanges of an idle consumer");
+    let load = idle_load(&kafscope(), duration);
+    println!("  CPU              {:.1}% of a core", 100.0 * load);
+    if let Ok(baseline) = env::var("BASELINE") {
+        let other = idle_load(&baseline, duration);
+        println!(
+            "  BASELINE         {:.1}%; ratio {:.2}, target 0.33",
+            100.0 * other,
+            load / other
+        );
+    }
+}
+
+/// The share of a core that the TUI of `program` uses while an idle consumer is replayed at its real pace.
+fn idle_load(program: &str, duration: Duration) -> f64 {
+    let directory = tempfile::tempdir().unwrap();
+    let pipe = directory.path().join("pipe");
+    assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
+    let mut terminal =
+        Terminal::shell(&format!("exec '{program}' - < '{}'", pipe.display()), 120, 40);
+    let mut consumer = IdleConsumer::new(fs::File::options().write(true).open(pipe).unwrap());
+    while consumer.n_exchanges < N_EARLIER_EXCHANGES {
+        consumer.poll();
+    }
+    thread::sleep(SETTLE_TIME);
+    let (start, cpu_before) = (Instant::now(), cpu_time(terminal.pid()));
+    while start.elapsed() < duration {
+        consumer.poll();
+        thread::sleep(IdleConsumer::POLL_INTERVAL);
+    }
+    let load = (cpu_time(terminal.pid()) - cpu_before).div_duration_f64(start.elapsed());
+    terminal.wait_for(&format!("{} exchanges", consumer.n_exchanges));
+    terminal.send(":quit!\r");
+    assert!(terminal.end().success());
+    load
+}
+
+/// The user and system time of all threads of a process, which Linux reports in hundredths of a second.
+fn cpu_time(pid: u32) -> Duration {
+    let stat = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap();
+    let fields = stat.rsplit_once(')').unwrap().1.split_whitespace();
+    let ticks: u64 = fields.skip(11).take(2).map(|field| field.parse::<u64>().unwrap()).sum();
+    Duration::from_millis(10 * ticks)
 }
 
 /// Runs a case and prints what it used. Returns the traffic and the program's standard error.

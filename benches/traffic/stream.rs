@@ -130,3 +130,49 @@ pub fn respond(mut socket: TcpStream, mut responses: Vec<Vec<u8>>) {
         socket.write_all(&responses[idx]).unwrap();
     }
 }
+
+/// Writes a capture of an idle Java consumer: a Fetch twice a second, a heartbeat every 3 s and a commit
+/// every 5 s.
+pub struct IdleConsumer {
+    capture: Capture,
+    fetch: Exchange,
+    /// The exchanges with the coordinator, each with its period in polls.
+    others: [(Exchange, i32); 2],
+    n_polls: i32,
+    pub n_exchanges: u64,
+}
+
+impl IdleConsumer {
+    pub const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+    pub fn new(out: impl Write + 'static) -> IdleConsumer {
+        let request = json!({"MaxWaitMs": 500, "MinBytes": 1, "SessionId": 7, "SessionEpoch": 1});
+        let fetch = Exchange::new("Fetch", 17, &request, &json!({"SessionId": 7}));
+        let request = json!({"GroupId": "orders", "MemberId": "member-1", "Topics": [
+            {"Name": "orders", "Partitions": [{"CommittedOffset": 4711}]}]});
+        let response = json!({"Topics": [{"Name": "orders", "Partitions": [{}]}]});
+        let commit = Exchange::new("OffsetCommit", 8, &request, &response);
+        let others = [(heartbeat(), 6), (commit, 10)];
+        IdleConsumer { capture: Capture::new(out), fetch, others, n_polls: 0, n_exchanges: 0 }
+    }
+
+    /// Answers the pending Fetch, and sends what is due with the next.
+    pub fn poll(&mut self) {
+        let id = self.n_polls;
+        if id > 0 {
+            self.capture.send(0, Response, &self.fetch.response(id - 1));
+        }
+        self.capture.send(0, Request, &self.fetch.request(id));
+        self.n_exchanges += 1;
+        for ((exchange, period), nth) in self.others.iter().zip(0..) {
+            if id % period == 0 {
+                self.capture.send(1, Request, &exchange.request(2 * id + nth));
+                self.capture.send(1, Response, &exchange.response(2 * id + nth));
+                self.n_exchanges += 1;
+            }
+        }
+        self.capture.out.flush().unwrap();
+        self.capture.elapsed += IdleConsumer::POLL_INTERVAL.as_micros() as u64;
+        self.n_polls += 1;
+    }
+}

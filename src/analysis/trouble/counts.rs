@@ -1,13 +1,14 @@
-//! Counts the exchanges that are flagged, routine and uneventful.
+//! Counts the exchanges that are flagged, routine, idle and uneventful.
 
 use super::{Interest, Standing, Verdicts, is_follower_fetch};
 use crate::source::session::{Index, Session};
 
-/// Routine exchanges and handshakes are counted as uneventful too.
+/// Routine exchanges are counted as idle too, and idle ones and handshakes as uneventful.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Counts {
     pub(crate) n_flagged: usize,
     pub(crate) n_routine: usize,
+    pub(crate) n_idle: usize,
     pub(crate) n_uneventful: usize,
 }
 
@@ -21,10 +22,10 @@ pub(crate) struct Correction {
 }
 
 impl Counts {
-    pub(crate) fn add(&mut self, standing: Standing, own: impl FnOnce() -> Interest) {
-        let interest = standing.interest(own);
+    pub(crate) fn add(&mut self, standing: Standing, interest: Interest) {
         self.n_flagged += usize::from(standing.is_flagged());
         self.n_routine += usize::from(interest == Interest::Routine);
+        self.n_idle += usize::from(interest <= Interest::Idle);
         self.n_uneventful += usize::from(interest < Interest::Eventful);
     }
 
@@ -32,6 +33,7 @@ impl Counts {
         Counts {
             n_flagged: (self.n_flagged + judged.n_flagged).saturating_sub(counted.n_flagged),
             n_routine: self.n_routine.saturating_sub(counted.n_routine),
+            n_idle: (self.n_idle + judged.n_idle).saturating_sub(counted.n_idle),
             n_uneventful: (self.n_uneventful + judged.n_uneventful)
                 .saturating_sub(counted.n_uneventful),
         }
@@ -44,9 +46,11 @@ impl Correction {
         let numbers = verdicts.evidence.union(&verdicts.failed).chain(&verdicts.harmless);
         for exchange in numbers.filter_map(|&n| index.exchange(n as usize)) {
             let is_follower = || is_follower_fetch(session, &exchange);
-            let interest = || Interest::of(session, index, &exchange, is_follower);
-            correction.counted.add(Standing::of(session, index, &exchange), interest);
-            correction.judged.add(verdicts.standing(session, index, &exchange), interest);
+            let add = |counts: &mut Counts, standing: Standing| {
+                counts.add(standing, standing.interest(session, index, &exchange, is_follower));
+            };
+            add(&mut correction.counted, Standing::of(session, index, &exchange));
+            add(&mut correction.judged, verdicts.standing(session, index, &exchange));
         }
         correction
     }

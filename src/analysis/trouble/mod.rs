@@ -3,6 +3,7 @@
 //! An exchange is first judged by itself. The [`Verdicts`] of `check` then correct that.
 
 mod counts;
+mod idle;
 mod routine;
 
 use std::sync::{Arc, LazyLock};
@@ -22,7 +23,7 @@ pub(crate) enum Standing {
     #[default]
     Sound,
     /// It has only faults that healthy traffic has too: an error code that is a step of the protocol,
-    /// a side that the capture's start or end cut off, or a long poll that its client ended.
+    /// a side that the capture's start or end cut off, or a long poll or lookup that its client ended.
     Harmless,
     /// It has any other error code, or is malformed or incomplete.
     Failed,
@@ -36,7 +37,7 @@ pub(crate) struct Verdicts {
     pub(crate) evidence: HashSet<u32>,
     /// The exchanges that look harmless, but whose error lasted or whose response is overdue.
     pub(crate) failed: HashSet<u32>,
-    /// The exchanges that failed only as part of a handover. None is in the other sets.
+    /// The exchanges whose failure `check` calls routine. None is in the other sets.
     pub(crate) harmless: HashSet<u32>,
 }
 
@@ -87,13 +88,23 @@ impl Standing {
         self >= Standing::Failed
     }
 
-    /// The interest of an exchange with this standing, and with the interest `own` by itself.
-    pub(crate) fn interest(self, own: impl FnOnce() -> Interest) -> Interest {
-        match self {
-            Standing::Sound => own(),
+    /// The interest of an exchange with this standing. `is_follower` is that of [`Interest::of`].
+    pub(crate) fn interest(
+        self,
+        session: &Session,
+        index: &Index,
+        exchange: &Exchange,
+        is_follower: impl FnOnce() -> bool,
+    ) -> Interest {
+        let interest = match self {
+            Standing::Sound => Interest::of(session, index, exchange, is_follower),
             Standing::Harmless => Interest::Uneventful,
             Standing::Failed | Standing::Evidence => Interest::Eventful,
-        }
+        };
+        let is_idle = interest == Interest::Uneventful
+            && session.capture().is_live()
+            && idle::is_idle(session, index, exchange);
+        if is_idle { Interest::Idle } else { interest }
     }
 }
 
@@ -103,10 +114,28 @@ fn lacks_side_harmlessly(exchange: &Exchange, connection: &Connection) -> bool {
     let is_poll = matches!(exchange.api_key(), ApiKey::FETCH | ApiKey::SHARE_FETCH);
     is_whole
         && match exchange.status {
-            Status::Unanswered if connection.is_closed_by_client() => is_poll,
+            Status::Unanswered if connection.is_closed_by_client() => {
+                is_poll || is_lookup(exchange.api_key())
+            }
             Status::Unanswered | Status::RequestNotCaptured => is_at_edge(exchange, connection),
             _ => false,
         }
+}
+
+/// Whether a request only asks for information, so that a client that closes need not wait for it.
+pub(crate) fn is_lookup(api: ApiKey) -> bool {
+    matches!(
+        api,
+        ApiKey::API_VERSIONS
+            | ApiKey::DESCRIBE_CLUSTER
+            | ApiKey::DESCRIBE_TOPIC_PARTITIONS
+            | ApiKey::FIND_COORDINATOR
+            | ApiKey::GET_TELEMETRY_SUBSCRIPTIONS
+            | ApiKey::LIST_OFFSETS
+            | ApiKey::METADATA
+            | ApiKey::OFFSET_FETCH
+            | ApiKey::OFFSET_FOR_LEADER_EPOCH
+    )
 }
 
 /// Whether the request was sent before the capture started, or the capture ended before the response.

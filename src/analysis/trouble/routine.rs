@@ -61,6 +61,9 @@ const STEADY_APIS: [ApiKey; 15] = [
 pub(crate) enum Interest {
     /// A heartbeat, an empty fetch, replication or controller traffic.
     Routine,
+    /// Only on live input: a commit of unchanged offsets. Also such a commit, a poll or a heartbeat whose
+    /// response is missing, but not overdue.
+    Idle,
     /// A write, fetch, commit or lookup.
     Uneventful,
     /// The exchange of versions or the login with which a connection starts.
@@ -80,25 +83,11 @@ impl Interest {
         exchange: &Exchange,
         is_follower: impl FnOnce() -> bool,
     ) -> Interest {
-        let api = exchange.api_key();
         let is_follower = LazyCell::new(is_follower);
-        if exchange.api.is_none() && exchange.kind == Kind::Api {
-            return Interest::Eventful;
+        let interest = Interest::if_quiet(exchange, || *is_follower);
+        if interest == Interest::Eventful {
+            return interest;
         }
-        let api = if exchange.kind == Kind::SaslToken { ApiKey::SASL_AUTHENTICATE } else { api };
-        let interest = match api {
-            ApiKey::API_VERSIONS | ApiKey::SASL_HANDSHAKE | ApiKey::SASL_AUTHENTICATE => {
-                Interest::Handshake
-            }
-            ApiKey::FETCH if exchange.records == 0 || *is_follower => Interest::Routine,
-            ApiKey::SHARE_FETCH if exchange.records == 0 => Interest::Routine,
-            _ if STEADY_APIS.contains(&api) => Interest::Uneventful,
-            ApiKey::HEARTBEAT => Interest::Routine,
-            _ if GROUP_HEARTBEATS.contains(&api) || CONTROLLER_APIS.contains(&api) => {
-                Interest::Routine
-            }
-            _ => return Interest::Eventful,
-        };
         let is_clean = exchange.has_only_error_codes() && index.errors(exchange).is_empty();
         let is_quiet = (is_clean || ignored_trailing_bytes(session, index, exchange).is_some())
             && index.throttle_ms(exchange).is_none_or(|ms| ms == 0)
@@ -109,6 +98,37 @@ impl Interest {
         }
         if is_clean { interest } else { interest.max(Interest::Uneventful) }
     }
+
+    /// The interest of an exchange if it succeeds in time and reports no change.
+    fn if_quiet(exchange: &Exchange, is_follower: impl FnOnce() -> bool) -> Interest {
+        let api = exchange.api_key();
+        let is_handshake = exchange.kind == Kind::SaslToken
+            || matches!(
+                api,
+                ApiKey::API_VERSIONS | ApiKey::SASL_HANDSHAKE | ApiKey::SASL_AUTHENTICATE
+            );
+        let is_routine = match api {
+            ApiKey::FETCH => exchange.records == 0 || is_follower(),
+            ApiKey::SHARE_FETCH => exchange.records == 0,
+            ApiKey::HEARTBEAT => true,
+            _ => GROUP_HEARTBEATS.contains(&api) || CONTROLLER_APIS.contains(&api),
+        };
+        if is_handshake {
+            Interest::Handshake
+        } else if is_routine {
+            Interest::Routine
+        } else if STEADY_APIS.contains(&api) {
+            Interest::Uneventful
+        } else {
+            Interest::Eventful
+        }
+    }
+}
+
+/// Whether an unanswered request will be routine, unless its response has something to tell.
+pub(super) fn awaits_routine_response(session: &Session, exchange: &Exchange) -> bool {
+    Interest::if_quiet(exchange, || false) == Interest::Routine
+        && !has_news(session, exchange, || false)
 }
 
 fn is_overdue(session: &Session, index: &Index, exchange: &Exchange) -> bool {

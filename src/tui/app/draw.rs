@@ -8,7 +8,7 @@ use super::{App, Screen, Subject, status_bar};
 use crate::tui::{
     keys::Action,
     layout::Areas,
-    list::ListWidget,
+    list::{Hidden, ListWidget},
     message::draw_notes,
     pager::draw_pager,
     pastes::PasteListWidget,
@@ -99,7 +99,7 @@ fn empty_list_text(app: &App) -> Cow<'_, str> {
         text.into()
     } else if let Some(n) = app.list.query_progress() {
         format!("scanning {}, {n} of {total} so far; F shows all", app.list.unit.plural()).into()
-    } else if total > 0 && app.list.hides_routine() {
+    } else if total > 0 && app.list.hidden() != Hidden::Nothing {
         let key = app.keymap.name_of(Action::HideRoutine);
         format!("nothing to list with routine traffic hidden: {key} shows it, f edits the filter")
             .into()

@@ -16,7 +16,6 @@ use crate::tui::{
     Effect, Pane, Target,
     header::{Summary, SummaryClick, TabBar},
     keys::Action,
-    list::Hidden,
     source::traffic::Traffic,
     tab::Tab,
 };
@@ -149,10 +148,8 @@ impl App {
             has_findings_tab: description.is_none() && self.has_tab(Tab::Findings),
             findings: self.findings_summary(),
             timeline: self.tables.timeline(),
-            hidden: match self.list.hidden() {
-                Hidden::Uneventful if self.screen() != Screen::Exchanges => Hidden::Routine,
-                hidden => hidden,
-            },
+            hidden: self.hidden(),
+            is_list: self.screen() == Screen::Exchanges,
             description,
         }
     }

@@ -397,12 +397,23 @@ impl App {
         if is_repaired { self.redecode() } else { Effect::None }
     }
 
-    /// What the key for routine traffic hides next. Only the exchange list has the second level.
+    /// What this screen hides. Only the exchange list has a default, and the second level.
+    pub(super) fn hidden(&self) -> Hidden {
+        if self.screen() == Screen::Exchanges {
+            self.list.hidden()
+        } else if self.list.hides_routine() {
+            Hidden::Routine
+        } else {
+            Hidden::Nothing
+        }
+    }
+
+    /// What the key for routine traffic hides next.
     pub(super) fn next_hidden(&self) -> Hidden {
-        match self.list.hidden() {
+        match self.hidden() {
             Hidden::Nothing => Hidden::Routine,
             Hidden::Routine if self.screen() == Screen::Exchanges => Hidden::Uneventful,
-            Hidden::Routine | Hidden::Uneventful => Hidden::Nothing,
+            Hidden::RoutineByDefault | Hidden::Routine | Hidden::Uneventful => Hidden::Nothing,
         }
     }
 
@@ -415,7 +426,7 @@ impl App {
         let effect = self.set_query(self.list.query().clone());
         self.notify(match self.list.hidden() {
             Hidden::Nothing => "showing routine traffic",
-            Hidden::Routine => {
+            Hidden::RoutineByDefault | Hidden::Routine => {
                 "hiding heartbeats, empty fetches, replication and controller traffic"
             }
             Hidden::Uneventful => {

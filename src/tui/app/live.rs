@@ -8,7 +8,7 @@ use crate::analysis::query::shorthand::{Rows, Shorthand};
 use crate::platform::signals::CAN_SUSPEND;
 use crate::source::session::Session;
 use crate::traffic::capture::{LiveMonitor, LiveSource, LiveStatus, WindowSize, size_text};
-use crate::tui::{Effect, Launch, Pane};
+use crate::tui::{Effect, Launch, Pane, list::Hidden};
 
 /// The state that comes from a [`Launch`].
 #[derive(Debug, Default)]
@@ -48,10 +48,12 @@ impl App {
         self.list.scope.shorthand = launch.shorthand.clone().unwrap_or_default();
         self.live.follows_by_default = launch.follows;
         self.list.follows = launch.follows;
-        match launch.filter.as_str() {
-            "" => Effect::None,
-            filter => self.set_query(self.list.with_filter(filter.to_owned())),
+        if launch.follows {
+            self.list.hide(Hidden::RoutineByDefault);
+        } else if launch.filter.is_empty() {
+            return Effect::None;
         }
+        self.set_query(self.list.with_filter(launch.filter.clone()))
     }
 
     /// Asks for the names of the input once it has been indexed, if the filter is a bare word.

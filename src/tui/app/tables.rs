@@ -118,7 +118,8 @@ impl App {
         // Checking a growing index takes a copy of it, so a file is checked only once it is indexed.
         let has_caught_up = !status.is_sized || status.progress >= CAUGHT_UP;
         let is_settled = !is_growing || (self.live.is_live && has_caught_up);
-        let input = InputVersion { revision: status.revision, is_growing };
+        let activity = self.traffic.traffic().map_or(status.revision, |traffic| traffic.activity);
+        let input = InputVersion { revision: status.revision, activity, is_growing };
         // Connections that all fail give a warning, but no exchange.
         let has_input = status.len > 0 || status.absence.is_some() || self.live.is_live;
         self.tables.next_task(input, is_settled && has_input)
@@ -232,8 +233,12 @@ impl App {
             };
         }
         self.tables.is_open_deferred = self.tables.is_loading();
-        match self.tables.top().and_then(|table| table.selected()) {
-            Some(row) => self.open_target(row.target.clone()),
+        let Some(table) = self.tables.top_mut() else {
+            return Effect::None;
+        };
+        table.has_chosen_row = true;
+        match table.selected().map(|row| row.target.clone()) {
+            Some(target) => self.open_target(target),
             None => Effect::None,
         }
     }

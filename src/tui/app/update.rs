@@ -6,7 +6,7 @@ use super::{App, Notice, Screen, Subject, navigation::redecode};
 use crate::analysis::query::{Column, Filter, Sort};
 use crate::tui::{
     DecodedMessage, Effect, Msg, Pane, Query, QueryResult, Row, Step, Target, View,
-    layout::LIST_HEADER_ROWS, message::MessageId, search::Scope,
+    layout::LIST_HEADER_ROWS, list::Hidden, message::MessageId, search::Scope,
     source::tables::model::SegmentScope,
 };
 
@@ -99,10 +99,7 @@ impl App {
                 self.status = status;
                 self.records.invalidate();
                 self.traffic.invalidate();
-                // Resuming the query would cancel a running search.
-                let resume = self.list.set_total(self.status.len);
-                let resume = resume.filter(|_| self.search.progress().is_none());
-                return resume.unwrap_or(Effect::None);
+                return self.update_list();
             }
             Msg::Rows { first, rows } => self.on_rows(first, rows),
             Msg::Chosen { query, chosen } => return self.on_query_result(&query, chosen),
@@ -175,6 +172,15 @@ impl App {
         Effect::None
     }
 
+    /// Brings the list up to date with the index, and returns the effect that resumes its query.
+    pub(in crate::tui) fn update_list(&mut self) -> Effect {
+        match self.list.set_total(self.status.len) {
+            // It would cancel a running search.
+            Some(resume) if self.search.progress().is_none() => resume,
+            _ => Effect::None,
+        }
+    }
+
     pub(super) fn scroll_to_selection(&mut self) {
         if let Some(wanted) = self.wanted_message().filter(|_| self.shows_capture()) {
             self.panes.settle(wanted);
@@ -230,13 +236,14 @@ impl App {
         // The index grew while the result was being computed, and may not change again.
         let is_outdated = result.done && result.examined < self.status.len;
         let is_empty = self.list.set_result(query, result);
-        if is_empty && self.detour.is_none() {
+        if is_empty && self.detour.is_none() && !self.pastes.is_shown() {
             self.panes.clear();
         } else if self.list.len() > 0 {
             // Later exchanges have matched.
             self.notice.take_if(|it| matches!(it, Notice::EmptyList(_)));
         }
-        if is_empty && !is_outdated && self.status.len > 0 {
+        let is_chosen = self.list.hidden() != Hidden::RoutineByDefault;
+        if is_empty && is_chosen && !is_outdated && self.status.len > 0 {
             let notice = if self.list.hides_routine() {
                 "no exchanges to list, apart from any routine traffic"
             } else {

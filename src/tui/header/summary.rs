@@ -66,6 +66,8 @@ pub(crate) struct Summary<'a> {
     /// Says when the findings occurred.
     pub timeline: Option<&'a Timeline>,
     pub hidden: Hidden,
+    /// Whether the screen is the exchange list, which hides idle exchanges along with routine ones.
+    pub is_list: bool,
 }
 
 /// What a click on the summary row asks for.
@@ -217,9 +219,10 @@ impl Summary<'_> {
 
     fn hidden(&self, ui: DrawContext<'_>) -> Option<Item> {
         self.traffic?;
+        let n_routine = if self.is_list { self.counts.n_idle } else { self.counts.n_routine };
         let text = match self.hidden {
             Hidden::Nothing => return None,
-            Hidden::Routine => format!("{} routine hidden", self.counts.n_routine),
+            Hidden::RoutineByDefault | Hidden::Routine => format!("{n_routine} routine hidden"),
             Hidden::Uneventful => format!("{} hidden", self.counts.n_uneventful),
         };
         let item = Item::text(text, ui.theme.notice());

@@ -6,11 +6,13 @@ use crate::analysis::query::{INTEREST, conjunction};
 use crate::analysis::trouble::Interest;
 use crate::tui::{Query, QueryResult};
 
-/// The exchanges that the list leaves out, whatever its filter.
+/// The exchanges that the list leaves out besides those that its filter rejects.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Hidden {
     #[default]
     Nothing,
+    /// Like `Routine`, but only in the list, and only without a filter. Live input starts with it.
+    RoutineByDefault,
     Routine,
     /// Also successful writes, fetches, commits and lookups, and expected errors.
     Uneventful,
@@ -75,7 +77,13 @@ impl ActiveQuery {
 
     /// What is being hidden. A subset is always listed whole.
     pub(crate) fn hidden(&self) -> Hidden {
-        if self.subset.is_none() { self.hidden } else { Hidden::Nothing }
+        if self.subset.is_none() { self.hidden_with(&self.query) } else { Hidden::Nothing }
+    }
+
+    /// What would be hidden with `query`.
+    pub(crate) fn hidden_with(&self, query: &Query) -> Hidden {
+        let is_suspended = self.hidden == Hidden::RoutineByDefault && !query.filter.is_empty();
+        if is_suspended { Hidden::Nothing } else { self.hidden }
     }
 
     /// The query that a worker thread runs.
@@ -85,7 +93,7 @@ impl ActiveQuery {
             |least: Interest| conjunction(&filter, &format!("{INTEREST} > {}", least as u8));
         let filter = match self.hidden() {
             Hidden::Nothing => filter,
-            Hidden::Routine => above(Interest::Routine),
+            Hidden::RoutineByDefault | Hidden::Routine => above(Interest::Idle),
             Hidden::Uneventful => above(Interest::Handshake),
         };
         Query { filter, sort }

@@ -9,7 +9,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
+use super::{Bookmarks, ExchangeList, Hidden, SLOWEST_FIRST, columns::ColumnLayout};
 use crate::analysis::model::{ExchangeField, escape_unquoted};
 use crate::analysis::query::INFO;
 use crate::analysis::trouble::Standing;
@@ -250,7 +250,7 @@ fn heading(list: &ExchangeList) -> String {
         Some(idx) if list.members().is_none() => {
             text.push_str(&format!("{unit} {} of {}", idx + 1, list.total));
         }
-        Some(idx) if query.filter.is_empty() && !list.hides_routine() => {
+        Some(idx) if query.filter.is_empty() && list.hidden() == Hidden::Nothing => {
             text.push_str(&format!("{unit} {}, {} of {}", idx + 1, list.selected + 1, list.len()))
         }
         Some(idx) => text.push_str(&format!(

@@ -209,8 +209,9 @@ impl ExchangeList {
         self.query.hidden()
     }
 
+    /// Whether the user has chosen to hide routine traffic, which the other tabs then hide too.
     pub(super) fn hides_routine(&self) -> bool {
-        self.hidden() != Hidden::Nothing
+        matches!(self.hidden(), Hidden::Routine | Hidden::Uneventful)
     }
 
     /// Hides exchanges whatever the filter. Takes effect with the next query.
@@ -269,7 +270,7 @@ impl ExchangeList {
                 return stop;
             }
         }
-        if query.is_all() && !self.hides_routine() {
+        if query.is_all() && self.query.hidden_with(&query) == Hidden::Nothing {
             self.query.clear();
             (self.selected, self.has_jumped) =
                 (selected.map_or(0, |idx| self.position_of(idx)), true);

@@ -26,7 +26,7 @@ use crate::platform::{self, signals};
 use crate::traffic::capture::LiveMonitor;
 use crate::tui::{
     App, Config, DecodedMessage, Effect, Exchanges, History, Launch, ListedInput, Msg, Theme, View,
-    app::Stacked, draw, source::PastedInput, tab::Tab,
+    Work, app::Stacked, draw, source::PastedInput, tab::Tab,
 };
 
 /// How long to wait for input before checking the index again.
@@ -178,13 +178,17 @@ fn event_loop(
     let mut seen = None;
     let mut topics_revision = 0;
     let mut are_provisional_fields_final = false;
+    let mut is_list_behind = false;
     let mut changed = true;
     loop {
         let status = exchanges.status();
         if seen.as_ref() != Some(&status) {
             seen = Some(status.clone());
             app.set_unresolved_topic_ids(exchanges.n_unresolved_topic_ids());
-            update(app, Msg::Status(status));
+            match app.update(Msg::Status(status)) {
+                Effect::Choose { .. } => is_list_behind = true,
+                effect => submit(worker, &effect),
+            }
             changed = true;
         }
         changed |= bookmarks.advance(app);
@@ -207,6 +211,10 @@ fn event_loop(
             }
             submit(worker, &effect);
             changed = true;
+        }
+        // The list's query shares its lane with the jumps that the user asks for, and would cancel them.
+        if !worker.is_doing(Work::Looking) && mem::take(&mut is_list_behind) {
+            submit(worker, &app.update_list());
         }
         if let Some(text) = app.take_paths_to_open() {
             opening = Some(Opening::start(launch.opener.clone(), text));

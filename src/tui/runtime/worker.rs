@@ -69,8 +69,6 @@ pub(super) enum Reply {
 pub(super) struct Worker {
     lanes: Vec<(LaneId, Lane)>,
     results: Receiver<Reply>,
-    /// Number of effects that are queued or running.
-    n_pending: Arc<AtomicU64>,
 }
 
 /// The handle of one thread.
@@ -78,6 +76,8 @@ struct Lane {
     queue: Sender<(u64, Request)>,
     /// Generation number of the latest effect. An effect with another number is cancelled.
     generation: Arc<AtomicU64>,
+    /// Number of effects that are queued or running.
+    n_pending: Arc<AtomicU64>,
 }
 
 impl Worker {
@@ -87,15 +87,10 @@ impl Worker {
         exchanges: &'scope dyn Exchanges,
     ) -> Worker {
         let (sender, results) = mpsc::channel();
-        let n_pending = Arc::new(AtomicU64::new(0));
-        let lane = |id| Lane::start(scope, id, exchanges, sender.clone(), Arc::clone(&n_pending));
+        let lane = |id| Lane::start(scope, id, exchanges, sender.clone());
         let ids = Work::ALL.map(LaneId::Effect).into_iter();
         let ids = ids.chain(TaskLane::ALL.map(LaneId::Task));
-        Worker {
-            lanes: ids.map(|id| (id, lane(id))).collect(),
-            results,
-            n_pending: Arc::clone(&n_pending),
-        }
+        Worker { lanes: ids.map(|id| (id, lane(id))).collect(), results }
     }
 
     /// Queues an effect.
@@ -110,7 +105,6 @@ impl Worker {
 
     fn queue(&self, id: LaneId, request: Request) {
         if let Some(lane) = self.lane(id) {
-            self.n_pending.fetch_add(1, Ordering::SeqCst);
             lane.submit(request);
         }
     }
@@ -147,7 +141,12 @@ impl Worker {
 
     /// Whether any effect is queued or running.
     pub(super) fn is_busy(&self) -> bool {
-        self.n_pending.load(Ordering::SeqCst) > 0
+        self.lanes.iter().any(|(_, lane)| lane.is_busy())
+    }
+
+    /// Whether an effect is queued or running in one lane.
+    pub(super) fn is_doing(&self, work: Work) -> bool {
+        self.lane(LaneId::Effect(work)).is_some_and(Lane::is_busy)
     }
 }
 
@@ -166,11 +165,12 @@ impl Lane {
         id: LaneId,
         exchanges: &'scope dyn Exchanges,
         results: Sender<Reply>,
-        n_pending: Arc<AtomicU64>,
     ) -> Lane {
         let (queue, received) = mpsc::channel::<(u64, Request)>();
         let generation = Arc::new(AtomicU64::new(0));
         let current = Arc::clone(&generation);
+        let n_pending = Arc::new(AtomicU64::new(0));
+        let n_left = Arc::clone(&n_pending);
         scope.spawn(move || {
             if id.scans_input() {
                 lower_priority();
@@ -193,10 +193,14 @@ impl Lane {
                         send(Reply::Msg(Msg::Failed));
                     }
                 }
-                n_pending.fetch_sub(1, Ordering::SeqCst);
+                n_left.fetch_sub(1, Ordering::SeqCst);
             }
         });
-        Lane { queue, generation }
+        Lane { queue, generation, n_pending }
+    }
+
+    fn is_busy(&self) -> bool {
+        self.n_pending.load(Ordering::SeqCst) > 0
     }
 
     /// Cancels the running effect and the queued ones.
@@ -205,6 +209,7 @@ impl Lane {
     }
 
     fn submit(&self, request: Request) {
+        self.n_pending.fetch_add(1, Ordering::SeqCst);
         let number = self.generation.fetch_add(1, Ordering::SeqCst) + 1;
         // Sending cannot fail: the thread lives as long as the worker.
         drop(self.queue.send((number, request)));

@@ -48,18 +48,25 @@ const DECODING_QUERY_BATCH: usize = 256;
 /// Maximum cell width. No column is wider, and a list of records can reach a megabyte.
 const MAX_CELL_WIDTH: usize = 500;
 
-/// The number of leading exchanges that have not changed since only `examined` were indexed. On
-/// live input, the others received their response after a query had seen them.
-fn n_settled(index: &Index, examined: usize) -> usize {
+/// Corrects the ascending `members` of a filter that has `examined` some exchanges. Those that were
+/// pending then may since have been answered, lost their connection or become overdue.
+fn reexamine_pending(session: &Session, filter: &Filter, examined: usize, members: &mut Vec<u32>) {
+    let index = session.index();
     let Some(newest) = index.exchange(examined) else {
-        return examined;
+        return;
     };
-    let is_answered_since = |&idx: &usize| {
-        let response = index.exchange(idx + 1).and_then(|it| it.response);
-        response.is_some_and(|response| response.last_time >= newest.time())
-    };
-    let mut recent = examined.saturating_sub(QUERY_BATCH / 2)..examined;
-    recent.find(is_answered_since).unwrap_or(examined)
+    let window = index.n_discarded() + 1..=examined;
+    for exchange in index.pending_since(newest.time()) {
+        if !window.contains(&(exchange.n as usize)) || !exchange.is_looked_into {
+            continue;
+        }
+        let idx = exchange.n - 1;
+        match (members.binary_search(&idx), filter.matches(session, &index, &exchange)) {
+            (Err(position), true) => members.insert(position, idx),
+            (Ok(position), false) => _ = members.remove(position),
+            _ => {}
+        }
+    }
 }
 
 /// Moves the long polls and other intended waits among the slow exchanges, which lead `numbers`, to
@@ -358,9 +365,8 @@ impl Exchanges for SessionSource<'_> {
         };
         let mut members = so_far.members.as_ref().clone();
         let mut examined = so_far.examined;
-        if sort.is_none() {
-            examined = n_settled(&self.session.index(), examined);
-            members.truncate(members.partition_point(|&idx| (idx as usize) < examined));
+        if let (Some(filter), None) = (&selection.filter, &sort) {
+            reexamine_pending(self.session, filter, examined, &mut members);
         }
         let mut keyed = SortKeys::default();
         loop {

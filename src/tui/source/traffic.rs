@@ -20,7 +20,9 @@ use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeFields};
 use crate::analysis::trouble::{Counts, Interest, Standing, is_follower_fetch};
 use crate::output::render::{NameScan, NameSets};
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Exchange, Index, InferredNames, NameId, Session};
+use crate::source::session::{
+    Connection, Exchange, Index, InferredNames, NameId, Protocol, Session, Status,
+};
 
 /// Exchanges examined while the index is locked.
 const BATCH: usize = 1 << 10;
@@ -38,6 +40,8 @@ pub(crate) struct Traffic {
     pub n_malformed: usize,
     /// What the exchanges are without the findings.
     pub counts: Counts,
+    /// Changes whenever a scan finds anything other than the traffic of idle clients.
+    pub activity: u64,
     /// The widest cell of each column of the list.
     pub widest: Row,
     /// The time of the first packet, whatever it carries.
@@ -150,6 +154,8 @@ pub(crate) struct TrafficScan {
     pending: Vec<usize>,
     /// The counts of all others.
     settled: Counts,
+    /// The last sum of [`tcp_events`].
+    n_tcp_events: u64,
     /// Whether the fetches of a connection come from a replica.
     followers: HashMap<u32, bool>,
     was_numbering_final: bool,
@@ -172,6 +178,9 @@ impl TrafficScan {
         if self.followers.len() > 2 * index.connections().len() {
             self.followers.clear();
         }
+        let n_tcp_events = index.connections().iter().map(tcp_events).sum();
+        self.traffic.activity += u64::from(n_tcp_events != self.n_tcp_events);
+        self.n_tcp_events = n_tcp_events;
         drop(index);
         if self.traffic.first_packet.is_none() && len > 0 {
             self.traffic.first_packet = session.first_packet_time();
@@ -200,9 +209,17 @@ impl TrafficScan {
         let index = session.index();
         self.traffic.counts = self.settled;
         for exchange in self.pending.iter().filter_map(|&n| index.exchange(n)) {
-            self.traffic
-                .counts
-                .add(Standing::of(session, &index, &exchange), || Interest::Eventful);
+            let standing = Standing::of(session, &index, &exchange);
+            let interest = match standing {
+                // It has yet to be summarised.
+                Standing::Sound => Interest::Eventful,
+                _ => standing.interest(session, &index, &exchange, || false),
+            };
+            self.traffic.counts.add(standing, interest);
+            // Its response may become overdue at any time.
+            let is_awaited = exchange.status == Status::Unanswered
+                && index.timeline(exchange.connection).is_none_or(|tcp| tcp.close.is_none());
+            self.traffic.activity += u64::from(is_awaited && interest > Interest::Idle);
         }
     }
 
@@ -242,7 +259,9 @@ impl TrafficScan {
             let cached = self.followers.entry(exchange.connection);
             *cached.or_insert_with(|| is_follower_fetch(session, exchange))
         };
-        self.settled.add(standing, || Interest::of(session, index, exchange, is_follower));
+        let interest = standing.interest(session, index, exchange, is_follower);
+        self.settled.add(standing, interest);
+        self.traffic.activity += u64::from(interest > Interest::Idle);
         self.traffic.n_malformed += usize::from(is_malformed && is_trouble);
     }
 
@@ -272,4 +291,16 @@ impl TrafficScan {
         widen(&mut widest.broker, &row.broker);
         widen(&mut widest.tcp_analysis, &row.tcp_analysis);
     }
+}
+
+/// Counts what can change the findings about a connection without an exchange: its opening and closing,
+/// its retransmissions and gaps, and each packet while it is failing to open or is encrypted.
+fn tcp_events(connection: &Connection) -> u64 {
+    let may_be_kafka = connection.protocol.is_none_or(|protocol| protocol == Protocol::Tls);
+    let counts_packets = may_be_kafka && connection.n_exchanges == 0;
+    let events = [connection.counts.a, connection.counts.b].map(|sent| {
+        let n_packets = if counts_packets { sent.packets } else { 0 };
+        n_packets + u64::from(sent.close.is_some()) + u64::from(sent.retransmits) + sent.lost
+    });
+    1 + events.iter().sum::<u64>()
 }

@@ -333,7 +333,14 @@ impl Tables {
         let now = Instant::now();
         let (idx, version) = wanted.into_iter().flatten().find_map(|idx| {
             let table = self.kept.get(idx).filter(|it| !it.id.is_supplied())?;
-            let version = if is_fixed(table) { InputVersion::default() } else { input };
+            let version = if is_fixed(table) {
+                InputVersion::default()
+            } else if table.id == TableId::Findings {
+                input
+            } else {
+                // The other tables count idle traffic.
+                InputVersion { activity: input.revision, ..input }
+            };
             table.refresh.is_due(version, now).then_some((idx, version))
         })?;
         let lane = if Some(idx) == findings {
@@ -454,6 +461,7 @@ impl Tables {
                 view.scroll_to_cursor(areas.timeline);
             }
             let area = areas.grid;
+            table.has_chosen_row |= table.grid.selected() > Some(0);
             if std::mem::take(&mut table.is_centring) {
                 centre_cursor(&mut table.grid, area);
             }

@@ -18,6 +18,8 @@ pub(crate) struct OpenTable {
     pub(super) wanted: String,
     /// The id of the row to select once the table has been built.
     awaited_row: Option<String>,
+    /// Whether a row has been chosen. Until then, the findings stay on the worst, which is the first.
+    pub has_chosen_row: bool,
     /// Whether to scroll the selected row to the middle.
     pub(super) is_centring: bool,
     pub(super) refresh: Refresh,
@@ -40,6 +42,7 @@ impl OpenTable {
             id,
             filter,
             awaited_row: None,
+            has_chosen_row: false,
             is_centring: false,
             wanted: String::new(),
             refresh: Refresh::default(),
@@ -56,6 +59,7 @@ impl OpenTable {
     pub(crate) fn set_data(&mut self, data: TableData) {
         let mut rows = data.rows.iter();
         let selected = match self.selected() {
+            Some(_) if self.id == TableId::Findings && !self.has_chosen_row => None,
             Some(old) => rows.position(|row| row.id == old.id),
             None => data.initial_row,
         };
@@ -77,6 +81,7 @@ impl OpenTable {
     /// Selects the row with this `id`, if there is one now or after the first build.
     pub(crate) fn select_id(&mut self, id: String) {
         self.select_first(|row| row.id == id);
+        self.has_chosen_row = true;
         self.is_centring = self.id != TableId::Findings;
         if self.data.is_none() {
             self.awaited_row = Some(id);

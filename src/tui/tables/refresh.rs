@@ -8,18 +8,32 @@ const MIN_PAUSE: Duration = Duration::from_millis(500);
 /// While the input grows, the pause after a build is this many times as long as the build.
 const PAUSE_FACTOR: u32 = 4;
 
+/// While only idle traffic arrives, the pause doubles after each build, up to this many times its usual
+/// length. The first builds come soon, because an empty fetch can show that an error has healed.
+const MAX_IDLE_FACTOR: u32 = 20;
+
 /// The state of the input that a table describes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct InputVersion {
     pub revision: u64,
+    /// Changes with the revision, unless the table can do without the new traffic for a while.
+    pub activity: u64,
     pub is_growing: bool,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct Refresh {
     running: Option<Build>,
-    /// The version last built, and the end of the pause after that.
-    built: Option<(InputVersion, Instant)>,
+    built: Option<Built>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Built {
+    version: InputVersion,
+    finished: Instant,
+    pause: Duration,
+    /// By how much the pause is longer if there is no activity.
+    idle_factor: u32,
 }
 
 #[derive(Debug)]
@@ -35,8 +49,12 @@ impl Refresh {
     pub(super) fn is_due(&self, version: InputVersion, now: Instant) -> bool {
         match (&self.running, self.built) {
             (Some(running), _) => !version.is_growing && running.version.is_growing,
-            (None, Some((built, resume))) => {
-                built != version && (!version.is_growing || now >= resume)
+            (None, Some(built)) => {
+                let is_idle = built.version.activity == version.activity;
+                let pause = if is_idle { built.pause * built.idle_factor } else { built.pause };
+                let has_changed = built.version.revision != version.revision
+                    || built.version.is_growing != version.is_growing;
+                has_changed && (!version.is_growing || now >= built.finished + pause)
             }
             (None, None) => true,
         }
@@ -58,13 +76,19 @@ impl Refresh {
     pub(super) fn finish(&mut self, now: Instant) {
         if let Some(build) = self.running.take() {
             let pause = MIN_PAUSE.max((now - build.started) * PAUSE_FACTOR);
-            self.built = Some((build.version, now + pause));
+            let idle_factor = match self.built {
+                Some(built) if built.version.activity == build.version.activity => {
+                    MAX_IDLE_FACTOR.min(2 * built.idle_factor)
+                }
+                _ => 1,
+            };
+            self.built = Some(Built { version: build.version, finished: now, pause, idle_factor });
         }
     }
 
     /// Whether the last build saw only part of the input.
     pub(super) fn is_partial(&self) -> bool {
-        self.built.is_some_and(|(version, _)| version.is_growing)
+        self.built.is_some_and(|built| built.version.is_growing)
     }
 }
 
@@ -74,7 +98,8 @@ mod tests {
 
     #[test]
     fn pauses_in_proportion_to_the_cost_until_the_input_ends() {
-        let version = |revision, is_growing| InputVersion { revision, is_growing };
+        let version =
+            |revision, is_growing| InputVersion { revision, activity: revision, is_growing };
         let start = Instant::now();
         let at = |seconds| start + Duration::from_secs(seconds);
         let mut refresh = Refresh::default();
@@ -91,5 +116,24 @@ mod tests {
         assert!(!refresh.is_due(version(3, false), at(4)));
         refresh.finish(at(5));
         assert!(refresh.is_due(version(3, false), at(5)));
+    }
+
+    #[test]
+    fn idle_traffic_is_checked_seldom_and_anything_else_soon() {
+        let start = Instant::now();
+        let mut refresh = Refresh::default();
+        // The tenths of a second at which a build starts.
+        let mut builds = Vec::new();
+        for tick in 0..=410 {
+            let activity = u64::from(tick >= 400);
+            let version = InputVersion { revision: tick, activity, is_growing: true };
+            let now = start + Duration::from_millis(100 * tick);
+            if refresh.is_due(version, now) {
+                refresh.start(tick, version, now);
+                refresh.finish(now);
+                builds.push(tick);
+            }
+        }
+        assert_eq!(builds, [0, 5, 15, 35, 75, 155, 255, 355, 400, 405]);
     }
 }

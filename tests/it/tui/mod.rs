@@ -14,6 +14,8 @@ mod info;
 mod large_messages;
 mod layers;
 mod linked;
+#[cfg(unix)]
+mod live;
 mod navigation;
 #[cfg(unix)]
 mod opening;

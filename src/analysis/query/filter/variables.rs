@@ -101,7 +101,9 @@ impl VariableResolver for Variables<'_> {
             INTEREST => {
                 let ExchangeFields { session, index, exchange } = state.fields;
                 let standing = Verdicts::of(session).standing(session, index, exchange);
-                CowVal::owned(CelInt::from(standing.interest(|| own_interest(state.fields)) as i64))
+                let is_follower = || is_follower_fetch(session, exchange);
+                let interest = standing.interest(session, index, exchange, is_follower);
+                CowVal::owned(CelInt::from(interest as i64))
             }
             "partitions" => {
                 let ExchangeFields { session, index, exchange } = state.fields;

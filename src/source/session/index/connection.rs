@@ -103,6 +103,13 @@ impl Connection {
         self.closed_by == Some(self.client_side)
     }
 
+    /// Whether only the client's packets were captured. In a file, the packet counts stay zero until the
+    /// connection has finished.
+    #[inline(always)]
+    pub(super) fn is_one_sided(&self) -> bool {
+        self.counts.a.packets > 0 && self.counts.b.packets == 0
+    }
+
     /// Which of the two endpoints, ordered by address, is considered the client.
     pub fn client_side(&self) -> Side {
         self.client_side

@@ -2,6 +2,7 @@
 //! built on first use and extended as the index grows, so indexing does not pay for them.
 
 use std::collections::HashMap;
+use std::iter;
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 
 use super::{Exchange, Index, RowFlags};
@@ -34,6 +35,29 @@ impl Index {
             self.exchange(orphans.get(n_earlier.checked_sub(1)?)?.1 as usize)
         });
         orphan.into_iter().chain(previous).max_by_key(responded)
+    }
+
+    /// The exchanges that awaited their response at `time`, or were sent later, in no particular order.
+    /// Those that can no longer change are left out: their connection had closed, or has only one side.
+    pub(crate) fn pending_since(&self, time: i64) -> Vec<Exchange> {
+        let links = self.links();
+        let is_pending = |exchange: &Exchange| {
+            if let Some(response) = exchange.response {
+                return response.last_time >= time;
+            }
+            let close = self.timeline(exchange.connection).and_then(|tcp| tcp.close);
+            let is_one_sided =
+                self.connection(exchange.connection).is_some_and(|it| it.is_one_sided());
+            close.is_none_or(|(closed, ..)| closed >= time) && !is_one_sided
+        };
+        let previous = |exchange: &Exchange| {
+            let idx = (exchange.n as usize).checked_sub(self.n_discarded + 1)?;
+            self.exchange(*links.previous.get(idx)? as usize)
+        };
+        let of_connection = |&latest: &u32| {
+            iter::successors(self.exchange(latest as usize), previous).take_while(is_pending)
+        };
+        links.latest.values().flat_map(of_connection).collect()
     }
 
     /// When connection `n` first had a response without a captured request, from `time` on.

@@ -84,8 +84,6 @@ impl IndexRow {
     #[inline(always)]
     pub(super) fn status(&self, connection: &Connection) -> Status {
         let has = |flag| self.flags.has(flag);
-        // In a file, the packet counts stay zero until the connection has finished.
-        let is_one_sided = connection.counts.a.packets > 0 && connection.counts.b.packets == 0;
         match (self.request.is_some(), self.response.is_some()) {
             (false, true) if has(RowFlags::UNEXPECTED) => Status::Unexpected,
             (true, true) if has(RowFlags::UNEXPECTED) && has(RowFlags::NO_RESPONSE_EXPECTED) => {
@@ -96,7 +94,7 @@ impl IndexRow {
             (true, true) => Status::Answered,
             (false, _) => Status::RequestNotCaptured,
             (true, false) if has(RowFlags::NO_RESPONSE_EXPECTED) => Status::NoResponseExpected,
-            (true, false) if has(RowFlags::RESPONSE_MAY_BE_LOST) || is_one_sided => {
+            (true, false) if has(RowFlags::RESPONSE_MAY_BE_LOST) || connection.is_one_sided() => {
                 Status::ResponseNotCaptured
             }
             (true, false) => Status::Unanswered,
