@@ -54,7 +54,7 @@ pub(crate) use redacted::{Differences, check_redacted, kinds, redact_capture};
 pub(crate) use report::{Entry, QUIET, Root, routine_summary};
 
 pub(crate) use segment::check_logs;
-pub(crate) use verdicts::{cited, verdicts};
+pub(crate) use verdicts::verdicts;
 pub(crate) use who::Who;
 
 pub use crate::protocol::event::Severity;

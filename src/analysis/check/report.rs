@@ -234,6 +234,9 @@ pub(crate) fn routine_summary(entries: &[Entry]) -> Option<String> {
             }
             Routine::CaptureLoss => format!("{} missing in whole or part", counted(n, "message")),
             Routine::StartUp => counted(n, "start-up error"),
+            Routine::CancelledLookup => {
+                format!("{} cancelled by a client's close", counted(n, "lookup"))
+            }
             Routine::Handover => format!("{} while leaders moved", counted(n, "failed request")),
             Routine::Healed => format!("{} that a retry healed", counted(n, "error")),
             Routine::Restart => {

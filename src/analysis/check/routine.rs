@@ -2,8 +2,10 @@
 
 use foldhash::HashMap;
 
-use crate::analysis::history::{ErrorClass, ErrorFate, History, endings::Reason, is_retried};
-use crate::analysis::trouble::is_at_edge;
+use crate::analysis::history::{
+    ErrorClass, ErrorFate, History, endings::Reason, error_fates::Excuse, is_retried,
+};
+use crate::analysis::trouble::{OVERDUE, is_at_edge, is_lookup};
 use crate::protocol::schema::error_codes::OUT_OF_ORDER_SEQUENCE_NUMBER;
 use crate::source::session::{Exchange, Message};
 
@@ -11,8 +13,11 @@ use crate::source::session::{Exchange, Message};
 pub(crate) enum Routine {
     /// The request was sent before the capture started, or the response after it ended.
     CaptureEdge,
-    /// An error that a client gets when it connects or first finds its coordinator, unless it lasts.
+    /// An error that a client gets when it connects, first finds its coordinator, probes for an API or
+    /// asks for a topic that is then created, unless it lasts.
     StartUp,
+    /// A lookup that was not yet overdue when its client closed the connection.
+    CancelledLookup,
     /// A request that a broker's controlled restart made fail.
     Restart,
     /// A request that failed briefly while leaders moved on purpose, as in an election.
@@ -24,9 +29,10 @@ pub(crate) enum Routine {
 }
 
 impl Routine {
-    pub(crate) const ALL: [Routine; 6] = [
+    pub(crate) const ALL: [Routine; 7] = [
         Routine::CaptureEdge,
         Routine::StartUp,
+        Routine::CancelledLookup,
         Routine::Restart,
         Routine::Handover,
         Routine::Healed,
@@ -43,8 +49,9 @@ pub(super) fn by_exchange(history: &History<'_>) -> HashMap<u32, Routine> {
         let from_client = connection.counts.a;
         let from_server = connection.counts.b;
         let is_brief_start = |&code: &i16| {
-            ErrorClass::of(exchange.api_key(), code).is_start_up()
-                && history.error_fates().get(exchange.n, code) != ErrorFate::Lasting
+            history.error_fates().excuse(exchange.n) == Some(Excuse::StartUp)
+                || ErrorClass::of(exchange.api_key(), code).is_start_up()
+                    && history.error_fates().is_harmless(exchange, code)
         };
         if is_part_of_handover(history, exchange) {
             let cluster = history.topology.cluster_of(exchange);
@@ -61,6 +68,7 @@ pub(super) fn by_exchange(history: &History<'_>) -> HashMap<u32, Routine> {
         match codes {
             [] if is_at_edge(exchange, connection) => Some(Routine::CaptureEdge),
             [] if from_client.lost + from_server.lost > 0 => Some(Routine::CaptureLoss),
+            [] if is_cancelled_lookup(history, exchange) => Some(Routine::CancelledLookup),
             [_, ..] if codes.iter().all(is_brief_start) => Some(Routine::StartUp),
             [_, ..] if codes.iter().all(is_healed) => Some(Routine::Healed),
             _ => None,
@@ -77,11 +85,21 @@ pub(super) fn by_exchange(history: &History<'_>) -> HashMap<u32, Routine> {
 }
 
 /// Whether a handover accounts for the errors of an exchange, or a shutdown for its missing response.
-pub(super) fn is_part_of_handover(history: &History<'_>, exchange: &Exchange) -> bool {
+fn is_part_of_handover(history: &History<'_>, exchange: &Exchange) -> bool {
     if exchange.response.is_some() {
-        return history.error_fates().is_routine(exchange.n);
+        return history.error_fates().excuse(exchange.n) == Some(Excuse::Handover);
     }
     history.endings.connection(exchange.connection).is_some_and(|connection| {
         connection.ending.reason == Some(Reason::Shutdown) && connection.is_pending(exchange)
     })
+}
+
+fn is_cancelled_lookup(history: &History<'_>, exchange: &Exchange) -> bool {
+    let closed = history.endings.connection(exchange.connection).and_then(|it| it.client_close());
+    let (Some(request), Some(closed)) = (exchange.request, closed) else {
+        return false;
+    };
+    is_lookup(exchange.api_key())
+        && exchange.response.is_none()
+        && closed.saturating_sub(request.last_time) < OVERDUE
 }

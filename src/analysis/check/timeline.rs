@@ -2,34 +2,12 @@
 
 use std::net::IpAddr;
 
-use super::{
-    Entry, Incident, Options, Root, Scope, Severity, check_with_history, incidents::IncidentKind,
-};
-use crate::analysis::history::focus::Focus;
-use crate::analysis::history::{
-    ExchangeFilter,
-    endings::Endings,
-    periods::{Period, Periods},
-};
-use crate::analysis::stats::timeline::{Span, Timeline};
-use crate::source::session::{Index, Session};
+use super::{Entry, Incident, Root, Scope, Severity, incidents::IncidentKind};
+use crate::analysis::history::periods::{Period, Periods};
+use crate::analysis::stats::timeline::Span;
 
 /// The most client lanes that one finding adds.
 const MAX_CLIENT_LANES: usize = 3;
-
-/// Checks a capture, and builds its timeline from the same history.
-pub(crate) fn check_with_timeline(
-    session: &Session,
-    index: &Index,
-    keep: ExchangeFilter<'_>,
-    options: Options,
-) -> (Vec<Entry>, Option<Timeline>) {
-    let endings = Endings::of(session, index);
-    let (entries, history) =
-        check_with_history(session, index, &endings, keep, &Focus::default(), options);
-    let timeline = Timeline::of(&history, keep, spans(&entries));
-    (entries, timeline)
-}
 
 /// The timeline's span for each finding, in the order of the findings.
 pub(crate) fn spans(entries: &[Entry]) -> Vec<Span> {

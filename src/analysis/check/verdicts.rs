@@ -3,8 +3,10 @@
 use foldhash::HashSet;
 
 use super::{
-    Entry, Extent, Kind, Root, Severity, coverage::examined_period, deadlines::Deadlines,
-    routine::is_part_of_handover,
+    Entry, Extent, Kind, Root, Severity,
+    coverage::examined_period,
+    deadlines::Deadlines,
+    routine::{self, Routine},
 };
 use crate::analysis::history::{History, waits::MIN_OVERDUE};
 use crate::analysis::trouble::{OVERDUE, Standing, Verdicts};
@@ -27,20 +29,40 @@ pub(crate) fn verdicts(history: &History<'_>, entries: &[Entry]) -> Verdicts {
                 || codes.any(|&code| !history.error_fates().is_harmless(exchange, code)))
     });
     let failed = HashSet::from_iter(failed.map(|exchange| exchange.n));
-    let alarms = entries.iter().filter(|entry| entry.severity() > Severity::Note);
-    let symptoms = alarms.flat_map(|entry| entry.listed_evidence(Extent::All));
-    let symptoms = HashSet::from_iter(symptoms.filter_map(|piece| piece.n));
-    let harmless =
-        index.exchanges().filter(|it| it.problems == 0 && is_part_of_handover(history, it));
-    let harmless = harmless.map(|it| it.n).filter(|n| !failed.contains(n) && !symptoms.contains(n));
-    Verdicts { harmless: harmless.collect(), failed, evidence: cited(entries) }
+    let mut harmless = routine_failures(history, entries);
+    harmless.retain(|n| !failed.contains(n));
+    Verdicts { harmless, failed, evidence: cited(entries) }
+}
+
+/// The exchanges whose failure is routine, unless it is part of something that is reported.
+fn routine_failures(history: &History<'_>, entries: &[Entry]) -> HashSet<u32> {
+    let listed_by = |is_wanted: fn(&Entry) -> bool| {
+        let wanted = entries.iter().filter(|entry| is_wanted(entry));
+        let evidence = wanted.flat_map(|entry| entry.listed_evidence(Extent::All));
+        HashSet::from_iter(evidence.filter_map(|piece| piece.n))
+    };
+    let of_alarms = listed_by(|entry| entry.severity() > Severity::Note);
+    let reported = listed_by(|entry| !entry.is_routine());
+    let is_harmless = |&(n, reason): &(u32, Routine)| {
+        history.index.exchange(n as usize).is_some_and(|exchange| match reason {
+            Routine::Restart | Routine::Handover => {
+                exchange.problems == 0 && !of_alarms.contains(&n)
+            }
+            Routine::StartUp | Routine::Healed => {
+                exchange.has_only_error_codes() && !reported.contains(&n)
+            }
+            // The exchange itself shows these, and a gap leaves it incomplete.
+            Routine::CaptureEdge | Routine::CancelledLookup | Routine::CaptureLoss => false,
+        })
+    };
+    routine::by_exchange(history).into_iter().filter(is_harmless).map(|(n, _)| n).collect()
 }
 
 /// Every request of an old client has a removed version, and succeeds. The first stand for all.
 const MAX_OLD_REQUESTS: usize = 5;
 
 /// The numbers of the exchanges that are evidence of a warning or an error.
-pub(crate) fn cited(entries: &[Entry]) -> HashSet<u32> {
+fn cited(entries: &[Entry]) -> HashSet<u32> {
     let alarms = entries.iter().filter(|entry| entry.severity() > Severity::Note);
     let evidence = alarms.flat_map(|entry| {
         let is_old = matches!(&entry.root, Root::Finding(it) if it.kind == Kind::RemovedVersion);

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use kafscope::{
-    schema::Catalogue,
+    schema::{Catalogue, Direction},
     tui::{App, Effect, Exchanges, Msg, SessionSource, draw, perform},
 };
 use ratatui::{buffer::Buffer, crossterm::event::KeyCode, layout::Rect};
@@ -11,9 +11,10 @@ use regex::Regex;
 use serde_json::{Value as Json, json};
 
 use crate::support::{
-    capture_builder::Traffic,
+    capture_builder::{SegmentKind, Traffic},
     program::kafscope,
     pty::Terminal,
+    random::Random,
     recording::{DIRECTORY, findings_of, recordings_of_every_kind},
     timed_capture,
     tui_shop::{fetch_request, fetch_response},
@@ -92,10 +93,9 @@ fn commits(n_failed: usize, recovers: bool) -> Traffic {
 
 #[test]
 fn a_step_of_the_protocol_is_harmless_only_if_it_does_not_last() {
-    let n_flagged = |traffic| number_before("flagged", &Tui::open(&traffic, 120, 40));
-    assert_eq!(n_flagged(commits(2, true)), 0);
-    assert_eq!(n_flagged(commits(2, false)), 2);
-    assert!(n_flagged(commits(20, true)) >= 20);
+    assert_eq!(n_flagged(&commits(2, true)), 0);
+    assert_eq!(n_flagged(&commits(2, false)), 2);
+    assert!(n_flagged(&commits(20, true)) >= 20);
     let colour =
         |traffic| Tui::open(&traffic, 120, 40).press("z G").cell("COORDINATOR_NOT").style();
     assert_ne!(colour(commits(2, true)), colour(commits(20, true)));
@@ -269,4 +269,106 @@ fn a_wide_list_tells_both_ends_of_an_exchange() {
 fn the_start_of_an_address_matches_only_there() {
     let lists = |word| !kafscope(&["list", SAMPLE, "--filter", word], "").stdout.is_empty();
     assert!(lists("*@10.142.*") && !lists("*@142.*"));
+}
+
+fn n_flagged(traffic: &Traffic) -> usize {
+    number_before("flagged", &Tui::open(traffic, 120, 40))
+}
+
+/// Whether `check` has notes, and sums up all of them as routine.
+fn is_routine(traffic: &Traffic) -> bool {
+    let report = traffic.run(&["check"]).stdout;
+    let mut findings =
+        report.lines().filter(|it| it.starts_with("note") || it.starts_with("warning"));
+    report.contains("[routine]") && findings.all(|line| line.contains("[routine]"))
+}
+
+#[test]
+fn first_steps_with_kafka_are_routine_and_not_flagged() {
+    for name in ["quickstart", "word-count"] {
+        let path = format!("tests/data/applications/{name}.pcap.zst");
+        Tui::on(source(&path), 120, 40).find(" 0 flagged");
+        let report = kafscope(&["check", &path], "").stdout;
+        assert!(report.starts_with("note [routine]"), "{report}");
+    }
+}
+
+#[test]
+fn a_missing_topic_is_routine_only_if_it_is_new_and_soon_created() {
+    let lookup = |traffic: &mut Traffic, code| {
+        let response = json!({"Topics": [{"Name": "orders", "ErrorCode": code}]});
+        traffic.exchange(
+            1,
+            "app",
+            ("Metadata", 9),
+            &json!({"Topics": [{"Name": "orders"}]}),
+            &response,
+        );
+        traffic.wait(1_000_000);
+    };
+    let mut random = Random(3);
+    for _ in 0..12 {
+        let (has_existed, is_created) = (random.below(4) == 0, random.below(4) > 0);
+        let seconds = [4 + random.below(20), 35 + random.below(20)][random.below(3) / 2];
+        let mut traffic = Traffic::new();
+        if has_existed {
+            lookup(&mut traffic, 0);
+        }
+        (0..seconds).for_each(|_| lookup(&mut traffic, 3));
+        if is_created {
+            let topics = json!({"Topics": [{"Name": "orders"}]});
+            traffic.exchange(2, "admin", ("CreateTopics", 5), &topics, &topics);
+        }
+        let is_expected = !has_existed && is_created && seconds < 30;
+        let case = format!("{has_existed} {is_created} {seconds}");
+        assert_eq!(is_routine(&traffic), is_expected, "{case}");
+        assert_eq!(n_flagged(&traffic), if is_expected { 0 } else { seconds }, "{case}");
+    }
+}
+
+#[test]
+fn a_probe_is_routine_only_if_the_older_api_succeeds() {
+    // GROUP_ID_NOT_FOUND, UNSUPPORTED_VERSION and GROUP_AUTHORIZATION_FAILED.
+    for (codes, expected) in
+        [(&[69, 0][..], 0), (&[35, 0], 0), (&[69], 1), (&[69, 69], 2), (&[30, 0], 1)]
+    {
+        let mut traffic = Traffic::new();
+        let apis = [(("ConsumerGroupDescribe", 1), "GroupIds"), (("DescribeGroups", 6), "Groups")];
+        for ((api, field), code) in apis.into_iter().zip(codes) {
+            let response = json!({"Groups": [{"GroupId": "g", "ErrorCode": code}]});
+            traffic.exchange(1, "admin", api, &json!({field: ["g"]}), &response);
+        }
+        assert_eq!(
+            (n_flagged(&traffic), is_routine(&traffic)),
+            (expected, expected == 0),
+            "{codes:?}"
+        );
+    }
+}
+
+#[test]
+fn a_client_may_close_on_a_lookup_that_is_not_overdue() {
+    use Direction::{Request, Response};
+    for (api, micros, closer, is_expected) in [
+        (("Metadata", 9), 100, Request, true),
+        (("FindCoordinator", 3), 900_000, Request, true),
+        (("Metadata", 9), 1_100_000, Request, false),
+        (("Metadata", 9), 100, Response, false),
+        (("OffsetCommit", 8), 100, Request, false),
+        (("Produce", 9), 100, Request, false),
+    ] {
+        let mut traffic = Traffic::new();
+        traffic.exchange(1, "app", ("ApiVersions", 0), &json!({}), &json!({}));
+        let request = if api.0 == "Produce" { json!({"Acks": 1}) } else { json!({}) };
+        traffic.ask(1, "app", api, &request);
+        traffic.wait(micros);
+        traffic.close(1, closer, SegmentKind::Fin);
+        let outcome = (n_flagged(&traffic) == 0, is_routine(&traffic));
+        assert_eq!(outcome, (is_expected, is_expected), "{api:?} {micros} {closer:?}");
+    }
+}
+
+#[test]
+fn a_commit_that_fails_and_is_not_retried_is_not_routine() {
+    assert!(is_routine(&commits(2, true)) && !is_routine(&commits(2, false)));
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::runs::{Failure, MAX_BACKOFF, MAX_GAP, Run, RunEnd, outlast};
+use super::runs::{Excuse, Failure, MAX_BACKOFF, MAX_GAP, Run, RunEnd, outlast};
 use crate::analysis::history::{
     Absence, ErrorClass, History, offsets::ClientKey, periods::Period, retries::Resolution,
 };
@@ -25,7 +25,7 @@ pub(super) fn mark_routine(history: &History<'_>, runs: &mut [Run]) {
     {
         let failures = Vec::from_iter(series.iter().flat_map(|run| &run.failures).copied());
         let is_brief = outcome(history, series).is_some_and(|it| !outlast(&failures, it));
-        series.iter_mut().for_each(|run| run.is_routine = is_brief);
+        series.iter_mut().for_each(|run| run.excuse = is_brief.then_some(Excuse::Handover));
     }
 }
 

@@ -4,6 +4,7 @@
 mod handovers;
 mod retried_writes;
 mod runs;
+mod start_ups;
 mod targets;
 mod write_ledger;
 
@@ -15,7 +16,7 @@ use super::{
 };
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::Exchange;
-pub(crate) use runs::{Failure, MAX_GAP, MAX_SILENCE, Run, RunEnd, follow, outlast, span};
+pub(crate) use runs::{Excuse, Failure, MAX_GAP, MAX_SILENCE, Run, RunEnd, follow, outlast, span};
 pub(crate) use targets::Owner;
 pub(crate) use write_ledger::{Fates, WriteLedger};
 
@@ -40,8 +41,8 @@ pub(crate) struct ErrorFates {
     runs: Vec<Run>,
     /// By exchange number and code. An error that hit several partitions has the worst of their fates.
     fates: HashMap<(u32, i16), ErrorFate>,
-    /// By exchange number, whether a handover accounts for all its errors.
-    is_routine: HashMap<u32, bool>,
+    /// By exchange number, the least excuse of its errors.
+    excuses: HashMap<u32, Option<Excuse>>,
 }
 
 impl ErrorFates {
@@ -50,6 +51,7 @@ impl ErrorFates {
         retried_writes::verify(history, &mut runs);
         let mut fates = ErrorFates::default();
         handovers::mark_routine(history, &mut runs);
+        start_ups::mark_routine(history, &mut runs);
         for run in &runs {
             fates.settle(history, run);
         }
@@ -62,9 +64,9 @@ impl ErrorFates {
         &self.runs
     }
 
-    /// Whether exchange `n` has errors, and a handover accounts for all of them.
-    pub(crate) fn is_routine(&self, n: u32) -> bool {
-        self.is_routine.get(&n) == Some(&true)
+    /// What accounts for the errors of exchange `n`, if it has some and all have an excuse.
+    pub(crate) fn excuse(&self, n: u32) -> Option<Excuse> {
+        *self.excuses.get(&n)?
     }
 
     /// What became of the error `code` in exchange `n`.
@@ -72,12 +74,12 @@ impl ErrorFates {
         self.fates.get(&(n, code)).copied().unwrap_or(ErrorFate::Undecided)
     }
 
-    /// Whether the error is part of a handover, or a step of the protocol that did not last. On a commit,
+    /// Whether the error has an excuse, or is a step of the protocol that did not last. On a commit,
     /// COORDINATOR_NOT_AVAILABLE also stands for a failed write, so its retry must succeed.
     pub(crate) fn is_harmless(&self, exchange: &Exchange, code: i16) -> bool {
         let api = exchange.api_key();
         let is_commit = matches!(api, ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT);
-        self.is_routine(exchange.n)
+        self.excuse(exchange.n).is_some()
             || ErrorClass::of(api, code).is_protocol_step()
                 && match self.get(exchange.n, code) {
                     ErrorFate::Healed => true,
@@ -108,7 +110,8 @@ impl ErrorFates {
             for failure in burst {
                 let worst = self.fates.entry((failure.n, failure.code)).or_insert(fate);
                 *worst = fate.max(*worst);
-                *self.is_routine.entry(failure.n).or_insert(true) &= run.is_routine;
+                let least = self.excuses.entry(failure.n).or_insert(run.excuse);
+                *least = run.excuse.min(*least);
             }
         }
     }

@@ -40,10 +40,19 @@ pub(crate) struct Run {
     pub(crate) next_success: Option<u32>,
     /// Whether its requests are a relay's copies of others.
     pub(crate) is_copy: bool,
-    /// Whether it is a brief run that a handover accounts for.
-    pub(crate) is_routine: bool,
+    /// Why it is routine, if it is.
+    pub(crate) excuse: Option<Excuse>,
     /// Whether the client came back to fail again after it had been sent elsewhere.
     is_relapse: bool,
+}
+
+/// What accounts for a brief run in a healthy cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Excuse {
+    /// The client asked for a topic that was then created, or probed for a newer API.
+    StartUp,
+    /// Leaders or coordinators moved on purpose.
+    Handover,
 }
 
 /// How a run ended, from the best outcome to the worst.
@@ -257,7 +266,7 @@ impl Run {
             end: RunEnd::WithCapture,
             next_success: None,
             is_copy,
-            is_routine: false,
+            excuse: None,
             is_relapse: false,
         }
     }

@@ -183,7 +183,7 @@ fn recordings_get_no_cause_that_they_contradict() {
         ("retired-backend-tls-franz-go-fails", "no known incident", "10.244.0.35:9096", "warning"),
         ("ends-before-retry", "note [error-response]", "no known incident", "were not written"),
         ("ends-before-response", "note [", "no known incident", "warning"),
-        ("commits-at-markers", "note [unknown-topic]", "it exists afterwards", "consumer-lag"),
+        ("commits-at-markers", "note [routine]", "no known incident", "consumer-lag"),
         (
             "transaction-already-open",
             "note [hanging-transaction]",

@@ -54,7 +54,7 @@ pub(super) fn lasting(traffic: &Traffic<'_>) -> BTreeMap<ApiKey, Vec<Episode>> {
     let exchange_of = |failure: &Failure| traffic.index.exchange(failure.n as usize);
     let nobody = Owner::default();
     let mut by_error: BTreeMap<_, BTreeMap<(i64, u32), Attempt<'_>>> = BTreeMap::new();
-    for run in traffic.history.error_fates().runs().iter().filter(|run| !run.is_routine) {
+    for run in traffic.history.error_fates().runs().iter().filter(|run| run.excuse.is_none()) {
         let Some(first) = run.failures.first().and_then(exchange_of) else { continue };
         let sender = (traffic.cluster(&first), traffic.client(&first));
         for failure in run.failures.iter().filter(|failure| counts(traffic, failure)) {

@@ -83,14 +83,14 @@ pub(super) fn streaks<'a>(
     streaks_in(traffic, runs, |failure| failure.api == api && is_failure(failure.code))
 }
 
-/// The streaks of the failures that are wanted, unless a handover accounts for them.
+/// The streaks of the failures that are wanted, unless they are routine.
 pub(super) fn streaks_in<'a>(
     traffic: &Traffic<'a>,
     runs: &[Run],
     is_wanted: impl Fn(&Failure) -> bool,
 ) -> Vec<Streak<'a>> {
     let mut by_start: BTreeMap<(i64, u32), Vec<_>> = BTreeMap::new();
-    for run in runs.iter().filter(|run| !run.is_routine) {
+    for run in runs.iter().filter(|run| run.excuse.is_none()) {
         let mut parts = run.failures.chunk_by(|a, b| is_wanted(a) == is_wanted(b)).peekable();
         while let Some(part @ [first, ..]) = parts.next() {
             if is_wanted(first) {

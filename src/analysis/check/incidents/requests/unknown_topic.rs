@@ -2,7 +2,7 @@
 //!
 //! The error must persist in Metadata, ListOffsets or a consumer's fetches. If the capture shows
 //! the topic being created or deleted, the error must last 30 s, which is librdkafka's
-//! `topic.metadata.propagation.max.ms`.
+//! `topic.metadata.propagation.max.ms`. A shorter wait for a new topic is routine.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 

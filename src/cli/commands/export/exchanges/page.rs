@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, slice};
 
 use super::{SelectedExchanges, head, is_single_page};
-use crate::analysis::check::{self, Differences, kinds};
+use crate::analysis::check::{Differences, kinds};
 use crate::analysis::query::columns;
 use crate::analysis::trouble::Verdicts;
 use crate::cli::commands::export::{
@@ -93,10 +93,9 @@ impl SelectedExchanges<'_> {
                     for note in differences.into_iter().flat_map(difference_notes) {
                         document.paragraph(out, &note)?;
                     }
-                    let evidence =
-                        overview.as_ref().map(|it| check::cited(&it.entries)).unwrap_or_default();
-                    let verdicts = Verdicts { evidence, ..Verdicts::default() };
-                    self.list(&mut document, out, &index, &contents, &verdicts)?;
+                    let unchecked = Verdicts::default();
+                    let verdicts = overview.as_ref().map_or(&unchecked, |it| &it.verdicts);
+                    self.list(&mut document, out, &index, &contents, verdicts)?;
                     let fields =
                         overview.as_ref().map(|it| cited_fields(&it.entries)).unwrap_or_default();
                     let fold = Fold::for_exchanges(contents.included.len());

@@ -8,15 +8,15 @@ use super::{
     timeline::{Anchor, Figures, linked},
 };
 use crate::analysis::check::{
-    Entry, Extent, Options, Root,
-    timeline::{check_with_timeline, spans},
+    Entry, Extent, Options, Root, check_with_history, timeline::spans, verdicts,
 };
-use crate::analysis::history::{ExchangeFilter, History, endings::Endings};
+use crate::analysis::history::{ExchangeFilter, History, endings::Endings, focus::Focus};
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted};
 use crate::analysis::stats::{
     Count, Interval, activity,
     timeline::{Axis, Timeline},
 };
+use crate::analysis::trouble::Verdicts;
 use crate::output::render::{
     report::{LISTED_HOSTS, entries_summary, entry_details},
     text::{Markup, latency_text},
@@ -29,6 +29,7 @@ const N_CELLS: usize = 100;
 /// What an exported capture opens with.
 pub(crate) struct Overview {
     pub(crate) entries: Vec<Entry>,
+    pub(crate) verdicts: Verdicts,
     /// `None` if no time passes in the capture.
     charts: Option<Charts>,
 }
@@ -49,20 +50,16 @@ impl Overview {
         entries: Option<Vec<Entry>>,
         options: Options,
     ) -> Overview {
-        let (entries, timeline) = match entries {
-            None => check_with_timeline(session, index, keep, options),
-            Some(entries) => {
-                let endings = Endings::of(session, index);
-                let history = History::new(session, index, &endings);
-                let timeline = Timeline::of(&history, keep, spans(&entries));
-                (entries, timeline)
-            }
+        let endings = Endings::of(session, index);
+        let (entries, history) = match entries {
+            None => check_with_history(session, index, &endings, keep, &Focus::default(), options),
+            Some(entries) => (entries, History::new(session, index, &endings)),
         };
-        let charts = timeline.map(|timeline| {
+        let charts = Timeline::of(&history, keep, spans(&entries)).map(|timeline| {
             let axis = Axis::covering(timeline.period, N_CELLS);
             Charts { timeline, axis, intervals: activity(index, exchanges, &axis) }
         });
-        Overview { entries, charts }
+        Overview { verdicts: verdicts(&history, &entries), entries, charts }
     }
 
     /// The exchanges that the charts link to.
