@@ -7,7 +7,7 @@ use crate::analysis::history::{
 };
 use crate::analysis::trouble::{OVERDUE, is_at_edge, is_lookup};
 use crate::protocol::schema::error_codes::OUT_OF_ORDER_SEQUENCE_NUMBER;
-use crate::source::session::{Exchange, Message};
+use crate::source::session::{Exchange, Message, Status};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Routine {
@@ -100,6 +100,6 @@ fn is_cancelled_lookup(history: &History<'_>, exchange: &Exchange) -> bool {
         return false;
     };
     is_lookup(exchange.api_key())
-        && exchange.response.is_none()
+        && exchange.status == Status::Unanswered
         && closed.saturating_sub(request.last_time) < OVERDUE
 }

@@ -369,6 +369,18 @@ fn a_client_may_close_on_a_lookup_that_is_not_overdue() {
 }
 
 #[test]
+fn a_lookup_whose_response_was_not_captured_is_not_cancelled() {
+    let mut traffic = Traffic::new();
+    for _ in 0..3 {
+        traffic.ask(1, "app", ("Metadata", 9), &json!({}));
+        traffic.lose(1, Direction::Response, 50);
+    }
+    traffic.close(1, Direction::Request, SegmentKind::Fin);
+    let report = traffic.run(&["check"]).stdout;
+    assert!(report.contains("3 messages missing") && !report.contains("cancel"), "{report}");
+}
+
+#[test]
 fn a_commit_that_fails_and_is_not_retried_is_not_routine() {
     assert!(is_routine(&commits(2, true)) && !is_routine(&commits(2, false)));
 }
