@@ -25,8 +25,8 @@ pub(super) fn is_idle(session: &Session, index: &Index, exchange: &Exchange) -> 
         && (awaits_routine_response(session, exchange) || is_unchanged_commit())
 }
 
-/// Whether a missing response is not overdue at the latest exchange, or was not when its client
-/// closed the connection. The clock is that of the capture, because a pipe may deliver packets late.
+/// Whether a missing response is not overdue yet, or was not when its client closed the connection.
+/// Time passes without packets only on an interface or the proxy, because a pipe may deliver them late.
 fn is_within_wait(session: &Session, index: &Index, exchange: &Exchange) -> bool {
     let (Some(request), Some(connection), Some((_, latest))) =
         (exchange.request, index.connection(exchange.connection), index.times())
@@ -34,7 +34,9 @@ fn is_within_wait(session: &Session, index: &Index, exchange: &Exchange) -> bool
         return false;
     };
     let close = index.timeline(exchange.connection).and_then(|tcp| tcp.close);
-    let waited = close.map_or(latest, |(time, ..)| time).saturating_sub(request.last_time);
+    let silence = session.capture().monitor().map_or(0, |it| it.silence().as_nanos() as i64);
+    let now = latest.saturating_add(silence);
+    let waited = close.map_or(now, |(time, ..)| time).saturating_sub(request.last_time);
     !connection.is_closed_by_server()
         && waited.saturating_sub(allowed_wait(session, index, exchange)) < OVERDUE
 }

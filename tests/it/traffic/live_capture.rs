@@ -11,7 +11,12 @@ use std::{
     time::{Duration, Instant},
 };
 
-use crate::support::{network_scene::Network, program::Run, pty::Terminal};
+use serde_json::json;
+
+use crate::support::{
+    capture_builder::Traffic, network_scene::Network, program::Run, pty::Terminal,
+    tui_shop::fetch_request,
+};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
@@ -318,6 +323,22 @@ fn the_program_ends_when_the_output_is_closed() {
     assert_eq!(run.status, 0);
     assert!(run.stderr.contains(": 0 packets dropped"), "{}", run.stderr);
     programs.assert_ends("dumpcap");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_poll_appears_when_the_interface_falls_silent() {
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, "reader", ("Heartbeat", 4), &json!({}), &json!({}));
+    traffic.ask(1, "reader", ("Fetch", 12), &fetch_request());
+    let script = format!("cat poll.pcap; {IDLE}");
+    let programs = Programs::new(&[("dumpcap", &script)]);
+    fs::write(programs.path("poll.pcap"), traffic.file()).unwrap();
+    let mut terminal = programs.terminal("-i lo");
+    terminal.wait_for("exchange 2, 1 of 1 (2 total)");
+    terminal.wait_for("no response");
+    terminal.send(":quit!\r");
+    assert!(terminal.end().success());
 }
 
 #[test]

@@ -110,6 +110,7 @@ impl PacketFeed {
 
     /// Adds packets with the current time.
     pub(crate) fn add(&self, packets: &[Vec<u8>]) {
+        self.monitor.lock().last_delivery = Instant::now();
         let mut writer = lock(&self.writer);
         let time = self.start.0 + self.start.1.elapsed().as_nanos() as i64;
         for bytes in packets {

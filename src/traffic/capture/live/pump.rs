@@ -8,6 +8,7 @@
 
 use std::io::{self, Read};
 use std::thread::{self, JoinHandle};
+use std::time::Instant;
 
 use jiff::Timestamp;
 use pcap_parser::{DSB_MAGIC, IDB_MAGIC, NRB_MAGIC, SHB_MAGIC};
@@ -65,6 +66,7 @@ fn run(
             Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
             Err(error) => return Err(format!("cannot read the captured packets: {error}")),
         };
+        monitor.lock().last_delivery = Instant::now();
         if let Some(file) = &mut copy {
             if chunk.is_empty() {
                 splitter = Splitter::Unparsed;

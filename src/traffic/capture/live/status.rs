@@ -2,7 +2,7 @@
 
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// Where the packets come from.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,6 +36,8 @@ pub(crate) struct LiveStatus {
     /// Whether the user has saved packets, unredacted, to another file.
     pub(crate) is_saved: bool,
     pub(super) is_stopping: bool,
+    /// When the source last delivered packets.
+    pub(super) last_delivery: Instant,
     /// Whether the packets have ended.
     pub(crate) has_ended: bool,
 }
@@ -60,6 +62,7 @@ impl LiveStatus {
             copy_failure: None,
             is_saved: false,
             is_stopping: false,
+            last_delivery: Instant::now(),
             has_ended: false,
         }
     }
@@ -100,6 +103,12 @@ impl LiveStatus {
 impl LiveMonitor {
     pub(crate) fn status(&self) -> LiveStatus {
         self.lock().clone()
+    }
+
+    /// How long the source has been running without a packet.
+    pub(crate) fn silence(&self) -> Duration {
+        let status = self.lock();
+        if status.has_ended { Duration::ZERO } else { status.last_delivery.elapsed() }
     }
 
     /// Names the address at which a client reaches the proxy.
