@@ -45,6 +45,18 @@ fn list_keeps_its_widths_and_names_every_error() {
 
 #[test]
 #[ignore = "slow"]
+fn among_chosen_columns_the_error_comes_first() {
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, "a", ("Metadata", 1), &json!({}), &json!({}));
+    let arguments = "list --columns n,client,server,api,topics,errors";
+    let mut terminal = LiveTerminal::start(arguments, 100, 24);
+    terminal.feed(&traffic).wait_for("Metadata");
+    produce(&mut traffic, 10, &batch(None, "v"), -1, 14);
+    terminal.feed(&traffic).wait_for("COORDINATOR_LOAD_IN_PROGRESS");
+}
+
+#[test]
+#[ignore = "slow"]
 fn records_leave_the_room_to_the_value_and_are_in_time_order() {
     for width in [80, 120, 200] {
         let mut traffic = Traffic::new();

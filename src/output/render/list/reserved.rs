@@ -40,12 +40,12 @@ pub(super) fn for_records(column: &RecordColumn, max_width: usize) -> usize {
     use RecordField as F;
     match F::ALL.iter().find(|field| field.name() == column.member()) {
         Some(F::Exchange | F::Offset) => EXCHANGE_NUMBER,
-        Some(F::Direction) => "produced".len(),
+        Some(F::Direction) => "direction".len(),
         Some(F::ClientId) => client_id(max_width),
         Some(F::Partition) => 4,
         Some(F::Outcome | F::Marks) => "skipped".len(),
         Some(F::Key) => max_width / 12,
-        Some(F::Value) => (max_width / 3).max(32),
+        Some(F::Value) => (max_width / 4).max(32),
         _ => other(column, max_width),
     }
 }

@@ -349,7 +349,8 @@ impl Spacing {
             };
             let mut ranks = droppable.iter().rev().zip(1..);
             let rank = ranks.find(|(member, _)| **member == column.member());
-            let legible = if content.reserved > 0 {
+            // If the user's columns do not all get their reserve, the errors come first.
+            let legible = if content.reserved > 0 && !droppable.is_empty() {
                 content.reserved
             } else if column.member() == F::Errors.name() {
                 (max_width / 3).clamp(LEGIBLE_WIDTH, ERROR_WIDTH)

@@ -44,8 +44,8 @@ pub(crate) struct RecordTable {
     /// Whether rows will follow that have not been measured, and may fill a column that is empty.
     pub(crate) has_unmeasured_rows: bool,
     sizing: Sizing,
-    /// The columns that are mostly empty and sometimes long. They have no width of their own, but end the
-    /// line at the cost of the value.
+    /// The columns that are mostly empty and sometimes long. They have no heading or width of their
+    /// own, but end the line at the cost of the value.
     trailing: Vec<RecordColumn>,
 }
 
@@ -91,7 +91,8 @@ impl RecordTable {
             return;
         };
         self.sizing = Sizing::Reserved;
-        if self.may_drop {
+        let has = |field| self.columns.iter().any(|column| is_one_of(column, &[field]));
+        if [F::Outcome, F::Marks, F::Value].into_iter().all(has) {
             let is_rare = |column: &mut RecordColumn| is_one_of(column, &[F::Outcome, F::Marks]);
             self.trailing = self.columns.extract_if(.., is_rare).collect();
         }
@@ -166,8 +167,7 @@ impl RecordTable {
     pub(super) fn head(&self, out: &mut Vec<u8>) {
         let start = out.len();
         self.push_cells(out, |out, _, column| push_text(out, self.heading(column)));
-        let headings = self.trailing.iter().map(ListColumn::heading);
-        self.end_line(out, start, Vec::from_iter(headings).join(" ").as_bytes());
+        self.spacing.end_line(out, start);
     }
 
     fn heading<'c>(&self, column: &'c RecordColumn) -> &'c str {
