@@ -2,7 +2,7 @@
 
 use super::{
     Effect, Hit, MatchCount, Pattern, SeekOrigin, Step, Work,
-    list::{ExchangeList, Unit},
+    list::{ExchangeList, Hidden, Unit},
     message::{MessageId, MessagePanes},
     source::{MAX_MATCHES, row_search::RowSearch},
     task::{Task, TaskLane, TaskRequest},
@@ -219,6 +219,7 @@ impl Search {
         total: usize,
     ) -> Option<String> {
         let n_searched = self.progress.take();
+        let hidden = if list.hidden() == Hidden::Nothing { "" } else { " (hidden rows excluded)" };
         let Some(hit) = hit else {
             // An unfiltered search has seen every exchange, so there is nothing left to count.
             if let Some(pattern) = self.pattern.clone().filter(|_| list.members().is_none()) {
@@ -226,14 +227,14 @@ impl Search {
                 (tally.state, tally.count.examined) = (TallyState::Done, total);
             }
             return Some(match n_searched {
-                Some(n) if n > 1 => format!("not found in {n} {}", self.unit.plural()),
+                Some(n) if n > 1 => format!("not found in {n} {}{hidden}", self.unit.plural()),
                 _ => "no more matches".to_owned(),
             });
         };
         let is_first = self.hit.replace(hit.clone()).is_none();
         self.is_field_pending = self.pattern.as_ref().is_some_and(Pattern::is_field);
         if is_first && self.scope == Scope::Fallback {
-            return Some("no row matches; found in the messages".to_owned());
+            return Some(format!("no row matches{hidden}; found in the messages"));
         }
         let (from, to) = (list.selected_position(), list.position_of(hit.idx));
         match self.is_backward {

@@ -150,6 +150,7 @@ impl App {
             timeline: self.tables.timeline(),
             hidden: self.hidden(),
             is_list: self.screen() == Screen::Exchanges,
+            has_discarded: self.list.n_discarded() > 0,
             description,
         }
     }

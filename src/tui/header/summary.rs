@@ -68,6 +68,8 @@ pub(crate) struct Summary<'a> {
     pub hidden: Hidden,
     /// Whether the screen is the exchange list, which hides idle exchanges along with routine ones.
     pub is_list: bool,
+    /// Whether the counts include exchanges that have left the window.
+    pub has_discarded: bool,
 }
 
 /// What a click on the summary row asks for.
@@ -222,7 +224,11 @@ impl Summary<'_> {
         let n_routine = if self.is_list { self.counts.n_idle } else { self.counts.n_routine };
         let text = match self.hidden {
             Hidden::Nothing => return None,
+            Hidden::RoutineByDefault | Hidden::Routine if self.has_discarded => {
+                "routine hidden".to_owned()
+            }
             Hidden::RoutineByDefault | Hidden::Routine => format!("{n_routine} routine hidden"),
+            Hidden::Uneventful if self.has_discarded => "uneventful hidden".to_owned(),
             Hidden::Uneventful => format!("{} hidden", self.counts.n_uneventful),
         };
         let item = Item::text(text, ui.theme.notice());

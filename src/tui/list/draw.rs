@@ -247,7 +247,7 @@ fn heading(list: &ExchangeList) -> String {
         Some(idx) if idx < list.n_discarded() => {
             text.push_str(&format!("{unit} {} (discarded)", idx + 1));
         }
-        Some(idx) if list.members().is_none() => {
+        Some(idx) if list.members().is_none() || query.is_all() && list.len() == list.total => {
             text.push_str(&format!("{unit} {} of {}", idx + 1, list.total));
         }
         Some(idx) if query.filter.is_empty() && list.hidden() == Hidden::Nothing => {
