@@ -16,6 +16,8 @@ const PROSE: &[&str] = &[
 const CORRECTED_PATHS: [&str; 2] =
     ["TopicData[0].PartitionData[0]", "Responses[0].PartitionResponses[0]"];
 
+const LEFT_MEMBER_TOPICS: &str = "stats samples/cluster.pcap.zst --json --groups: .members.topics";
+
 /// The lines that stand for the released `line` today. Corrected ones are those of 0.10.0.
 fn corrected(line: &str) -> Vec<&str> {
     let has_path = |line: &str, path: &str| {
@@ -97,6 +99,10 @@ fn assert_covers(released: &Value, current: &Value, path: &str) {
             }
         }
         (Value::String(_), Value::String(_)) if is_prose => {}
+        // Corrected in 0.13.0: the member that leaves the sample's group keeps its subscription.
+        (Value::Array(released), _) if released.is_empty() && path == LEFT_MEMBER_TOPICS => {
+            assert_eq!(*current, serde_json::json!(["payments"]));
+        }
         _ => assert_eq!(released, current, "{path}"),
     }
 }
