@@ -57,6 +57,17 @@ fn among_chosen_columns_the_error_comes_first() {
 
 #[test]
 #[ignore = "slow"]
+fn an_added_column_displaces_no_error() {
+    let mut traffic = Traffic::new();
+    produce(&mut traffic, 10, &batch(None, &"v".repeat(777)), -1, 10);
+    let mut terminal = LiveTerminal::start("list --columns +server", 120, 24);
+    terminal.feed(&traffic).wait_for("MESSA");
+    let mut terminal = LiveTerminal::start("records --columns +value_size", 160, 24);
+    assert!(terminal.feed(&traffic).wait_for("MESSAGE_TOO_LARGE").contains(" 777"));
+}
+
+#[test]
+#[ignore = "slow"]
 fn records_leave_the_room_to_the_value_and_are_in_time_order() {
     for width in [80, 120, 200] {
         let mut traffic = Traffic::new();

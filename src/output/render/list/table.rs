@@ -342,16 +342,17 @@ impl Spacing {
         };
         let wanted = columns.iter().zip(&*measured).map(|(column, content)| {
             let full = content.widest.max(content.reserved);
+            // No column makes room among those that the user chose, so their reserves are only wishes.
+            let reserved = if droppable.is_empty() { 0 } else { content.reserved };
             let min = match (column.is_number(), is_whole(column)) {
-                (true, _) => full,
+                (true, _) => content.widest.max(reserved),
                 (false, true) => content.widest.min(MIN_TEXT_WIDTH.max(max_width / 2)),
                 (false, false) => full.min(MIN_TEXT_WIDTH),
             };
             let mut ranks = droppable.iter().rev().zip(1..);
             let rank = ranks.find(|(member, _)| **member == column.member());
-            // If the user's columns do not all get their reserve, the errors come first.
-            let legible = if content.reserved > 0 && !droppable.is_empty() {
-                content.reserved
+            let legible = if reserved > 0 {
+                reserved
             } else if column.member() == F::Errors.name() {
                 (max_width / 3).clamp(LEGIBLE_WIDTH, ERROR_WIDTH)
             } else {

@@ -92,7 +92,8 @@ impl RecordTable {
         };
         self.sizing = Sizing::Reserved;
         let has = |field| self.columns.iter().any(|column| is_one_of(column, &[field]));
-        if [F::Outcome, F::Marks, F::Value].into_iter().all(has) {
+        let ends_in_value = self.columns.last().is_some_and(|last| is_one_of(last, &[F::Value]));
+        if ends_in_value && has(F::Outcome) && has(F::Marks) {
             let is_rare = |column: &mut RecordColumn| is_one_of(column, &[F::Outcome, F::Marks]);
             self.trailing = self.columns.extract_if(.., is_rare).collect();
         }
@@ -196,14 +197,20 @@ impl RecordTable {
 
     #[inline]
     fn push_cells(&self, out: &mut Vec<u8>, push: impl Fn(&mut Vec<u8>, usize, &RecordColumn)) {
+        let mut shift = 0;
         for (idx, (column, &width)) in self.columns.iter().zip(&self.widths).enumerate() {
             let (from, is_last) = (out.len(), idx + 1 == self.columns.len());
             push(out, idx, column);
             // Text in the last column may use the rest of the line.
             if !is_last || column.is_number() {
                 let cell = out.get(from..).unwrap_or_default();
-                let width = self.width_for(column, cell, width);
-                self.spacing.align(out, from, column, width, is_last);
+                let mut taken = self.width_for(column, cell, width);
+                shift += taken - width;
+                // The value gives way, so that the columns after it stay on the line.
+                if shift > 0 && is_one_of(column, &[F::Value]) {
+                    taken = width.saturating_sub(shift).max(1);
+                }
+                self.spacing.align(out, from, column, taken, is_last);
                 push_spaces(out, self.spacing.gap);
             }
         }
