@@ -7,6 +7,7 @@ use super::{
     examples,
     input::InputArgs,
     live::{LiveArgs, WindowArg},
+    proxy,
     value_schemas::{self, ValueSchemaArgs},
 };
 
@@ -26,7 +27,19 @@ pub(super) fn arrange(root: Command) -> Command {
         let command = examples::attach(command).help_template(page_template(""));
         command.mut_args(|arg| arrange_option(arg, &shared))
     };
-    value_schemas::hide_where_unused(arrange_page(root).mut_subcommands(arrange_page))
+    let root = arrange_page(root).mut_subcommands(|it| without_proxy_options(arrange_page(it)));
+    value_schemas::hide_where_unused(root)
+}
+
+/// Leaves the options of the proxy to the main page. Completions still offer them.
+fn without_proxy_options(command: Command) -> Command {
+    command.mut_args(|arg| {
+        if arg.get_id() == "proxy" {
+            let help = arg.get_help().map(ToString::to_string).unwrap_or_default();
+            return arg.long_help(format!("{help}. `kafscope --help` lists its options"));
+        }
+        if arg.get_help_heading() == Some(proxy::HEADING) { arg.hide_long_help(true) } else { arg }
+    })
 }
 
 /// Replaces clap's flat list of commands with groups. Completions and the manual page omit hidden

@@ -82,7 +82,7 @@ impl ProxyArgs {
     }
 }
 
-const HEADING: &str = "Proxy";
+pub(super) const HEADING: &str = "Proxy";
 
 const OTHER_SOURCES: [&str; 2] = ["inputs", "interface"];
 
