@@ -10,6 +10,7 @@ use super::{
         verdict::describe,
     },
     item::{ItemKind, PasteItem, SourceMap},
+    options::Controls,
     standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
 };
 use crate::message::annotate::{
@@ -17,8 +18,8 @@ use crate::message::annotate::{
 };
 use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree, TreeBudget, TypeGuess};
 use crate::protocol::decode::{
-    DecodeAs, Doubt, Framing, Premises, StructurePrefix, Subject, as_guesses, diagnose_given,
-    sasl_token,
+    DecodeAs, Doubt, Framing, Premises, Repair, StructurePrefix, Subject, as_guesses,
+    diagnose_given, sasl_token,
 };
 use crate::protocol::event::{Context, Role};
 use crate::protocol::schema::{Catalogue, Plan};
@@ -39,11 +40,17 @@ pub(super) struct FrameDecoder {
     /// Whether the paste has characters that may or may not be bytes.
     pub is_text_doubtful: bool,
     pub budget: TreeBudget<'static>,
+    pub controls: Controls,
 }
 
 impl FrameDecoder {
     pub(super) fn new(catalogue: &'static Catalogue) -> FrameDecoder {
-        FrameDecoder { catalogue, is_text_doubtful: false, budget: TreeBudget::USUAL }
+        FrameDecoder {
+            catalogue,
+            is_text_doubtful: false,
+            budget: TreeBudget::USUAL,
+            controls: Controls::Flags,
+        }
     }
 
     /// Decodes `bytes` as `ty`, without diagnosing them.
@@ -146,7 +153,19 @@ impl FrameDecoder {
             None => self.is_text_doubtful.then_some(Doubt::DoubtfulText),
         };
         let repairs = as_guesses(diagnose_given(self.catalogue, subject, premises, bytes), doubt);
+        let repairs = repairs.into_iter().map(|repair| self.with_advice(repair)).collect();
         apply_diagnosis(self.catalogue, subject, premises, repairs, tree);
+    }
+
+    /// Says how to decode the bytes as the response that `repair` takes them for.
+    fn with_advice(&self, repair: Repair) -> Repair {
+        match (repair.response_type, self.controls) {
+            (None, _) => repair,
+            (Some((api, version)), Controls::Flags) => {
+                repair.concluding(&format!("try --response --api {api} --version {version}"))
+            }
+            (Some(_), Controls::Keys) => repair.concluding("press a and name it"),
+        }
     }
 
     /// Diagnoses the `tree` of a malformed structure, if it has a prefix.

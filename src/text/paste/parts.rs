@@ -37,6 +37,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     ) -> Self {
         let mut messages = MessageDecoder::new(catalogue, options.mode);
         messages.frames.budget = visitor.budget();
+        messages.frames.controls = visitor.controls();
         PartDecoder {
             mode: options.mode,
             messages,

@@ -46,6 +46,7 @@ impl Case<'_> {
             return vec![repair];
         }
         if self.premises.is_api_confirmed
+            || self.is_cut()
             || is_confident && self.expected.and_then(|it| self.valid_versions(it)).is_some()
         {
             return repairs;
@@ -56,6 +57,15 @@ impl Case<'_> {
         repairs.splice(at..at, others.chain(response.map(|it| it.doubted(Doubt::Ambiguous))));
         repairs.iter_mut().skip(1).for_each(|other| other.confidence = Confidence::Low);
         repairs
+    }
+
+    /// Whether a known message has fewer bytes than its size prefix says. Short bytes are valid in many
+    /// other types by chance. A size that counts its own four bytes is a mistake of the sender instead.
+    fn is_cut(&self) -> bool {
+        let len = self.bytes.len() as i64;
+        self.start == 4
+            && self.expected.is_some()
+            && self.size().is_some_and(|size| size > len - 4 && size != len)
     }
 
     /// Says in which other versions than that of `expected` the bytes are valid.
@@ -237,7 +247,7 @@ impl Case<'_> {
         };
         let content = self.bytes.get(self.start..)?;
         // A readable client id identifies a request, whatever its API.
-        if has_client_id(content) || self.premises.is_direction_known {
+        if has_client_id(content) || self.premises.is_direction_known || self.is_cut() {
             return None;
         }
         let found = response_candidates(self.catalogue, Framing::Bare, content);
@@ -255,14 +265,9 @@ impl Case<'_> {
             0 => String::new(),
             more => format!(" and {more} more"),
         };
-        Some(Repair::new(
-            self.start..self.bytes.len(),
-            format!(
-                "the bytes are a valid response of {}{more}; try --response --api {} --version {}",
-                names.get(..MAX_NAMED).unwrap_or(&names).join(" or "),
-                first.api,
-                first.version
-            ),
-        ))
+        let names = names.get(..MAX_NAMED).unwrap_or(&names).join(" or ");
+        let message = format!("the bytes are a valid response of {names}{more}");
+        let repair = Repair::new(self.start..self.bytes.len(), message);
+        Some(Repair { response_type: Some((first.api, first.version)), ..repair })
     }
 }

@@ -5,6 +5,7 @@ use std::ops::Range;
 use super::{Doubt, Fault, Fix};
 use crate::protocol::decode::limits;
 use crate::protocol::event::{Code, FieldRef, Problem, Severity};
+use crate::protocol::schema::ApiKey;
 use crate::protocol::wire::{BufferId, Span};
 
 /// The mistakes that would explain a malformed message, and the location of the first.
@@ -19,6 +20,8 @@ pub struct Repair {
     pub(crate) doubt_at: usize,
     /// `None` if no edit of the bytes is known.
     pub(crate) fix: Option<Fix>,
+    /// The API and version of the response that a supposed request most likely is.
+    pub(crate) response_type: Option<(ApiKey, i16)>,
     /// The separate faults that `message` sums up.
     pub(super) faults: Vec<Fault>,
     /// A topic, group or partition of its reading that the request does not have. No edit corrects it.
@@ -68,6 +71,7 @@ impl Repair {
             confidence: Confidence::High,
             doubt_at: range.start,
             fix: None,
+            response_type: None,
             faults: vec![Fault::new(range, message)],
             contradiction: None,
             cost: 0,
@@ -88,7 +92,7 @@ impl Repair {
     }
 
     /// Ends the sentence, and that of the last fault, with `conclusion`.
-    pub(super) fn concluding(mut self, conclusion: &str) -> Repair {
+    pub(crate) fn concluding(mut self, conclusion: &str) -> Repair {
         let last = self.faults.last_mut().map(|fault| &mut fault.message);
         for message in last.into_iter().chain([&mut self.message]) {
             *message = format!("{message}; {conclusion}");
