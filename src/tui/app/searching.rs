@@ -2,7 +2,8 @@
 
 use super::{App, Notice, Screen};
 use crate::tui::{
-    Effect, Hit, Pane, PastedHit, Pattern, Step, search::Scope, task::RowSearchReply,
+    Effect, Hit, Pane, PastedHit, Pattern, SeekOrigin, Side, Step, search::Scope,
+    task::RowSearchReply,
 };
 
 impl App {
@@ -23,6 +24,13 @@ impl App {
             self.notify("no search pattern; / starts a search");
             return Effect::None;
         };
+        if let (Step::Back, Some(idx)) = (step, self.search.round.row_before())
+            && !self.pastes.is_shown()
+        {
+            let effect = self.return_to_rows(idx);
+            self.notice = None;
+            return effect;
+        }
         if self.select_next_field(&pattern, step).is_some() {
             self.search.confirm_pattern();
             self.layout.leave_list_for(Pane::Tree);
@@ -65,16 +73,54 @@ impl App {
                 return self.search_next(Step::Forward);
             }
             RowSearchReply::Found(Some(hit)) => {
-                let notice = self.search.finish(Some(&hit), &self.list, self.status.len);
-                self.notice = notice.map(Notice::Text);
-                self.jump_to(hit.idx);
-                return self.list.resume_query().unwrap_or(Effect::None);
+                let origin = self.search.visit_row(hit.idx);
+                let Some((idx, pattern)) = origin.zip(self.search.pattern().cloned()) else {
+                    return self.select_matching_row(&hit);
+                };
+                let from = SeekOrigin { idx, side: Side::Request, ..self.seek_origin() };
+                return self.search.start(pattern, from, Step::Forward);
             }
         }
         Effect::None
     }
 
+    fn select_matching_row(&mut self, hit: &Hit) -> Effect {
+        let notice = self.search.finish(Some(hit), &self.list, self.status.len);
+        self.notice = notice.map(Notice::Text);
+        self.jump_to(hit.idx);
+        self.list.resume_query().unwrap_or(Effect::None)
+    }
+
+    /// Leaves the messages for the matching row of exchange `idx`.
+    fn return_to_rows(&mut self, idx: usize) -> Effect {
+        self.search.set_scope(Scope::Rows);
+        self.layout.focus = Pane::Exchanges;
+        self.select_matching_row(&Hit {
+            idx,
+            side: self.wanted_side(),
+            span: Hit::ROW,
+            nth: (1, 1),
+        })
+    }
+
+    /// Continues after the rows without a match in a message: beyond one that only repeats its row, or
+    /// else at the first row.
+    fn skip_row_hit(&mut self, hit: Option<Hit>) -> Option<Effect> {
+        let Some(hit) = hit.filter(|hit| self.search.round.pass_over(hit.idx)) else {
+            return Some(self.return_to_rows(self.search.round.first_row()?));
+        };
+        let (pattern, step) = (self.search.pattern()?.clone(), self.search.step());
+        let (idx, side, buffer, byte) = (hit.idx, hit.side, hit.span.buffer.0, hit.span.at);
+        let from = SeekOrigin { idx, side, buffer, byte, members: self.list.listed() };
+        Some(Effect::Search { from, pattern, step })
+    }
+
     pub(super) fn on_hit(&mut self, hit: Option<Hit>) -> Effect {
+        if self.search.scope() == Scope::AfterRows
+            && hit.as_ref().is_none_or(|it| it.span == Hit::ROW)
+        {
+            return self.skip_row_hit(hit).unwrap_or(Effect::None);
+        }
         if hit.is_none() && self.search.retry_as_field() {
             self.search.set_progress(None);
             return self.search_next(Step::Forward);

@@ -1,5 +1,9 @@
 //! The state of a search: the pattern, the current match, and a background count of all matches.
 
+mod round;
+
+use round::Round;
+
 use super::{
     Effect, Hit, MatchCount, Pattern, SeekOrigin, Step, Work,
     list::{ExchangeList, Hidden, Unit},
@@ -32,6 +36,7 @@ pub(super) struct Search {
     /// Whether `hit` is a field that is yet to be selected, because its message is loading.
     is_field_pending: bool,
     is_backward: bool,
+    pub round: Round,
     /// Number of exchanges or pasted messages searched, while a search is running.
     progress: Option<usize>,
     tally: Option<Tally>,
@@ -47,6 +52,8 @@ pub(super) enum Scope {
     Rows,
     /// The messages, because no row matches.
     Fallback,
+    /// The messages, because all rows that match have been visited.
+    AfterRows,
 }
 
 /// The number of matches of a pattern in the entire capture.
@@ -88,8 +95,17 @@ impl Search {
         if scope == Scope::Rows {
             self.tally = None;
         }
-        self.scope = scope;
-        self.hit = None;
+        (self.scope, self.hit, self.round) = (scope, None, Round::default());
+    }
+
+    /// Notes that the row of exchange `idx` was found. If all matching rows have been visited, switches
+    /// to the messages, and returns the exchange from which to search them.
+    pub(super) fn visit_row(&mut self, idx: usize) -> Option<usize> {
+        let origin = self.round.visit_row(idx)?;
+        let round = self.round;
+        self.set_scope(Scope::AfterRows);
+        self.round = round;
+        Some(origin)
     }
 
     /// Discards the work on a search of the rows, including any output that is yet to arrive.
@@ -180,6 +196,11 @@ impl Search {
         }
     }
 
+    /// The direction of the latest search.
+    pub(super) fn step(&self) -> Step {
+        if self.is_backward { Step::Back } else { Step::Forward }
+    }
+
     pub(super) fn progress(&self) -> Option<usize> {
         self.progress
     }
@@ -194,6 +215,12 @@ impl Search {
         self.progress = Some(0);
         self.is_backward = step == Step::Back;
         if self.scope == Scope::Rows {
+            if self.is_backward || self.hit.as_ref().is_none_or(|hit| hit.idx != from.idx) {
+                self.round = Round::default();
+            }
+            if !self.is_backward {
+                self.round.start_at(from.idx);
+            }
             self.queued = Some(RowSearch { pattern, from, step, is_new: self.is_new() });
             // An earlier search may still be counting its matches in the messages.
             return Effect::Stop(Work::Counting);
@@ -231,10 +258,16 @@ impl Search {
                 _ => "no more matches".to_owned(),
             });
         };
+        if self.scope == Scope::AfterRows {
+            self.round.visit_message(self.step());
+        }
         let is_first = self.hit.replace(hit.clone()).is_none();
         self.is_field_pending = self.pattern.as_ref().is_some_and(Pattern::is_field);
         if is_first && self.scope == Scope::Fallback {
             return Some(format!("no row matches{hidden}; found in the messages"));
+        }
+        if is_first && self.scope == Scope::AfterRows {
+            return Some("no further row matches; found in the messages".to_owned());
         }
         let (from, to) = (list.selected_position(), list.position_of(hit.idx));
         match self.is_backward {

@@ -1,4 +1,4 @@
-//! Searches the rows of the list by their API, client id and `info`.
+//! Searches the rows of the list by their API, client id, addresses and `info`.
 
 use super::{
     exchanges::{Exchanges, SeekOrigin, Step},
@@ -56,6 +56,8 @@ pub(crate) fn row_matches(source: &dyn Exchanges, idx: usize, pattern: &Pattern)
     let row = ExchangeRow::new(index, exchange);
     if is_in_api(pattern, row.text(ExchangeField::Api))
         || matches(row.text(ExchangeField::ClientId))
+        || is_in_address(pattern, row.text(ExchangeField::Client))
+        || is_in_address(pattern, row.text(ExchangeField::Server))
     {
         return true;
     }
@@ -75,4 +77,38 @@ fn is_in_api(pattern: &Pattern, api: &str) -> bool {
     let name = ApiKey::parse(text).and_then(ApiKey::name);
     let rest = name.and_then(|name| api.split_once(name)).map_or("", |(_, rest)| rest);
     !rest.starts_with(char::is_lowercase)
+}
+
+/// An address matches only whole numbers, and a lone number only its port: `47700` and `0.0.1` find
+/// `127.0.0.1:47700`, but `4770` and `127` do not, because they are more likely a part of a record.
+fn is_in_address(pattern: &Pattern, address: &str) -> bool {
+    let Pattern::Text(text) = pattern else {
+        return false;
+    };
+    if !text.contains(['.', ':']) {
+        return address.rsplit_once(':').is_some_and(|(_, port)| port == text);
+    }
+    let splits_number = |at: usize| {
+        let around = address.as_bytes().get(at.saturating_sub(1)..=at);
+        at > 0 && around.is_some_and(|it| it.iter().all(u8::is_ascii_digit))
+    };
+    let mut places = address.match_indices(text.as_str());
+    places.any(|(at, _)| !splits_number(at) && !splits_number(at + text.len()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_matches_by_whole_numbers() {
+        let matches =
+            |text: &str| is_in_address(&Pattern::Text(text.to_owned()), "10.1.25.7:47700");
+        for text in ["47700", ":47700", "10.1.25.7", "10.1.25.7:47700", "25.7", "10.1."] {
+            assert!(matches(text), "{text}");
+        }
+        for text in ["4770", "25", "0.1.25", "10.1.2", ":477"] {
+            assert!(!matches(text), "{text}");
+        }
+    }
 }
