@@ -72,6 +72,7 @@ impl Builder {
                 notes: Vec::new(),
                 own_cluster: Arc::default(),
                 capture_cluster: None,
+                assigned_offsets: Vec::new(),
                 payloads: Default::default(),
                 repair: None,
                 choice: Default::default(),

@@ -4,6 +4,7 @@
 //! contiguous range. The tree owns its bytes. [`Builder`] constructs it. Within this crate, the tree
 //! of a large message is an outline, whose batches are decoded when they are needed.
 
+mod assigned_offsets;
 mod budget;
 mod builder;
 mod causes;
@@ -19,6 +20,7 @@ mod row_fault;
 mod secrets;
 mod undo;
 
+pub(crate) use assigned_offsets::AssignedOffset;
 pub(crate) use budget::TreeBudget;
 pub use builder::Builder;
 pub use compat::*;
@@ -93,6 +95,7 @@ pub struct Tree {
     own_cluster: Arc<Cluster>,
     /// Cluster metadata learned from the whole capture.
     capture_cluster: Option<Arc<Cluster>>,
+    assigned_offsets: Vec<AssignedOffset>,
     payloads: payloads::Payloads,
     /// The result of applying the diagnosis, if there was one.
     repair: Option<Arc<Result<Repaired, NoRepair>>>,
@@ -168,9 +171,12 @@ impl Tree {
     }
 
     /// The name of a section in legends. A standalone structure uses [`Section::Response`] for its
-    /// colour, but is labelled with its own name.
+    /// colour, but is labelled with its own name. So does one in the bytes of a request.
     pub(crate) fn section_name(&self, section: Section) -> &'static str {
         match self.node(NodeId::ROOT) {
+            Some(root) if section == Section::Response && root.name.ends_with("Request") => {
+                "embedded data"
+            }
             Some(root) if section == Section::Response && !root.name.ends_with("Response") => {
                 root.name
             }

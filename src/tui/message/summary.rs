@@ -46,8 +46,8 @@ const PARTITION_FACTS: [(&str, &str); 8] = [
 pub(super) struct BatchFacts {
     /// The first and the last offset.
     pub offsets: Option<(i64, i64)>,
-    count: Option<String>,
-    pub attributes: Option<String>,
+    pub n_records: Option<i32>,
+    attributes: Option<String>,
 }
 
 /// Summarises the nodes of one tree.
@@ -252,26 +252,26 @@ impl<'a> Summariser<'a> {
                 format!("offsets {first}-{last}")
             }
         });
-        let parts = [offsets, batch.count, batch.attributes];
+        let count = batch.n_records.map(|n| format!("{n} record{}", if n == 1 { "" } else { "s" }));
+        let parts = [offsets, count, batch.attributes];
         parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
     }
 
     pub(super) fn batch_facts(self, id: NodeId) -> BatchFacts {
-        let (mut offsets, mut count, mut attributes) = (None, None, None);
+        let (mut offsets, mut n_records, mut attributes) = (None, None, None);
         for (child, node) in self.fields(id) {
             match (node.role, self.tree.value(child)) {
                 (Role::Offset { absolute }, _) => {
                     offsets = Some((offsets.map_or(absolute, |(first, _)| first), absolute));
                 }
-                (Role::RecordsCount, Some(Value::Int32(1))) => count = Some("1 record".to_owned()),
-                (Role::RecordsCount, Some(Value::Int32(n))) => count = Some(format!("{n} records")),
+                (Role::RecordsCount, Some(Value::Int32(n))) => n_records = Some(n),
                 (_, Some(value)) if node.meaning == Meaning::Attributes(Attributes::Batch) => {
                     attributes = explain::meaning(node, &value, self.tree.cluster());
                 }
                 _ => {}
             }
         }
-        BatchFacts { offsets, count, attributes: attributes.map(String::from) }
+        BatchFacts { offsets, n_records, attributes: attributes.map(String::from) }
     }
 
     /// The start of what an array, bytes field or tagged field contains, to follow its `size`.

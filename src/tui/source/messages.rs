@@ -1,6 +1,6 @@
 //! Decodes and searches the messages of a capture for the panes.
 
-use std::sync::Mutex;
+use std::{collections::HashMap, sync::Mutex};
 
 use super::{
     exchanges::{DecodedMessage, Side},
@@ -8,10 +8,13 @@ use super::{
     pattern::{Hit, Pattern},
 };
 use crate::analysis::{model::ExchangeFields, query::Info};
-use crate::message::{annotate::Interpretation, tree::TreeBudget};
-use crate::protocol::schema::{Catalogue, Direction};
+use crate::message::{
+    annotate::Interpretation,
+    tree::{AssignedOffset, TreeBudget},
+};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::protocol::wire::Span;
-use crate::source::session::{Exchange, Session, TcpTrouble};
+use crate::source::session::{Exchange, PartitionReader, PartitionRules, Session, TcpTrouble};
 
 /// An exchange index, a side, and how many names of topics and brokers were known.
 type OutlineKey = (usize, Side, usize);
@@ -47,7 +50,24 @@ impl<'s> Messages<'s> {
         let mut message = self.decode(&exchange, side, budget, true)?;
         message.tree.decode_payloads();
         message.files = self.session.capture().names().map(str::to_owned).collect();
+        if side == Side::Request && exchange.api_key() == ApiKey::PRODUCE {
+            message.tree.set_assigned_offsets(self.assigned_offsets(&exchange));
+        }
         Some(message)
+    }
+
+    /// The base offsets of the partitions that accepted their part of a Produce request.
+    fn assigned_offsets(&self, exchange: &Exchange) -> Vec<AssignedOffset> {
+        let rules = PartitionRules { stops_at_damage: true, ..PartitionRules::default() };
+        let mut reader = PartitionReader::new(self.session, rules);
+        let answers = reader.read(exchange, Direction::Response).rows.iter();
+        let accepted = answers.filter(|row| row.error.is_none_or(|code| code == 0));
+        let offsets: HashMap<_, _> = accepted.map(|row| (row.partition, row.base_offset)).collect();
+        let rows = reader.read(exchange, Direction::Request).rows.iter();
+        Vec::from_iter(rows.filter_map(|row| {
+            let base_offset = (*offsets.get(&row.partition)?)?;
+            Some(AssignedOffset { records: row.records.clone(), base_offset })
+        }))
     }
 
     fn decode(

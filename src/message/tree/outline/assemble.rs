@@ -65,6 +65,7 @@ impl Tree {
             notes: self.notes.clone(),
             own_cluster: self.own_cluster.clone(),
             capture_cluster: self.capture_cluster.clone(),
+            assigned_offsets: self.assigned_offsets.clone(),
             repair: self.repair.clone(),
             diagnosis: self.diagnosis.clone(),
             choice: self.choice.clone(),
