@@ -17,6 +17,11 @@ const PLACE_WIDTH: usize = 16;
 /// Beyond this width, only the descriptions grow.
 const MAX_FIELDS_WIDTH: usize = 148;
 
+/// From this width, that of 160 columns without a scrollbar, a tree that is not measured keeps
+/// [`RESERVED_MEANING_WIDTH`] for its descriptions. The fields still have more than at 120 columns.
+const MIN_WIDTH_FOR_MEANINGS: usize = 158;
+const RESERVED_MEANING_WIDTH: usize = 36;
+
 const MAX_NAME_WIDTH: usize = 46;
 
 /// Room for `uvarint`, and for the name of most structs.
@@ -213,7 +218,11 @@ impl TreeFormat {
         let mut columns = wanted.to_vec();
         columns.retain(|column| width >= column.min_tree_width());
         let place = needed.map_or(PLACE_WIDTH, |needed| needed.place);
-        let mut widths = Widths::caps(&columns, width, place);
+        let reserves_meaning = needed.is_none()
+            && width >= MIN_WIDTH_FOR_MEANINGS
+            && columns.contains(&TreeColumn::Meaning);
+        let reserved = if reserves_meaning { GAP + RESERVED_MEANING_WIDTH } else { 0 };
+        let mut widths = Widths::caps(&columns, width - reserved, place);
         if let Some(needed) = needed {
             widths.shrink_to(needed);
         }

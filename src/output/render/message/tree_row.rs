@@ -295,10 +295,12 @@ fn cut_field_name(name: &str, width: usize) -> String {
     }
 }
 
-/// Shortens a type to `width` cells. Of `message v13` and `nullable_string`, the end says most.
+/// Shortens a type to `width` cells. Of `message v13` and `nullable_string`, the end says most. The
+/// elements of an array name their type themselves.
 fn cut_type(ty: &str, width: usize) -> String {
     let end = ty.strip_prefix("message ").or_else(|| ty.strip_prefix("nullable_"));
-    cut_to_width(if ty.len() > width { end.unwrap_or(ty) } else { ty }, width)
+    let short = if ty.starts_with("[]") { "array" } else { end.unwrap_or(ty) };
+    cut_to_width(if ty.len() > width { short } else { ty }, width)
 }
 
 /// Drops the space, and then the brackets, of an offset and size before any digit.
