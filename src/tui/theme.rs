@@ -175,6 +175,18 @@ impl Theme {
         }
     }
 
+    /// The bytes of a long selection, which keep their colours. Bold and underlined alone are a fault.
+    pub(super) fn long_selection(self) -> Style {
+        match self {
+            Theme::Dark => Style::new().bg(Color::Indexed(18)),
+            Theme::Light => Style::new().bg(Color::Indexed(189)),
+            Theme::Sixteen => {
+                Style::new().add_modifier(Modifier::BOLD | Modifier::UNDERLINED | Modifier::ITALIC)
+            }
+            Theme::Plain => Style::new().add_modifier(Modifier::REVERSED),
+        }
+    }
+
     /// Paints all cells of `row` as selected. Call it after drawing the row's text.
     pub(super) fn paint_selection(self, focused: bool, row: Rect, buffer: &mut Buffer) {
         buffer.set_style(row, self.selection(focused));

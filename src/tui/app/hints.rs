@@ -8,10 +8,9 @@ use crate::tui::{
     Link, Pane, Side,
     keys::{Action, Arrow, Hint, Key},
     list::Hidden,
-    overlay::{Help, Overlay},
+    message::OpenMessage,
     source::tables::model::{SegmentScope, TableId},
     tab::Tab,
-    timeline,
 };
 
 /// Separator between hints.
@@ -22,13 +21,19 @@ const SMALL_SCREEN_WIDTH: u16 = 100;
 
 const NEXT_PREVIOUS: &[Action] = &[Action::NextExchange, Action::PreviousExchange];
 
-const HELP: Hint = (&[Action::Help], "help");
+pub(super) const HELP: Hint = (&[Action::Help], "help");
 const SEARCH: Hint = (&[Action::Search], "search");
 const COMMAND: Hint = (&[Action::Command], "command");
 const COPY: Hint = (&[Action::Copy], "copy");
 const SAVE: Hint = (&[Action::Save], "save");
 const SELECT: Hint = (&[Action::Select(Arrow::Right)], "select");
 const QUIT: Hint = (&[Action::Quit], "quit");
+const BACK: Hint = (&[Action::Back], "back");
+const PROBLEM: Hint = (&[Action::NextProblem], "problem");
+const DESCRIPTIONS: Hint = (&[Action::Meanings], "descriptions");
+
+/// The position of [`DESCRIPTIONS`] while a tree has no room for them. It fits a narrow screen.
+const DESCRIPTIONS_RANK: usize = 4;
 
 const DURING_SEARCH: [Hint; 2] =
     [(&[Action::NextHit, Action::PreviousHit], "match"), (&[Action::Back], "end search")];
@@ -48,41 +53,8 @@ const EDIT_MODE: [Hint; 6] = [
 
 const OVERLAY: [Hint; 2] = [(&[Action::Quit], "back"), (&[Action::Exit], "quit")];
 
-impl App {
-    /// The help, opened on the keys of the focused pane or screen.
-    pub(super) fn help(&self) -> Overlay {
-        let is_timeline_focused =
-            self.tables.is_timeline_focused().filter(|_| self.screen() == Screen::Table);
-        let place = match (self.screen(), self.layout.focus) {
-            _ if is_timeline_focused == Some(true) => "timeline".to_owned(),
-            (Screen::Pager, _) => "text view".to_owned(),
-            (Screen::Start, _) => "start screen".to_owned(),
-            (Screen::Table | Screen::Records, _) => {
-                format!("{} tab", self.current_tab().labels().0)
-            }
-            (_, Pane::Tree) => "object tree".to_owned(),
-            (_, Pane::Grid) => "hex grid".to_owned(),
-            (Screen::Linked | Screen::Layout, _) => "table".to_owned(),
-            (Screen::Pastes, _) => "pasted messages".to_owned(),
-            (Screen::Batches | Screen::Exchanges, _) => {
-                format!("{} list", self.list.unit.singular())
-            }
-        };
-        let mut hints = current_hints(self);
-        hints.retain(|&hint| hint != HELP);
-        let mut help = Help::new(&place, self.bound_pane(), hints);
-        if let Some(is_focused) = is_timeline_focused {
-            help.legend = timeline::help::legend();
-            if is_focused {
-                help.descriptions = &timeline::help::KEYS;
-            }
-        }
-        Overlay::help(help)
-    }
-}
-
 /// The keys and labels of as many hints as fit in `available` cells. The last one, which exits, is
-/// included first, and then help, filter, search and the way out of a maximised list.
+/// included first, and then help, filter, search and the ways back.
 pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)> {
     let hints = current_hints(app).into_iter().filter_map(|(actions, label)| {
         let keys = actions.iter();
@@ -92,7 +64,7 @@ pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)
     });
     let hints = Vec::from_iter(hints);
     let is_essential = |actions: &[Action]| match actions {
-        [Action::Help | Action::Filter] => true,
+        [Action::Help | Action::Filter | Action::Back] => true,
         [Action::Search] => !matches!(app.subject(), Some(Subject::Layout(..))),
         [Action::Zoom] => app.layout.zoomed && app.layout.focus == Pane::Exchanges,
         _ => false,
@@ -110,8 +82,15 @@ pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)
 }
 
 /// The hints for the current screen, most important first, with the exit key last.
-fn current_hints(app: &App) -> Vec<Hint> {
+pub(super) fn current_hints(app: &App) -> Vec<Hint> {
     let mut hints = screen_hints(app);
+    if let Some(idx) = hints.iter().position(|&hint| hint == DESCRIPTIONS)
+        && app.layout.focus != Pane::Exchanges
+        && lacks_descriptions(app)
+    {
+        hints.remove(idx);
+        hints.insert(DESCRIPTIONS_RANK.min(idx), DESCRIPTIONS);
+    }
     if hints.contains(&SELECT) {
         // The grid's own key must fit a narrow screen.
         let pane = hints.iter().position(|(actions, _)| *actions == [Action::NextPane]);
@@ -136,6 +115,10 @@ fn current_hints(app: &App) -> Vec<Hint> {
     hints
 }
 
+fn lacks_descriptions(app: &App) -> bool {
+    app.panes.lacks_room_for_descriptions(app.areas().tree)
+}
+
 fn screen_hints(app: &App) -> Vec<Hint> {
     match app.screen() {
         _ if app.overlay.is_some() => OVERLAY.to_vec(),
@@ -158,8 +141,11 @@ fn shows_layout_page(app: &App) -> bool {
     matches!(app.subject(), Some(Subject::Layout(id, _)) if view == Some(&id.view()))
 }
 
-/// Puts the way back to a table first, so that it fits a narrow screen.
-fn with_way_back(app: &App, hints: Vec<Hint>) -> Vec<Hint> {
+/// Adds the way back to a table, or from a message to the list.
+fn with_way_back(app: &App, mut hints: Vec<Hint>) -> Vec<Hint> {
+    if app.layout.focus != Pane::Exchanges && !app.can_resume_records() {
+        hints.insert(1, BACK);
+    }
     app.resume_tables_hint().into_iter().chain(hints).collect()
 }
 
@@ -209,7 +195,7 @@ fn in_detour(app: &App) -> Vec<Hint> {
                 hints.push((&[Action::Open], "open"));
             }
             hints.extend::<[Hint; 4]>([
-                (&[Action::NextProblem], "problem"),
+                PROBLEM,
                 (&[Action::Segments], segments),
                 (&[Action::NextPane], "pane"),
                 other_side(app.wanted_side()),
@@ -232,7 +218,7 @@ fn in_batches(app: &App) -> Vec<Hint> {
         SEARCH,
     ];
     hints.extend(diagnosis_hints(app));
-    hints.push((&[Action::NextProblem], "problem"));
+    hints.push(PROBLEM);
     hints.extend(ROW_KEYS);
     hints.extend(within_message(app));
     hints.extend([COMMAND, QUIT]);
@@ -350,18 +336,13 @@ fn in_list(app: &App) -> Vec<Hint> {
     let is_small = app.layout.size.0 < SMALL_SCREEN_WIDTH;
     hints.push(SAVE);
     hints.extend(is_small.then_some(zoom));
-    hints.extend::<[Hint; 5]>([
-        (&[Action::Sort], sort),
-        routine_hint(app),
-        (&[Action::TimeFormat], "time format"),
-        (&[Action::Segments], "segments"),
-        (&[Action::Compare], "compare"),
-    ]);
+    hints.extend(lacks_descriptions(app).then_some(DESCRIPTIONS));
+    hints.extend::<[Hint; 2]>([(&[Action::Sort], sort), routine_hint(app)]);
     hints.extend((!is_small).then_some(zoom));
-    hints.extend::<[Hint; 2]>([
-        (&[Action::NextProblem], "next flagged"),
-        (&[Action::NextPane], "pane"),
-    ]);
+    if app.counts().n_flagged > 0 {
+        hints.push((&[Action::NextProblem], "next flagged"));
+    }
+    hints.push((&[Action::NextPane], "pane"));
     hints.extend(ROW_KEYS.into_iter().take(2));
     hints.push((&[Action::OnlyConnection], "this connection"));
     hints
@@ -373,15 +354,17 @@ fn in_message(app: &App) -> Vec<Hint> {
     if message.is_some_and(|it| it.record_around(it.selected()).is_some()) {
         hints.push((&[Action::TraceRecord], "trace record"));
     }
-    hints.extend::<[Hint; 7]>([
+    hints.extend::<[Hint; 5]>([
         (&[Action::OtherSide], app.wanted_side().other().name()),
         (NEXT_PREVIOUS, "exchange"),
         (&[Action::Whole], "full value"),
         SEARCH,
         (&[Action::Filter], "filter"),
-        (&[Action::NextProblem], "problem"),
-        (&[Action::Edit], "edit"),
     ]);
+    if app.counts().n_flagged > 0 || message.is_some_and(OpenMessage::has_problems) {
+        hints.push(PROBLEM);
+    }
+    hints.push((&[Action::Edit], "edit"));
     hints.extend(within_message(app));
     hints
 }
@@ -394,7 +377,7 @@ fn within_message(app: &App) -> Vec<Hint> {
         Pane::Tree => vec![
             (&[Action::Toggle], "fold"),
             (&[Action::ToggleAll], "(un)fold all"),
-            (&[Action::Meanings], "descriptions"),
+            DESCRIPTIONS,
             zoom,
         ],
         Pane::Grid => {
@@ -421,18 +404,32 @@ fn diagnosis_hints(app: &App) -> Vec<Hint> {
 
 fn in_pasted(app: &App) -> Vec<Hint> {
     let mut hints = vec![HELP];
+    let has_pane_before = match app.layout.focus {
+        Pane::Exchanges => false,
+        Pane::Tree => !app.shows_single_paste(),
+        Pane::Grid => true,
+    };
+    hints.extend((has_pane_before || app.has_capture()).then_some(BACK));
     hints.extend(diagnosis_hints(app));
-    hints.extend([COPY, SAVE, (&[Action::NextPane], "pane")]);
     if app.pastes.listed().len() > 1 {
         hints.push((NEXT_PREVIOUS, "message"));
     }
-    hints.push((&[Action::NextProblem], "problem"));
-    if app.layout.focus != Pane::Exchanges {
-        hints.extend::<[Hint; 3]>([
-            (&[Action::Edit], "edit"),
+    let is_in_message = app.layout.focus != Pane::Exchanges;
+    hints.push(COPY);
+    hints.extend(is_in_message.then_some::<Hint>((&[Action::Edit], "edit")));
+    hints.extend([SAVE, (&[Action::NextPane], "pane")]);
+    if app.panes.message().is_some_and(OpenMessage::has_problems)
+        || (0..app.pastes.len()).any(|nth| app.pastes.has_problem(nth))
+    {
+        hints.push(PROBLEM);
+    }
+    if is_in_message {
+        hints.extend::<[Hint; 2]>([
             (&[Action::DecodeAs], "decode as"),
             (&[Action::Whole], "full value"),
         ]);
+    } else {
+        hints.extend(lacks_descriptions(app).then_some(DESCRIPTIONS));
     }
     hints.extend([SEARCH, (&[Action::RemovePaste], "remove")]);
     hints.extend(within_message(app));

@@ -10,9 +10,11 @@ mod draw;
 mod evidence;
 mod field_status;
 mod header;
+mod help;
 mod hints;
 mod keyboard;
 mod layers;
+mod list_actions;
 mod live;
 mod mouse;
 mod navigation;
@@ -350,6 +352,7 @@ impl App {
             cause_rows: tree.map_or(0, |tree| cause_lines(tree, width).len()),
             note_rows: notes.take(height.into()).count(),
             tree_rows: is_standalone.then(|| self.panes.tree_rows(width)),
+            optional_tree_rows: self.panes.optional_tree_rows(width),
             grid_width: self.panes.grid_width(),
             grid_rows: self.panes.grid_rows().filter(|_| is_standalone),
             is_paired: self.is_paired(),

@@ -44,6 +44,17 @@ impl MouseState {
 }
 
 impl App {
+    /// Gives a clicked pane its room. The tree waits until it can grow without moving its selection.
+    pub(super) fn grow_clicked_pane(&mut self) {
+        let is_in_tree = self.layout.focus == Pane::Tree && self.layout.enlarged() != Pane::Tree;
+        let y = if is_in_tree { self.panes.selected_y(self.areas().tree) } else { None };
+        if let Some((hold, y)) = self.layout.follow_focus().zip(y)
+            && !self.panes.scroll_selection_to(y, self.areas().tree)
+        {
+            self.layout.keep_holding(hold);
+        }
+    }
+
     pub(super) fn on_mouse(&mut self, event: MouseEvent) -> Effect {
         let at = Position::new(event.column, event.row);
         let is_press = matches!(event.kind, MouseEventKind::Down(_));

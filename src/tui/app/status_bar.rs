@@ -20,9 +20,6 @@ use crate::tui::{
     widgets::{draw_wrapped, text_at},
 };
 
-/// From this width, the hint line also has the number of exchanges of a fully indexed input.
-const MIN_COUNT_WIDTH: u16 = 100;
-
 /// Draws notices and progress, then the details of the selection, then the key hints. The hints
 /// give way to a notice or a field's value and description that would be cut.
 pub(super) fn draw(app: &App, areas: &Areas, buffer: &mut Buffer) {
@@ -219,6 +216,8 @@ fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
     };
     let mut state = match &status.failure {
         Some(failure) => escape_user_input(failure),
+        // The header has the count.
+        None if app.pastes.is_shown() && app.summary_area().is_some() => String::new(),
         None if app.pastes.is_shown() => count,
         None if app.live.is_capturing() => format!("live, {count}"),
         None if app.live.is_only_forwarding() => format!("not recording, {count}"),
@@ -231,11 +230,7 @@ fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
             format!("indexing {:.0}%, {count}", 100.0 * status.progress)
         }
         // The list's title has the count too, and the hints need the space.
-        None if area.width < MIN_COUNT_WIDTH
-            && status.len > 0
-            && !app.list.has_batches()
-            && app.summary_area().is_some() =>
-        {
+        None if status.len > 0 && !app.list.has_batches() && app.summary_area().is_some() => {
             String::new()
         }
         None => count,

@@ -22,9 +22,6 @@ use crate::tui::{
 /// From this progress, the indexer is waiting for a followed file to grow.
 const CAUGHT_UP: f64 = 0.999;
 
-/// From this screen width there is room for the less important hints.
-const WIDE_HINTS_FROM: u16 = 120;
-
 impl App {
     /// The findings of the whole input, which are computed in the background; `None` until then.
     pub(super) fn findings_summary(&self) -> Option<&FindingsSummary> {
@@ -328,14 +325,7 @@ impl App {
             hints.push(super::hints::routine_hint(self));
         }
         hints.push((&[Action::Command], "command"));
-        if !self.has_content_under_table() {
-            hints.push((&[Action::Quit], "quit"));
-            return hints;
-        }
-        hints.push((&[Action::Quit], "back"));
-        if self.layout.size.0 >= WIDE_HINTS_FROM {
-            hints.push((&[Action::Exit], "quit"));
-        }
+        hints.push((&[Action::Quit], if self.has_content_under_table() { "back" } else { "quit" }));
         hints
     }
 

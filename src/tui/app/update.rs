@@ -77,7 +77,7 @@ impl App {
         match msg {
             Msg::Key(event) if event.kind == KeyEventKind::Release => {}
             Msg::Key(event) => {
-                self.layout.follow_focus();
+                self.grow_clicked_pane();
                 return self.on_key(event);
             }
             Msg::Mouse(event) => return self.on_mouse(event),

@@ -60,7 +60,7 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
                 ThroughCodec,
                 "switch between compressed and decompressed bytes",
             ),
-            bind(&[Char('v')], Message, Whole, "show the field or row in full"),
+            bind(&[Char('v')], Message, Whole, "view the field or row in full"),
             bind(&[Char('y')], Message, Copy, "copy the message, field or row"),
             bind(
                 &[Char('w')],

@@ -253,7 +253,9 @@ fn divide_message(
             .areas(message);
         (trees, grid)
     } else {
-        let (tree_rows, grid_rows) = stacked_heights(layout, content, message);
+        let note_rows = saturate(content.cause_rows + content.note_rows);
+        let hidden_note_rows = note_rows.saturating_sub(areas.notes.height);
+        let (tree_rows, grid_rows) = stacked_heights(layout, content, message, hidden_note_rows);
         let [trees, grid, _] = Layout::vertical([
             Constraint::Length(tree_rows),
             Constraint::Length(grid_rows),
@@ -269,8 +271,14 @@ fn divide_message(
     trees
 }
 
-/// The heights of a tree and of the grid below it. A short paste needs less than all of `message`.
-fn stacked_heights(layout: &ScreenLayout, content: LayoutContent, message: Rect) -> (u16, u16) {
+/// The heights of a tree and of the grid below it. A short paste needs less than all of `message`. The
+/// rest goes to the bytes, the `hidden_note_rows`, the descriptions and the selected field, in that order.
+fn stacked_heights(
+    layout: &ScreenLayout,
+    content: LayoutContent,
+    message: Rect,
+    hidden_note_rows: u16,
+) -> (u16, u16) {
     let needed = |rows: Option<usize>, header_rows: usize| {
         rows.map_or(u16::MAX, |rows| saturate(rows.saturating_add(header_rows)))
     };
@@ -289,8 +297,12 @@ fn stacked_heights(layout: &ScreenLayout, content: LayoutContent, message: Rect)
     if tree <= needed_by_tree || layout.splits.grid_rows.is_some() {
         return (tree, grid);
     }
-    let wanted_by_grid = grid.max(needed_by_grid).max(GRID_HEIGHT_FOR_FIELD);
-    (needed_by_tree, wanted_by_grid.min(message.height - needed_by_tree))
+    let grid = grid.max(needed_by_grid);
+    let free =
+        (message.height - needed_by_tree).saturating_sub(grid.saturating_add(hidden_note_rows));
+    let tree = needed_by_tree + free.min(saturate(content.optional_tree_rows));
+    let left_to_notes = if tree > needed_by_tree { hidden_note_rows } else { 0 };
+    (tree, grid.max(GRID_HEIGHT_FOR_FIELD).min(message.height - tree - left_to_notes))
 }
 
 /// Splits the tree area and the grid between request and response if both are shown.
@@ -421,6 +433,7 @@ mod tests {
             cause_rows: 0,
             note_rows: 0,
             tree_rows: None,
+            optional_tree_rows: 0,
             grid_width: 76,
             grid_rows: None,
             is_paired: layout.allows_pair(),

@@ -43,14 +43,21 @@ pub(super) struct ScreenLayout {
     /// Width and height of the terminal.
     pub size: (u16, u16),
     pub focus: Pane,
-    /// The pane that stays large after a click, so that nothing moves under the pointer.
-    held: Option<Pane>,
+    held: Option<Hold>,
     /// Whether the focused pane fills the screen.
     pub zoomed: bool,
     pub show_inspector: bool,
     /// Whether the user wants request and response side by side; `None` if they have not said.
     pub side_by_side: Option<bool>,
     splits: Splits,
+}
+
+/// Keeps a pane large after a click in another, so that nothing moves under the pointer.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Hold {
+    enlarged: Pane,
+    /// The hold ends when the focus leaves this pane.
+    clicked: Pane,
 }
 
 /// The properties of the displayed content that affect the layout.
@@ -68,6 +75,8 @@ pub(super) struct LayoutContent {
     /// so that the panes keep their heights from one exchange to the next.
     pub tree_rows: Option<usize>,
     pub grid_rows: Option<usize>,
+    /// The further rows that the tree takes if the grid and the notes leave them.
+    pub optional_tree_rows: usize,
     /// Whether request and response are both shown.
     pub is_paired: bool,
     /// The side that the keys apply to.
@@ -140,16 +149,21 @@ impl ScreenLayout {
 
     /// The pane that gets the most room.
     pub(super) fn enlarged(&self) -> Pane {
-        self.held.unwrap_or(self.focus)
+        self.held.filter(|hold| hold.clicked == self.focus).map_or(self.focus, |hold| hold.enlarged)
     }
 
     /// Moves the focus to a clicked pane, which grows only after [`Self::follow_focus`].
     pub(super) fn focus_in_place(&mut self, pane: Pane) {
-        (self.held, self.focus) = (Some(self.enlarged()), pane);
+        (self.held, self.focus) = (Some(Hold { enlarged: self.enlarged(), clicked: pane }), pane);
     }
 
-    pub(super) fn follow_focus(&mut self) {
-        self.held = None;
+    /// Lets the focused pane grow. Returns what kept it from growing.
+    pub(super) fn follow_focus(&mut self) -> Option<Hold> {
+        self.held.take().filter(|hold| hold.clicked == self.focus && hold.enlarged != self.focus)
+    }
+
+    pub(super) fn keep_holding(&mut self, hold: Hold) {
+        self.held = Some(hold);
     }
 
     /// Whether side-by-side display is both enabled and possible.

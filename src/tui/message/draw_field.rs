@@ -16,6 +16,7 @@ use crate::output::render::{EQUALS, Names, cut_to_width};
 use crate::protocol::event::{Prefix, Role, Value};
 use crate::protocol::wire::Span;
 use crate::tui::{
+    Pane,
     keys::Action,
     widgets::{DrawContext, text_at, wrap_anywhere},
 };
@@ -30,11 +31,16 @@ pub(crate) struct FieldText {
 impl FieldText {
     /// What the `cells` of the row lack. The value is uncut for at least `n_cells` cells.
     pub(super) fn beyond(message: &OpenMessage, cells: &[String], n_cells: usize) -> FieldText {
-        let meaning = full_meaning(&message.tree, message.selected(), message.wording());
-        let [value, meaning] =
-            [whole_value(message, n_cells), meaning.unwrap_or_default()].map(|text| {
-                if cells.iter().any(|cell| shows(cell, &text)) { String::new() } else { text }
-            });
+        let (tree, id) = (&message.tree, message.selected());
+        let mut meaning = full_meaning(tree, id, message.wording()).unwrap_or_default();
+        // `value of the record` only repeats the name.
+        if message.is_payload(id) && tree.node(id).is_some_and(|it| it.about.starts_with(&meaning))
+        {
+            meaning.clear();
+        }
+        let [value, meaning] = [whole_value(message, n_cells), meaning].map(|text| {
+            if cells.iter().any(|cell| shows(cell, &text)) { String::new() } else { text }
+        });
         FieldText { value, meaning }
     }
 }
@@ -52,7 +58,7 @@ pub(super) fn draw(
     buffer: &mut Buffer,
 ) {
     let (tree, id) = (&message.tree, message.selected());
-    if tree.value(id).is_some() || tree.node(id).is_some_and(|node| node.role == Role::Payload) {
+    if tree.value(id).is_some() || message.is_payload(id) {
         value = whole_value(message, area.area() as usize);
     }
     if area.is_empty() || value.is_empty() && meaning.is_empty() {
@@ -71,7 +77,12 @@ pub(super) fn draw(
     let [mut value, mut meaning] = [value, meaning]
         .map(|text| if text.is_empty() { Vec::new() } else { wrap_anywhere(&text, width) });
     // If both are long, they share the lines.
-    let more = format!("… {} more", ui.keymap.name_of(Action::Whole));
+    // In the list of a capture, that key shows the row instead.
+    let more = if ui.focus == Pane::Exchanges && !message.is_standalone {
+        "…".to_owned()
+    } else {
+        format!("… {} more", ui.keymap.name_of(Action::Whole))
+    };
     let n_lines = height.saturating_sub(meaning.len()).max(height.div_ceil(2));
     shorten(&mut value, n_lines, width, &more);
     shorten(&mut meaning, height - value.len(), width, &more);

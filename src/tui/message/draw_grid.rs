@@ -34,6 +34,9 @@ use crate::tui::{
 /// Stands between two bytes, like a proofreader's caret.
 const MISSING_BYTES: &str = "^";
 
+/// A longer selection is tinted instead of reversed, so that it does not outshine the focused pane.
+const MAX_REVERSED_BYTES: usize = BYTES_PER_ROW;
+
 /// The width of a full grid for a buffer of `len` bytes.
 pub(super) const fn width(len: usize) -> u16 {
     let mut digits = 4;
@@ -289,12 +292,18 @@ impl Grid<'_> {
         let selected = message.highlighted_span().unwrap_or_default();
         let is_selected = selected.contains(in_buffer, at);
         let mut style = byte_style(ui.theme, message, at, owner);
-        if message.highlights.has_byte(in_buffer, at) {
+        let is_highlighted = message.highlights.has_byte(in_buffer, at);
+        if is_highlighted {
             style = style.patch(ui.theme.matching_row());
         }
         let unselected = style;
-        if is_selected {
-            style = style.patch(selection(ui.focus == Pane::Grid, at == message.byte));
+        let reversed = Style::new().add_modifier(Modifier::REVERSED);
+        let is_long = selected.len > MAX_REVERSED_BYTES;
+        let mark = if is_long { ui.theme.long_selection() } else { reversed };
+        if is_selected && ui.focus == Pane::Grid && at == message.byte {
+            style = style.patch(reversed).add_modifier(Modifier::UNDERLINED | Modifier::BOLD);
+        } else if is_selected && !(is_long && is_highlighted) {
+            style = style.patch(mark);
         }
         let column = self.column(at);
         let x = self.layout.hex + 3 * column;
@@ -303,10 +312,8 @@ impl Grid<'_> {
         let gap = match (continues, joined) {
             (true, true) => style,
             (true, false) => unselected,
-            (false, true) => ui.theme.section(owner.section).patch(selection(false, false)),
-            (false, false) if column > 0 && message.highlights.has_byte(in_buffer, at) => {
-                ui.theme.matching_row()
-            }
+            (false, true) => ui.theme.section(owner.section).patch(mark),
+            (false, false) if column > 0 && is_highlighted => ui.theme.matching_row(),
             (false, false) => Style::new(),
         };
         if message.highlights.shows_segment_starts && message.starts_packet(at) {
@@ -378,7 +385,7 @@ fn draw_header(
     let len = message.bytes().len();
     let key = |action| ui.keymap.name_of(action);
     let text = match (n, message.tree.buffer_number(message.buffer())) {
-        _ if message.range().is_some() => {
+        _ if message.range().is_some() && ui.focus != Pane::Exchanges => {
             format!(
                 "{} selected  {} copies",
                 range_in(&message.tree, message.selection()),
@@ -389,6 +396,8 @@ fn draw_header(
             format!("bytes ({len})  editing, {} ends", key(Action::EndEditing))
         }
         (0 | 1, _) => format!("bytes ({len})"),
+        // In a list, the key of the next buffer has another meaning.
+        (_, 0) if ui.focus == Pane::Exchanges => format!("bytes ({len})"),
         (2, 0) => format!("bytes ({len})  {}: decompressed", key(Action::NextBuffer)),
         (n, 0) => format!("bytes ({len})  {}: {} decompressed", key(Action::NextBuffer), n - 1),
         (2, _) => format!("decompressed ({len})  {}: source field", key(Action::ThroughCodec)),
@@ -404,14 +413,6 @@ fn draw_header(
     body
 }
 
-fn selection(focused: bool, cursor: bool) -> Style {
-    let style = Style::new().add_modifier(Modifier::REVERSED);
-    match (focused, cursor) {
-        (true, true) => style.add_modifier(Modifier::UNDERLINED | Modifier::BOLD),
-        _ => style,
-    }
-}
-
 /// Draws the section legend after the title, abbreviated if the full names do not fit.
 fn legend(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, from: u16, buffer: &mut Buffer) {
     const SEPARATOR: &str = ", ";
@@ -424,8 +425,11 @@ fn legend(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, from: u16, buf
     let mut x = from;
     for section in sections {
         // A short name is one word, and needs no comma.
-        let (separator, name) =
-            if has_room { (SEPARATOR, full_name(section)) } else { (" ", short_name(section)) };
+        let (separator, name) = if has_room {
+            (SEPARATOR, full_name(section))
+        } else {
+            (" ", short_name(message, section))
+        };
         if x > from {
             x = text_at(buffer, area, x, 0, separator, Style::new());
         }
@@ -433,8 +437,9 @@ fn legend(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, from: u16, buf
     }
 }
 
-fn short_name(section: Section) -> &'static str {
+fn short_name(message: &OpenMessage, section: Section) -> &'static str {
     match section {
+        Section::Response if message.has_section(Section::Request) => "embedded",
         Section::Frame => "frame",
         Section::Header => "header",
         Section::Request | Section::Response => "body",

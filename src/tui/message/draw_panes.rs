@@ -9,8 +9,10 @@ use super::{
     draw_tree::{self, TreePane},
     open_message::OpenMessage,
     panes::MessagePanes,
+    tree_lines::MAX_MEASURED_NODES,
     tree_window::{TreeWindow, deserves_line, wants_spare_lines},
 };
+use crate::analysis::model::Wording;
 use crate::tui::{Pane, Side, layout::Areas, widgets::DrawContext};
 
 /// Cells by which one key press scrolls the tree horizontally.
@@ -22,20 +24,70 @@ impl MessagePanes {
         self.message().map(draw_grid::max_rows)
     }
 
-    /// The rows that the active tree needs to be whole, however it is folded.
+    /// The rows that the active tree needs to be whole, however it is folded. A layout is not whole
+    /// without its descriptions.
     pub(crate) fn tree_rows(&self, width: u16) -> usize {
         let options = &self.tree_options;
         self.message().map_or(0, |message| {
             let n_descriptions = if options.describes_below {
                 message.max_rows
-            } else if wants_spare_lines(options, message, width) {
-                message.tree.nodes().filter(|&id| deserves_line(message, id)).count()
+            } else if message.unedited_wording == Wording::Sample {
+                self.description_rows(width)
             } else {
                 0
             };
             // Each fault may need a line for its remark.
             message.max_rows + n_descriptions + message.n_first_faults
         })
+    }
+
+    /// The further rows that a pasted tree can fill with descriptions.
+    pub(crate) fn optional_tree_rows(&self, width: u16) -> usize {
+        let is_paste = self.message().is_some_and(|it| it.unedited_wording != Wording::Sample);
+        if is_paste && !self.tree_options.describes_below {
+            self.description_rows(width)
+        } else {
+            0
+        }
+    }
+
+    /// The descriptions that have no column. They are counted once, so that no edit moves the grid.
+    fn description_rows(&self, width: u16) -> usize {
+        let message = self.message().filter(|it| wants_spare_lines(&self.tree_options, it, width));
+        message.map_or(0, |message| {
+            *message.n_descriptions.get_or_init(|| {
+                let nodes = message.tree.nodes().take(MAX_MEASURED_NODES);
+                nodes.filter(|&id| deserves_line(message, id)).count()
+            })
+        })
+    }
+
+    /// Whether the active tree shows its descriptions only on request.
+    pub(crate) fn lacks_room_for_descriptions(&self, tree: Rect) -> bool {
+        let window = self.message().map(|it| TreeWindow::new(&self.tree_options, it, tree));
+        !tree.is_empty() && window.is_some_and(|window| !window.has_room_for_descriptions())
+    }
+
+    /// The row of the screen with the selection of the active tree, which occupies `tree`.
+    pub(crate) fn selected_y(&self, tree: Rect) -> Option<u16> {
+        let window = TreeWindow::new(&self.tree_options, self.message()?, tree);
+        Some(window.area.rows().nth(window.selected_line()?)?.y)
+    }
+
+    /// Scrolls the active tree so that its selection is in row `y` of the screen. Returns false, and
+    /// does not scroll, if the tree has too few rows above or below it.
+    pub(crate) fn scroll_selection_to(&mut self, y: u16, tree: Rect) -> bool {
+        let (options, Some(message)) = (&self.tree_options, &mut self.active) else {
+            return false;
+        };
+        let before = message.scroll;
+        message.scroll = TreeWindow::new(options, message, tree).scroll_for_selection_at(y);
+        message.scroll = TreeWindow::new(options, message, tree).scroll_to_cursor();
+        let is_there = self.selected_y(tree) == Some(y);
+        if let (false, Some(message)) = (is_there, &mut self.active) {
+            message.scroll = before;
+        }
+        is_there
     }
 
     /// The width of a full grid for the active message.
@@ -82,7 +134,10 @@ impl MessagePanes {
                 let height = TreeWindow::new(options, message, tree).area.height.into();
                 message.start_at_subject(height);
                 message.fold_long_key(height);
-                draw_grid::scroll_to_selection(message, grid);
+                // The focused grid has a cursor to show.
+                if focus == Pane::Grid || !message.is_at_opening_struct() {
+                    draw_grid::scroll_to_selection(message, grid);
+                }
                 message.scroll = TreeWindow::new(options, message, tree).scroll_to_cursor();
                 message.is_centring &= tree.is_empty() && grid.is_empty();
             }

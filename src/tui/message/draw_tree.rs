@@ -98,8 +98,11 @@ fn title(ui: DrawContext<'_>, pane: &TreePane<'_>, message: &OpenMessage) -> Str
     let severities = tree.independent_problems().map(|(_, found)| found.problem.severity);
     let severities = severities.chain(tree.consequences().map(|(severity, _)| severity));
     if let n_errors @ 1.. = severities.filter(|&severity| severity == Severity::Error).count() {
-        let key = ui.keymap.name_of(Action::NextProblem);
-        text.push_str(&format!(", {} ({key})", counted(n_errors, "error")));
+        text.push_str(&format!(", {}", counted(n_errors, "error")));
+        // In the list, that key goes to another row.
+        if ui.focus != Pane::Exchanges {
+            text.push_str(&format!(" ({})", ui.keymap.name_of(Action::NextProblem)));
+        }
     }
     text
 }

@@ -15,7 +15,7 @@ use crate::message::annotate::Interpretation;
 use crate::message::tree::{NodeId, NodeProblem, Secrecy, Tree};
 use crate::output::render::NeededWidths;
 use crate::protocol::decode::Decoded;
-use crate::protocol::event::{Section, Shape};
+use crate::protocol::event::{Role, Section, Shape};
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{InferredNames, Origin};
 use crate::text::paste::EarlierRequest;
@@ -34,6 +34,7 @@ pub(crate) struct OpenMessage {
     /// Whether this is a paste or a layout, whose columns need not match those of other messages.
     pub(super) is_standalone: bool,
     pub(super) needed_widths: OnceLock<NeededWidths>,
+    pub(super) n_descriptions: OnceLock<usize>,
     /// The most rows that the tree has had. Edits never lower it, so the grid stays where it is.
     pub(super) max_rows: usize,
     /// The number of faults before any edit, for the same reason.
@@ -103,6 +104,7 @@ impl OpenMessage {
             leaves,
             is_standalone: false,
             needed_widths: OnceLock::new(),
+            n_descriptions: OnceLock::new(),
             max_rows: tree.n_whole_nodes(),
             subject: None,
             inferred_names: Arc::default(),
@@ -404,12 +406,29 @@ impl OpenMessage {
         self.is_at_start = true;
     }
 
-    /// The bytes that the grid marks. The root of a paste or a layout keeps the colours of its sections.
+    /// Whether the cursor is still on a struct or array on which the message has opened.
+    pub(super) fn is_at_opening_struct(&self) -> bool {
+        let id = self.selected();
+        self.is_at_start && self.tree.value(id).is_none() && !self.is_payload(id)
+    }
+
+    /// Whether node `id` is a key or value that an application wrote.
+    pub(super) fn is_payload(&self, id: NodeId) -> bool {
+        self.tree.node(id).is_some_and(|node| node.role == Role::Payload)
+    }
+
+    /// The bytes that the grid marks. Those of a whole paste or layout would all be marked.
     pub(super) fn highlighted_span(&self) -> Option<Span> {
-        if self.is_standalone && self.selected() == NodeId::ROOT {
-            return None;
+        if self.is_at_opening_struct() || self.is_standalone && self.selected() == NodeId::ROOT {
+            return self.range();
         }
         Some(self.range().or_else(|| self.match_at_cursor()).unwrap_or_else(|| self.span()))
+    }
+
+    /// Whether the message has a fault or an error code.
+    pub(crate) fn has_problems(&self) -> bool {
+        !self.tree.problems().is_empty()
+            || !self.leaves.errors_in(&self.tree, NodeId::ROOT).is_empty()
     }
 
     /// The text or bytes that a search matched at the cursor, if a leaf is selected.

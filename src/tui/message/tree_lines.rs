@@ -21,7 +21,7 @@ use crate::tui::{
 };
 
 /// A larger tree is not measured, and has the columns of a captured message.
-const MAX_MEASURED_NODES: usize = 2_000;
+pub(super) const MAX_MEASURED_NODES: usize = 2_000;
 
 /// The visible rows of a message.
 pub(super) struct TreeLines<'m> {

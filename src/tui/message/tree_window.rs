@@ -7,7 +7,7 @@ use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
 
 use super::{open_message::OpenMessage, tree_options::TreeOptions};
-use crate::analysis::model::{Wording, full_meaning};
+use crate::analysis::model::full_meaning;
 use crate::message::tree::NodeId;
 use crate::output::render::{TreeColumn, TreeFormat};
 use crate::protocol::event::Role;
@@ -29,7 +29,7 @@ pub(super) struct TreeWindow<'m> {
     pub describes_below: bool,
     /// The width of the column of descriptions; 0 if there is no room for one.
     meaning_width: usize,
-    /// In a layout without that column, the row from which spare lines hold the descriptions.
+    /// In a paste or layout without that column, the row from which spare lines hold the descriptions.
     described_from: Option<NodeId>,
 }
 
@@ -39,12 +39,19 @@ impl<'m> TreeWindow<'m> {
         let area = without_top(pane, TREE_HEADER_ROWS as u16);
         let describes_below = options.describes_below && area.height >= MIN_DESCRIBED_HEIGHT;
         let meaning_width = meaning_width(options, message, area.width);
-        let n_spare = usize::from(area.height).saturating_sub(message.rows().len());
+        let n_needed = message.rows().len() + message.n_first_faults;
+        let n_spare = usize::from(area.height).saturating_sub(n_needed);
         let n_spare = if wants_spare_lines(options, message, area.width) { n_spare } else { 0 };
         // The body is at the end, and matters more than the header.
         let fields = message.rows().iter().rev().filter(|&&id| deserves_line(message, id));
         let described_from = fields.take(n_spare).last().copied();
         TreeWindow { message, area, describes_below, meaning_width, described_from }
+    }
+
+    /// Whether the descriptions of all rows are in a column or in spare lines.
+    pub(super) fn has_room_for_descriptions(self) -> bool {
+        let first = self.message.rows().iter().find(|&&id| deserves_line(self.message, id));
+        self.meaning_width > 0 || self.described_from.is_some_and(|id| Some(&id) == first)
     }
 
     /// The node on each line.
@@ -99,6 +106,12 @@ impl<'m> TreeWindow<'m> {
         };
         let last_page = self.first_row(message.rows().len().saturating_sub(1), height);
         first.min(last_page).min(message.cursor).max(self.first_row(message.cursor, height))
+    }
+
+    /// The first row with which the selection comes closest to row `y` of the screen.
+    pub(super) fn scroll_for_selection_at(self, y: u16) -> usize {
+        let lines_above = usize::from(y.saturating_sub(self.area.y));
+        self.first_row(self.message.cursor, lines_above + self.height_of(self.message.selected()))
     }
 
     /// The first row of a message whose cursor is still where it opened.
@@ -156,13 +169,13 @@ fn meaning_width(options: &TreeOptions, message: &OpenMessage, pane_width: u16) 
     format.cells(TreeColumn::Meaning).map_or(0, |cells| cells.len())
 }
 
-/// Whether `message` is a layout whose descriptions have no column in this width.
+/// Whether `message` is a paste or a layout whose descriptions have no column in this width.
 pub(super) fn wants_spare_lines(
     options: &TreeOptions,
     message: &OpenMessage,
     pane_width: u16,
 ) -> bool {
-    message.wording() == Wording::Sample
+    message.is_standalone
         && options.columns.contains(&TreeColumn::Meaning)
         && meaning_width(options, message, pane_width) == 0
 }

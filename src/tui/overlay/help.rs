@@ -45,7 +45,9 @@ const TIPS: [&str; 4] = [
     "mouse: click selects, double click unfolds, wheel scrolls, drag moves dividers",
 ];
 
-/// Common tasks: the actions to perform in turn, and what they achieve.
+const TASKS_HEADING: &str = "common tasks";
+
+/// Common tasks in a capture: the actions to perform in turn, and what they achieve.
 const TASKS: [(&[Action], &str); 5] = [
     (&[Action::Tab(Tab::Findings), Action::Open], "find the main problem and see its evidence"),
     (&[Action::Tab(Tab::Groups), Action::Open], "learn why a group rebalanced"),
@@ -69,6 +71,10 @@ pub(crate) struct Help {
     pub descriptions: &'static [(Hint, &'static str)],
     /// The symbols on the screen and their meanings.
     pub legend: Vec<(&'static str, String)>,
+    /// Whether the common tasks apply.
+    pub has_capture: bool,
+    /// The keys that stand in for those of the key table during a search.
+    pub borrowed_keys: Vec<(Action, Key)>,
     /// The words that narrow the help.
     search: String,
     is_typing: bool,
@@ -100,6 +106,8 @@ impl Help {
             hints,
             descriptions: &[],
             legend: Vec::new(),
+            has_capture: false,
+            borrowed_keys: Vec::new(),
             search: String::new(),
             is_typing: false,
             shows_all: false,
@@ -210,6 +218,7 @@ impl Help {
         let legends = legend::ALL.iter().map(|&legend| legend_topic(legend, available));
         let at = if self.shows_all { N_FIRST_TOPICS } else { topics.len() };
         topics.splice(at..at, legends);
+        topics.retain(|(heading, _)| self.has_capture || *heading != TASKS_HEADING);
         let (mut lines, mut n_entries) = (Vec::new(), 0);
         for (heading, mut entries) in [here, legend].into_iter().chain(topics) {
             entries.retain(|entry| {
@@ -244,15 +253,21 @@ impl Help {
         let rows = Vec::from_iter(rows);
         let (first, last) = (rows.first()?.binding, rows.last()?.binding);
         let help = merge_opposites(first.help, last.help).unwrap_or(first.help.to_owned());
-        let is_implied = label.split(' ').all(|word| help.contains(word));
+        let is_implied = label.split(' ').any(|word| word.len() > 2 && help.contains(word));
         let own = self.descriptions.iter().find(|(described, _)| *described == hint);
         let description = match own {
             Some((_, description)) => (*description).to_owned(),
             None if first.action == Action::NextExchange => format!("next/previous {label}"),
             None if is_implied => help,
+            None if help.contains(':') => label.to_owned(),
             None => format!("{label}: {help}"),
         };
-        let keys = Vec::from_iter(rows.iter().map(|row| row.name())).join("/");
+        let keys = rows.iter().map(|row| {
+            let mut borrowed = self.borrowed_keys.iter();
+            let borrowed = borrowed.find(|(action, _)| *action == row.binding.action);
+            borrowed.map_or_else(|| row.name(), |(_, key)| key.name())
+        });
+        let keys = Vec::from_iter(keys).join("/");
         Some(Entry {
             lines: format_entry(&keys, HINT_KEY_WIDTH, &description, available),
             action: Some(first.action),
@@ -279,7 +294,7 @@ fn topics(ui: DrawContext<'_>, available: usize) -> Vec<(&'static str, Vec<Entry
             action: actions.first().copied(),
         })
     });
-    let mut topics = vec![("common tasks", tasks.collect())];
+    let mut topics = vec![(TASKS_HEADING, tasks.collect())];
     for rows in ui.keymap.rows().chunk_by(|one, other| one.section == other.section) {
         let heading = rows.first().map_or("", |row| row.section);
         if heading != DUPLICATES {
@@ -288,7 +303,7 @@ fn topics(ui: DrawContext<'_>, available: usize) -> Vec<(&'static str, Vec<Entry
     }
     topics.sort_by_key(|(heading, _)| match *heading {
         "tabs" => 0,
-        "common tasks" => 1,
+        TASKS_HEADING => 1,
         "views" => 2,
         _ => 3,
     });
