@@ -71,7 +71,7 @@ fn the_grid_and_the_keys_for_buffers_open_batches() {
     tui.find("decompressed 30 of 30");
     let mut tui = response();
     tui.run("0x4000");
-    tui.find("› record ");
+    tui.find("› offset ");
 }
 
 #[test]

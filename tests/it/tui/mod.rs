@@ -19,6 +19,7 @@ mod live;
 mod navigation;
 #[cfg(unix)]
 mod opening;
+mod orientation;
 mod panes;
 mod paste;
 mod pasted_captures;

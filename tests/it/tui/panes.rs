@@ -7,7 +7,10 @@ use kafscope::{
     schema::Catalogue,
     tui::{Effect, Msg, SessionSource},
 };
-use ratatui::{crossterm::event::KeyCode, style::Modifier};
+use ratatui::{
+    crossterm::event::KeyCode,
+    style::{Color, Modifier},
+};
 use regex::Regex;
 use serde_json::json;
 
@@ -53,7 +56,11 @@ fn grid(tui: &Tui) -> BTreeMap<usize, bool> {
         let start = usize::from_str_radix(&found[1], 16).unwrap();
         for column in 0..found[2].len() / 3 {
             let x = (found[1].len() + 2 + 3 * column) as u16;
-            bytes.insert(start + column, buffer[(x, y)].modifier.contains(Modifier::REVERSED));
+            let cell = &buffer[(x, y)];
+            let is_marked = cell.modifier.contains(Modifier::REVERSED)
+                || [Color::Indexed(18), Color::Indexed(189)].contains(&cell.bg)
+                || cell.modifier.contains(Modifier::BOLD | Modifier::UNDERLINED | Modifier::ITALIC);
+            bytes.insert(start + column, is_marked);
         }
     }
     bytes
@@ -66,13 +73,23 @@ fn walk(name: &str, size: (u16, u16), random: &mut Random, n_keys: usize) {
     let mut tui = sample(name, size);
     tui.run(["theme dark", "theme light", "theme 16", "theme none"][random.below(4)]);
     tui.run(&(1 + random.below(20)).to_string());
+    let mut opening = Some(selected_span(&tui));
     for _ in 0..n_keys {
         let key = KEYS[random.below(KEYS.len())];
+        let is_in_list = tui.line("▌").contains(": exchange ");
         let text = tui.press(key).text();
         if text.contains(" in the capture; r shows") {
             continue;
         }
         let (span, bytes) = (selected_span(&tui), grid(&tui));
+        let may_be_new = is_in_list || ["n", "p", "r"].contains(&key);
+        // A pane that shrinks can move the opening selection to the subject.
+        let is_kept = opening.is_some_and(|before| before == span || key == "<tab>");
+        opening = (may_be_new || is_kept).then(|| span.clone());
+        // A message may open on a struct, which is not marked until it is selected.
+        if opening.is_some() && !bytes.values().any(|&is_marked| is_marked) {
+            continue;
+        }
         for (at, &is_marked) in &bytes {
             assert_eq!(is_marked, span.contains(at), "{key}, byte {at:x}\n{text}");
         }

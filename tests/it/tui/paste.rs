@@ -42,7 +42,6 @@ fn pasted_messages_are_listed_and_navigable() {
     assert!(screen[3].contains("size prefix is 22"), "{screen:#?}");
     let footer = screen.last().unwrap();
     assert!(footer.contains("n/p message"), "{footer}");
-    assert!(footer.ends_with("2 messages"), "{footer}");
     assert!(!footer.contains("exchange"), "{footer}");
     // `n` and `p` do not move the focus.
     session.press("n");

@@ -182,7 +182,8 @@ fn the_tree_has_a_topic_before_its_flags_and_no_label_in_quotes() {
     traffic.exchange(1, "app", ("Metadata", 9), &json!({"Topics": null}), &response);
     let quoted_label = Regex::new(r#""[^"]*…[^"]*""#).unwrap();
     let mut tui = Tui::open(&traffic, 80, 70);
-    tui.press("r <tab> z");
+    // The column of descriptions would leave no room for the flags.
+    tui.press("r <tab> z m");
     let mut n_with_flags = 0;
     for width in (80..=260).step_by(6) {
         let rows = tree_rows(tui.resize(width, 70));

@@ -101,7 +101,7 @@ fn redraws_after_extreme_resizes() {
     }
     terminal.resize(120, 40);
     // Keys may arrive before the resizes, leaving the list scrolled for an earlier size.
-    terminal.wait_for("  24 exchanges");
+    terminal.wait_for("6 transactions");
     terminal.send("kj");
     // All panes are back, with no leftovers from other sizes.
     terminal.wait("screen of this size", |screen| {

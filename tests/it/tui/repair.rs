@@ -142,7 +142,7 @@ fn the_footer_leads_from_the_diagnosis_to_a_copy() {
     let mut session = pasted(&format!("00000017{}", &VALID[8..]));
     let footer =
         |session: &Session<EmptySource>| session.screen(80, 24).lines().last().unwrap().to_owned();
-    assert!(footer(&session).contains("! repair  y copy  w save"));
+    assert!(footer(&session).contains("! repair  y copy") && footer(&session).contains("w save"));
     session.press("!");
     let screen = session.screen(80, 24);
     assert!(screen.contains("00 00 00 13"), "{screen}");

@@ -322,12 +322,11 @@ fn the_title_names_the_ancestors_of_the_selection() {
     tui.run("3").press("<enter>");
     for _ in 0..80 {
         tui.resize(100 + random.below(140) as u16, 20 + random.below(30) as u16);
-        let (batch, offsets, n_records) =
-            [(0, "100-101, uncompressed", 2), (1, "102-104, gzip", 3)][random.below(2)];
+        let (batch, base_offset, n_records) = [(0, 100, 2), (1, 102, 3)][random.below(2)];
         let record = random.below(n_records);
         let field = ["key", "value.item", "headers[0].value"][random.below(3)];
         tui.run(&format!("path Records[{batch}].records[{record}].{field}"));
-        let ancestors = format!("batch {offsets} › record {record}");
+        let ancestors = format!("› offset {}, {} of {n_records}", base_offset + record, record + 1);
         assert!(tui.line("▌response").contains(&ancestors), "{ancestors}\n{}", tui.text());
     }
 }

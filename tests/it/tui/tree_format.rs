@@ -51,7 +51,7 @@ fn assert_straight(row: &str, [ty, value, place]: [usize; 3]) -> bool {
 #[test]
 #[ignore = "slow"]
 fn types_and_values_have_one_position_in_every_exchange_of_the_samples() {
-    for (width, starts) in [(80, [29, 37, 62]), (120, [48, 58, 102]), (160, [48, 72, 142])] {
+    for (width, starts) in [(80, [29, 37, 62]), (120, [48, 58, 102]), (160, [48, 60, 104])] {
         let mut n_types = 0;
         for name in SAMPLES {
             let source = sample(name);
