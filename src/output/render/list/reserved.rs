@@ -7,7 +7,7 @@ use crate::analysis::query::{Column, ListColumn, RecordColumn};
 const ERROR: usize = 43;
 
 /// The name of any API, and of the commonest ones.
-const LONGEST_API: usize = "GetTelemetrySubscriptions".len();
+const LONGEST_API: usize = "StreamsGroupTopologyDescriptionUpdate".len();
 const COMMON_API: usize = "FindCoordinator".len();
 
 /// The exchanges of a few days with idle clients.
