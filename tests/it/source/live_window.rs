@@ -144,7 +144,8 @@ fn the_tui_discards_the_oldest_traffic_and_saves_the_rest() {
     let program = env!("CARGO_BIN_EXE_kafscope");
     let line = format!("cat '{file}' | '{program}' - --window 4M");
     let mut terminal = Terminal::shell(&line, 160, 40);
-    terminal.wait_for("151 exchanges, oldest");
+    // Until the input has ended, the progress precedes this.
+    terminal.wait_for("  oldest ");
     terminal.wait_for("discarded (window 4 MiB)");
     terminal.send("G");
     terminal.wait_for("exchange 151 of 151");
