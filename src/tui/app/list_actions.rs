@@ -22,7 +22,7 @@ impl App {
             Action::Filter | Action::ClearFilter | Action::FilterLikeThis | Action::Sort
                 if !self.has_capture() =>
             {
-                self.notify("there is no capture to filter or sort");
+                self.notify("cannot filter or sort: no capture is open");
             }
             Action::Filter => {
                 let filter = self.list.filter_label().to_owned();

@@ -106,7 +106,7 @@ impl App {
     /// Continues after the rows without a match in a message: beyond one that only repeats its row, or
     /// else at the first row.
     fn skip_row_hit(&mut self, hit: Option<Hit>) -> Option<Effect> {
-        let Some(hit) = hit.filter(|hit| self.search.round.pass_over(hit.idx)) else {
+        let Some(hit) = hit.filter(|hit| self.search.round.skip_info_match(hit.idx)) else {
             return Some(self.return_to_rows(self.search.round.first_row()?));
         };
         let (pattern, step) = (self.search.pattern()?.clone(), self.search.step());

@@ -11,8 +11,8 @@ pub(in crate::tui) struct Round {
     rows: Option<(usize, usize)>,
     /// The steps forward in the messages, less those back.
     n_message_steps: isize,
-    /// The first row that the current search of the messages has passed over.
-    first_passed: Option<usize>,
+    /// The first `info` match that the current search of the messages has skipped.
+    first_skipped: Option<usize>,
 }
 
 impl Round {
@@ -34,16 +34,16 @@ impl Round {
 
     pub(super) fn visit_message(&mut self, step: Step) {
         self.n_message_steps += if step == Step::Forward { 1 } else { -1 };
-        self.first_passed = None;
+        self.first_skipped = None;
     }
 
     /// Notes a match in `info` alone, whose row has been visited. Returns false if the search of the
     /// messages has come full circle without any other.
-    pub(in crate::tui) fn pass_over(&mut self, idx: usize) -> bool {
-        if self.first_passed == Some(idx) {
+    pub(in crate::tui) fn skip_info_match(&mut self, idx: usize) -> bool {
+        if self.first_skipped == Some(idx) {
             return false;
         }
-        self.first_passed.get_or_insert(idx);
+        self.first_skipped.get_or_insert(idx);
         true
     }
 

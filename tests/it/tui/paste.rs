@@ -180,7 +180,7 @@ fn the_footer_shows_edit_keys_while_editing() {
 fn filtering_requires_a_capture() {
     let mut session = pasted(EmptySource);
     session.press("f");
-    assert!(session.screen(80, 24).contains("there is no capture to filter"));
+    assert!(session.screen(80, 24).contains("cannot filter or sort: no capture is open"));
     // With a capture, the filter shows the matching exchanges.
     let mut session = pasted(SessionSource::new(capture(), Catalogue::current()));
     session.enter("f", "api == \"Produce\"");
