@@ -127,14 +127,7 @@ impl TcpAnalyser {
         } else if let Some((_, sent)) = self.syn_time.take_if(|(end, _)| *end == from) {
             self.rtt = Some(time.saturating_sub(sent));
         }
-        let mut analysis = SegmentAnalysis {
-            seq: self.relative(from, segment.seq),
-            ack: flags.has(Flags::ACK).then(|| self.relative(from.other(), segment.ack)),
-            len: u64::from(segment.payload.len) + u64::from(segment.missing),
-            window: header.map(|header| self.window(from, header)),
-            flags: Vec::new(),
-            offer: header.filter(|header| header.syn()).map(Offer::of),
-        };
+        let mut analysis = self.describe(from, segment, header);
         if !flags.has(Flags::RST) {
             self.check_sequence(from, segment, is_duplicate, &mut analysis);
             let has_sack = header.is_some_and(|header| {
@@ -147,6 +140,23 @@ impl TcpAnalyser {
             analysis.flags.push(AnalysisFlag::Truncated(segment.missing));
         }
         analysis
+    }
+
+    /// The numbers of a segment, without flags. Later segments are analysed as if it had not been sent.
+    pub(crate) fn describe(
+        &mut self,
+        from: End,
+        segment: &Segment,
+        header: Option<&TcpHeaderSlice<'_>>,
+    ) -> SegmentAnalysis {
+        SegmentAnalysis {
+            seq: self.relative(from, segment.seq),
+            ack: segment.flags.has(Flags::ACK).then(|| self.relative(from.other(), segment.ack)),
+            len: u64::from(segment.payload.len) + u64::from(segment.missing),
+            window: header.map(|header| self.window(from, header)),
+            flags: Vec::new(),
+            offer: header.filter(|header| header.syn()).map(Offer::of),
+        }
     }
 
     /// The relative number of the byte `seq` from `from`, which does not wrap around.

@@ -19,7 +19,7 @@ pub struct StreamStats {
     pub lost: u64,
     /// Ranges of missing bytes.
     pub gaps: u32,
-    /// Segments without new data.
+    /// Segments without new data, other than the copies of a packet that several taps saw.
     pub retransmits: u32,
     /// Retransmissions that differ from the first copy.
     pub conflicts: u32,

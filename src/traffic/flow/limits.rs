@@ -20,6 +20,9 @@ pub(super) const REORDER_TIMEOUT: i64 = 2_000_000_000;
 /// a replayed connection.
 pub(super) const MAX_CLOCK_SKEW: i64 = 60_000_000_000;
 
+/// Nanoseconds within which a host forwards a packet, also through a full queue.
+pub(super) const MAX_FORWARDING_TIME: i64 = 100_000_000;
+
 /// Segments after a direction's first one that are searched for earlier bytes. This is less than
 /// one batch of Ethernet packets.
 pub(super) const MAX_LOOKAHEAD_SEGMENTS: usize = 128;

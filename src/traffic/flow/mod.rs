@@ -29,6 +29,7 @@ mod reassembler;
 mod sizes;
 mod sparse_vec;
 mod stream_start;
+mod taps;
 mod timeline;
 
 #[cfg(test)]
@@ -44,8 +45,10 @@ pub use pairs::{EndpointPairs, Sender};
 pub(crate) use reassembler::OpenFlow;
 pub use reassembler::Reassembler;
 pub(crate) use sparse_vec::SparseVec;
+pub(crate) use taps::{MAX_TAP_DISTANCE, is_tap_copy};
 pub(crate) use timeline::{Handshake, MAX_STALLS, Stall, StallCause, Timeline};
 
+use crate::traffic::capture::Capture;
 use crate::traffic::net::Segment;
 
 /// When the next batch of segments will arrive.
@@ -170,6 +173,10 @@ pub trait Receiver {
     fn expect_flow(&mut self, _flow: FlowId) {}
     /// Returns the unscaled window of the TCP header that ends at `end` and acknowledges `ack`.
     fn window(&self, _end: FileOffset, _ack: u32) -> Option<u16> {
+        None
+    }
+    /// The capture, whose headers tell a second tap's copy of a packet from a retransmission.
+    fn capture(&self) -> Option<&Capture> {
         None
     }
     /// Returns the `len` bytes at `place` in the capture.

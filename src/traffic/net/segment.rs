@@ -4,7 +4,7 @@ use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use etherparse::{
-    EtherType, Ipv4Header, Ipv4HeaderSlice, Ipv6Header, Ipv6HeaderSlice, TcpHeaderSlice,
+    EtherType, Ipv4Header, Ipv4HeaderSlice, Ipv6Header, Ipv6HeaderSlice, TcpHeader, TcpHeaderSlice,
 };
 
 use super::{FileOffset, Piece};
@@ -116,6 +116,23 @@ struct LowerLayers<'c> {
     ttl: u8,
 }
 
+/// The header fields besides its numbers that a packet keeps on its way, and that may differ in a
+/// retransmission.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct PacketMarks<'c> {
+    /// The IPv4 identification; 0 for IPv6.
+    identification: u32,
+    window: u16,
+    options: &'c [u8],
+}
+
+impl PacketMarks<'_> {
+    /// Whether the sender numbers its packets. Some always send 0, and Scapy sends 1.
+    pub(crate) fn has_identification(self) -> bool {
+        self.identification > 1
+    }
+}
+
 impl Segment {
     #[inline(always)]
     pub(super) fn new(
@@ -140,6 +157,17 @@ impl Segment {
     pub(crate) fn header<'c>(&self, capture: &'c Capture) -> Option<TcpHeaderSlice<'c>> {
         headers_ending_at(capture, self.payload.place).find(|header| {
             (header.sequence_number(), header.acknowledgment_number()) == (self.seq, self.ack)
+        })
+    }
+
+    /// `None` if its TCP header cannot be read.
+    pub(crate) fn marks<'c>(&self, capture: &'c Capture) -> Option<PacketMarks<'c>> {
+        let header = self.header(capture)?.slice();
+        let layers = if self.source.addr.is_ipv4() { self.lower_layers(capture) } else { None };
+        Some(PacketMarks {
+            identification: layers.map_or(0, |layers| layers.id),
+            window: TcpHeaderSlice::from_slice(header).ok()?.window_size(),
+            options: header.get(TcpHeader::MIN_LEN..)?,
         })
     }
 

@@ -293,6 +293,10 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
         framer.retain_if_undecided(streams, counts, self.rows.index);
     }
 
+    fn capture(&self) -> Option<&Capture> {
+        Some(self.rows.capture)
+    }
+
     fn window(&self, end: FileOffset, ack: u32) -> Option<u16> {
         let mut headers = headers_ending_at(self.rows.capture, end);
         let header = headers.find(|header| header.acknowledgment_number() == ack)?;

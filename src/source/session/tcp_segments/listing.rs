@@ -10,7 +10,9 @@ use super::replay::{Event, replay};
 use crate::protocol::schema::Direction;
 use crate::source::session::{Index, Session, Timeline};
 use crate::traffic::capture::{Capture, FileOffset, PacketReader, Piece, Step};
-use crate::traffic::flow::{AnalysisFlag, Both, End, SegmentAnalysis, TcpAnalyser};
+use crate::traffic::flow::{
+    AnalysisFlag, Both, End, MAX_TAP_DISTANCE, SegmentAnalysis, TcpAnalyser, is_tap_copy,
+};
 use crate::traffic::net::{Flags, Segment};
 use crate::traffic::tls::Alert;
 
@@ -51,6 +53,8 @@ pub(crate) struct SegmentPacket {
     pub flags: Flags,
     /// Whether all of its payload was captured before.
     pub is_duplicate: bool,
+    /// Whether another tap has seen this very packet.
+    pub is_tap_copy: bool,
 }
 
 /// Bytes of the message that an exchange has in the direction of the segment.
@@ -177,7 +181,8 @@ struct Lister {
     messages: Both<MessageMap>,
     /// The start and length of the lost ranges that have not been listed.
     lost: Both<VecDeque<(u32, u64)>>,
-    last_time: Option<i64>,
+    /// The last segments, latest first.
+    recent: VecDeque<Segment>,
 }
 
 impl Lister {
@@ -188,7 +193,7 @@ impl Lister {
             analyser: TcpAnalyser::default(),
             messages: Both::default(),
             lost: Both::default(),
-            last_time: None,
+            recent: VecDeque::new(),
         }
     }
 
@@ -201,10 +206,17 @@ impl Lister {
     ) -> TcpSegment {
         let (flags, piece) = (segment.flags, segment.payload);
         let header = segment.header(capture);
-        let analysis = self.analyser.analyse(from, segment, header.as_ref(), is_duplicate);
+        let is_tap_copy = is_tap_copy(segment, self.recent.iter(), capture);
+        let analysis = if is_tap_copy {
+            self.analyser.describe(from, segment, header.as_ref())
+        } else {
+            self.analyser.analyse(from, segment, header.as_ref(), is_duplicate)
+        };
         let has_data = !flags.has(Flags::RST) && !analysis.flags.contains(&AnalysisFlag::KeepAlive);
         let first = segment.seq.wrapping_add(flags.has(Flags::SYN).into());
-        let previous = self.last_time.replace(piece.time);
+        let previous = self.recent.front().map(|previous| previous.payload.time);
+        self.recent.truncate(MAX_TAP_DISTANCE - 1);
+        self.recent.push_front(*segment);
         TcpSegment {
             packet: Some(SegmentPacket {
                 number: piece.packet,
@@ -214,6 +226,7 @@ impl Lister {
                 delta: previous.map(|previous| piece.time.saturating_sub(previous)),
                 flags,
                 is_duplicate,
+                is_tap_copy,
             }),
             alert: alert(capture, piece),
             ..self.range(from, has_data.then_some(first), analysis)

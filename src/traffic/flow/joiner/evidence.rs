@@ -5,14 +5,11 @@
 
 use super::tracked::{Aliases, Role, Tracked};
 use crate::traffic::capture::{Capture, MadeUpSegment};
-use crate::traffic::flow::limits::REORDER_TIMEOUT;
+use crate::traffic::flow::limits::{MAX_FORWARDING_TIME, REORDER_TIMEOUT};
 use crate::traffic::net::{Passage, Segment};
 
 /// Generated captures mostly start their connections below this sequence number.
 const MIN_RANDOM_SEQ: u32 = 1 << 20;
-
-/// Nanoseconds within which a host forwards a packet, also through a full queue.
-const MAX_FORWARDING_TIME: i64 = 100_000_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Evidence {

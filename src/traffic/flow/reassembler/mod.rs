@@ -13,6 +13,7 @@ use super::finished::{FinishedConnection, is_far};
 use super::half_stream::{self, Syn};
 use super::history::History;
 use super::pairs::{self, Sender};
+use super::taps::{self, is_tap_copy};
 use super::timeline::{Timeline, TimelineRecorder};
 use super::{
     Both, Close, End, FlowId, NextBatch, Receiver, Redirect, SparseVec, limits, stream_start,
@@ -36,6 +37,8 @@ pub struct Reassembler {
     /// The tail of the last batch, from a segment that starts a direction. It is deferred until any
     /// segments that it overtook have arrived.
     deferred: (Vec<Segment>, Vec<Sender>),
+    /// The last segments before the current batch.
+    previous: Vec<Segment>,
     n_pending: usize,
     /// Aborted connections, with the time of their RST.
     resets: VecDeque<(i64, FlowId)>,
@@ -55,6 +58,13 @@ pub struct Reassembler {
 enum Slot {
     Live(Box<Connection>),
     Finished(Box<FinishedConnection>),
+}
+
+/// The other segments of a batch.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Neighbours<'b> {
+    earlier: &'b [Segment],
+    later: &'b [Segment],
 }
 
 impl Reassembler {
@@ -147,12 +157,15 @@ impl Reassembler {
             } else if idx >= n_due && self.may_begin(id, segment, from) {
                 let rest = segments.iter().copied().zip(senders.iter().copied());
                 self.deferred = rest.skip(idx).collect();
-                return;
+                break;
             } else {
-                let later = segments.get(idx + 1..).unwrap_or_default();
-                self.push(segment, sender, later, to);
+                let (earlier, rest) = segments.split_at(idx);
+                let later = rest.get(1..).unwrap_or_default();
+                self.push(segment, sender, Neighbours { earlier, later }, to);
             }
         }
+        let n_done = segments.len() - self.deferred.0.len();
+        taps::remember(&mut self.previous, segments.get(..n_done).unwrap_or_default());
     }
 
     /// Prefetches the payload and connection state that an upcoming segment will need.
@@ -181,13 +194,13 @@ impl Reassembler {
         *self.current.get(sender.pair as usize)?
     }
 
-    /// The general path for one segment. `later` are the following segments of the batch.
+    /// The general path for one segment.
     #[inline(never)]
     pub(super) fn push(
         &mut self,
         segment: &Segment,
         sender: Sender,
-        later: &[Segment],
+        neighbours: Neighbours<'_>,
         to: &mut impl Receiver,
     ) {
         let (id, from) = (self.current(sender), sender.from);
@@ -199,8 +212,8 @@ impl Reassembler {
             return;
         };
         if let Some(Slot::Live(flow)) = self.flows.get_mut(id.idx()) {
-            stream_start::adjust(&mut flow.halves, segment, from, later);
-            self.deliver(id, segment, from, to);
+            stream_start::adjust(&mut flow.halves, segment, from, neighbours.later);
+            self.deliver(id, segment, from, neighbours.earlier, to);
         } else {
             to.assigned(id, from, segment, segment.payload.len > 0);
         }
@@ -226,7 +239,7 @@ impl Reassembler {
             Some(id) if self.is_outlier(id, segment, from) => {
                 let (first, first_sender) = self.record_outlier(id, segment, sender)?;
                 self.finish(id, to);
-                self.push(&first, first_sender, &[], to);
+                self.push(&first, first_sender, Neighbours::default(), to);
                 self.current(sender)
             }
             Some(id) => Some(id),
@@ -237,7 +250,14 @@ impl Reassembler {
 
     /// Passes a segment to its connection.
     #[inline]
-    fn deliver(&mut self, id: FlowId, segment: &Segment, from: End, to: &mut impl Receiver) {
+    fn deliver(
+        &mut self,
+        id: FlowId,
+        segment: &Segment,
+        from: End,
+        earlier: &[Segment],
+        to: &mut impl Receiver,
+    ) {
         let Some(Slot::Live(flow)) = self.flows.get_mut(id.idx()) else {
             return;
         };
@@ -246,7 +266,12 @@ impl Reassembler {
         let pending_delta = flow.push(segment, from, &mut outlet);
         let is_duplicate = flow.halves.of(from).counts.retransmits != n_retransmits;
         if is_duplicate {
-            flow.recorder.record_retransmission(segment, from);
+            let earlier = self.previous.iter().chain(earlier).rev();
+            if outlet.receiver.capture().is_some_and(|it| is_tap_copy(segment, earlier, it)) {
+                flow.halves.of_mut(from).counts.retransmits = n_retransmits;
+            } else {
+                flow.recorder.record_retransmission(segment, from);
+            }
         }
         outlet.receiver.assigned(id, from, segment, is_duplicate);
         self.is_two_way = self.is_two_way || flow.is_two_way();
@@ -469,7 +494,7 @@ impl Reassembler {
         }));
         to.finished(id, counts);
         if let Some((segment, sender)) = outlier.as_deref() {
-            self.push(segment, *sender, &[], to);
+            self.push(segment, *sender, Neighbours::default(), to);
         }
     }
 }

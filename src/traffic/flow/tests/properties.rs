@@ -27,7 +27,7 @@ proptest! {
         let mut general = Simulation::new();
         general.log.capture = sim.log.capture.clone();
         for (segment, sender) in sim.segments.iter().zip(general.pairs.senders(&sim.segments)) {
-            general.flows.push(segment, sender, &[], &mut general.log);
+            general.flows.push(segment, sender, Default::default(), &mut general.log);
         }
         prop_assert_eq!(sim.end(), general.end());
     }

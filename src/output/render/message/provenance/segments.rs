@@ -51,6 +51,9 @@ pub(crate) fn cells(session: &Session, segment: &TcpSegment) -> [TableCell; 12] 
         window.text += "*";
     }
     let mut labels: Vec<String> = analysis.flags.iter().map(|&flag| label(flag)).collect();
+    if packet.is_some_and(|it| it.is_tap_copy) {
+        labels.push("captured twice".to_owned());
+    }
     labels.extend(
         segment.alert.filter(|_| segment.carried.is_empty()).map(|(alert, _)| alert.to_string()),
     );
