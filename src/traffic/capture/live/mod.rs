@@ -103,13 +103,22 @@ impl Drop for LiveCapture {
     }
 }
 
+/// What a program has written to standard error, apart from statistics.
+#[derive(Default)]
+struct Log {
+    /// The first messages.
+    messages: Vec<String>,
+    /// The last message since it began to capture.
+    last: Option<String>,
+}
+
 /// A program and its output.
 struct Running {
     program: Program,
     group: ProcessGroup,
     packets: Arc<File>,
     /// Yields the messages once standard error is closed.
-    log: JoinHandle<Vec<String>>,
+    log: JoinHandle<Log>,
     monitor: LiveMonitor,
 }
 
@@ -159,7 +168,9 @@ impl Running {
         if (&*packets).read_exact(&mut header).is_err() {
             let exit = group.wait(EXIT_TIMEOUT);
             drop(group);
-            return Err(program.explain_exit(interface, &explanation(log, exit)));
+            return Err(
+                program.explain_exit(interface, &explanation(&finish_log(log).messages, exit))
+            );
         }
         let running = Running { program, group, packets, log, monitor };
         Ok((running, header))
@@ -171,7 +182,7 @@ impl Running {
         deadline: Option<Instant>,
         (pump, queue): (&JoinHandle<()>, &QueueWriter),
     ) {
-        let mut last_request = Instant::now();
+        let (mut last_request, mut is_planned) = (Instant::now(), false);
         let exit = loop {
             thread::sleep(POLL_INTERVAL);
             let status = self.monitor.status();
@@ -184,6 +195,7 @@ impl Running {
                 break exit;
             }
             if status.is_stopping || deadline.is_some_and(|deadline| Instant::now() >= deadline) {
+                is_planned = true;
                 queue.drain();
                 break self.group.wait(self.program.delivery_time());
             }
@@ -197,11 +209,14 @@ impl Running {
         queue.drain();
         drop(self.group);
         let is_drained = wait_until(EXIT_TIMEOUT, || pump.is_finished());
-        let (name, explanation) = (self.program.name, explanation(self.log, exit));
-        let failure = match exit {
-            Some(exit) if !exit.success() => Some(format!("{name} stopped: {explanation}")),
-            _ if !is_drained => Some(format!("the last packets from {name} were not written")),
-            _ => None,
+        let (name, log) = (self.program.name, finish_log(self.log));
+        let failure = match (exit, &log.last) {
+            (Some(status), _) if !status.success() => {
+                Some(format!("{name} stopped: {}", explanation(&log.messages, exit)))
+            }
+            // dumpcap exits with status 0 when its interface is removed.
+            (Some(_), Some(last)) if !is_planned => Some(format!("{name} stopped: {last}")),
+            _ => (!is_drained).then(|| format!("the last packets from {name} were not written")),
         };
         let mut status = self.monitor.lock();
         status.failure = status.failure.take().or(failure);
@@ -210,30 +225,37 @@ impl Running {
     }
 }
 
-/// Records the statistics on standard error, and returns the first other messages.
-fn read_log(stderr: ChildStderr, monitor: &LiveMonitor) -> Vec<String> {
-    let mut messages = Vec::new();
+/// Records the statistics on standard error, and returns the rest.
+fn read_log(stderr: ChildStderr, monitor: &LiveMonitor) -> Log {
+    let mut log = Log::default();
     for bytes in BufReader::new(stderr).split(b'\n').map_while(Result::ok) {
         for line in String::from_utf8_lossy(&bytes).split('\r') {
             match LogLine::parse(line) {
                 LogLine::Dropped(n_dropped) => monitor.lock().n_dropped = Some(n_dropped),
-                LogLine::Message(text) if messages.len() < MAX_MESSAGES => {
-                    messages.push(text.to_owned());
+                LogLine::Message(text) => {
+                    log.messages.push(text.to_owned());
+                    log.messages.truncate(MAX_MESSAGES);
+                    log.last = Some(text.to_owned());
                 }
-                LogLine::Message(_) | LogLine::Routine => {}
+                LogLine::Started => log.last = None,
+                LogLine::Routine => {}
             }
         }
     }
-    messages
+    log
 }
 
-/// Waits for the rest of standard error, and returns its messages or else the exit status.
-fn explanation(log: JoinHandle<Vec<String>>, exit: Option<ExitStatus>) -> String {
+/// Waits for the rest of standard error.
+fn finish_log(log: JoinHandle<Log>) -> Log {
     let is_closed = wait_until(EXIT_TIMEOUT, || log.is_finished());
-    let messages = is_closed.then(|| log.join().ok()).flatten();
-    match (messages.filter(|it| !it.is_empty()), exit) {
-        (Some(messages), _) => messages.join(" "),
-        (None, Some(exit)) => exit.to_string(),
-        (None, None) => "it closed its output".to_owned(),
+    if is_closed { log.join().unwrap_or_default() } else { Log::default() }
+}
+
+/// The messages of a program, or else its exit status.
+fn explanation(messages: &[String], exit: Option<ExitStatus>) -> String {
+    match (messages, exit) {
+        ([_, ..], _) => messages.join(" "),
+        ([], Some(exit)) => exit.to_string(),
+        ([], None) => "it closed its output".to_owned(),
     }
 }

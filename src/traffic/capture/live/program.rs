@@ -170,6 +170,8 @@ pub(super) fn capture_filter(ports: &[u16]) -> String {
 pub(super) enum LogLine<'a> {
     /// The number of packets dropped since the start.
     Dropped(u64),
+    /// The program has opened the interface.
+    Started,
     /// Progress or other statistics.
     Routine,
     Message(&'a str),
@@ -177,11 +179,9 @@ pub(super) enum LogLine<'a> {
 
 impl LogLine<'_> {
     pub(super) fn parse(line: &str) -> LogLine<'_> {
-        const ROUTINE: [&str; 9] = [
+        const ROUTINE: [&str; 7] = [
             "Capturing on ",
-            "File: ",
             "Packets captured: ",
-            "listening on ",
             "data link type ",
             "dropped privs to ",
             " captured",
@@ -195,6 +195,9 @@ impl LogLine<'_> {
         let is_routine = |phrase: &&str| {
             if phrase.starts_with(' ') { text.ends_with(phrase) } else { text.starts_with(phrase) }
         };
+        if text.starts_with("File: ") || text.starts_with("listening on ") {
+            return LogLine::Started;
+        }
         match dropped(text) {
             Some(n_dropped) => LogLine::Dropped(n_dropped),
             None if text.is_empty() || ROUTINE.iter().any(is_routine) => LogLine::Routine,
