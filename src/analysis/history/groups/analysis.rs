@@ -3,7 +3,7 @@
 use std::{cmp::Reverse, collections::HashMap, ops::Range};
 
 use super::{
-    Group, Member, assignment_periods, loops,
+    Group, GroupKind, Member, assignment_periods, loops,
     poll_timeouts::{PollTimeout, poll_timeouts},
     rebalance::Rebalance,
     triggers,
@@ -105,11 +105,13 @@ impl<'g> GroupAnalysis<'g> {
         counts
     }
 
-    /// The number of rebalances, apart from the group's start-up.
+    /// The number of rebalances, apart from the group's start-up. A classic group starts again at generation 1.
     pub(crate) fn n_rebalances(&self) -> usize {
         let first = self.rebalances.first();
         let is_start_up = first.is_some_and(|first| first.is_start_up(self.group));
-        self.rebalances.len() - usize::from(is_start_up)
+        let n_new_runs = self.group.epochs.iter().skip(1).filter(|epoch| epoch.number == 1).count();
+        let n_new_runs = if self.group.kind == Some(GroupKind::Classic) { n_new_runs } else { 0 };
+        self.rebalances.len().saturating_sub(usize::from(is_start_up) + n_new_runs)
     }
 
     /// The number of partitions without an owner in the last epoch whose assignments are known.

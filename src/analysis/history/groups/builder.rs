@@ -252,37 +252,60 @@ impl<'s> GroupsBuilder<'s> {
         moment: Moment,
         members: impl IntoIterator<Item = usize>,
     ) -> Option<&mut Epoch> {
-        let epochs = &self.groups.get(group)?.epochs;
-        let mut recent = epochs
-            .iter()
-            .enumerate()
-            .rev()
-            .take(MAX_RECENT_EPOCHS)
-            .filter(|(_, epoch)| epoch.number == number);
-        let epoch_idx = match recent.next() {
-            Some((idx, _)) => idx,
-            None => {
-                let entry = self.groups.get_mut(group)?;
-                let before = entry.epochs.last().map_or(&[][..], |last| &last.members);
-                let last_seen_before = before
-                    .iter()
-                    .filter_map(|&member| Some((member, entry.members.get(member)?.last)))
-                    .collect();
-                entry.epochs.push(Epoch {
-                    number,
-                    start: moment.time,
-                    n: moment.n,
-                    last_seen_before,
-                    ..Epoch::default()
-                });
-                let epoch = entry.epochs.len() - 1;
-                self.event(group, moment, None, GroupEventKind::Began { epoch });
-                epoch
-            }
+        let epoch_idx = match self.recent_epoch(group, number) {
+            Some(idx) => idx,
+            None => self.begin_epoch(group, number, moment)?,
         };
         let epoch = self.groups.get_mut(group)?.epochs.get_mut(epoch_idx)?;
         let is_new = |member: &usize| self.enrolled.insert((group, epoch.n, *member));
         epoch.members.extend(members.into_iter().filter(is_new));
+        Some(epoch)
+    }
+
+    /// Starts generation `number` again if `joiner` has joined it after all its members left, as happens
+    /// when the cluster is replaced by an empty one. A static member may return to its generation.
+    pub(super) fn restart_if_empty(
+        &mut self,
+        group: usize,
+        number: i64,
+        moment: Moment,
+        joiner: usize,
+    ) -> Option<usize> {
+        let entry = self.groups.get(group)?;
+        let epoch = entry.epochs.get(self.recent_epoch(group, number)?)?;
+        let instance_id = &entry.members.get(joiner)?.instance_id;
+        let is_gone = |member: &Member| {
+            member.left.is_some() && (instance_id.is_none() || member.instance_id != *instance_id)
+        };
+        let mut members = epoch.members.iter().filter_map(|&member| entry.members.get(member));
+        if epoch.members.is_empty() || !members.all(is_gone) {
+            return None;
+        }
+        self.begin_epoch(group, number, moment)
+    }
+
+    fn recent_epoch(&self, group: usize, number: i64) -> Option<usize> {
+        let mut recent =
+            self.groups.get(group)?.epochs.iter().enumerate().rev().take(MAX_RECENT_EPOCHS);
+        recent.find(|(_, epoch)| epoch.number == number).map(|(idx, _)| idx)
+    }
+
+    fn begin_epoch(&mut self, group: usize, number: i64, moment: Moment) -> Option<usize> {
+        let entry = self.groups.get_mut(group)?;
+        let before = entry.epochs.last().map_or(&[][..], |last| &last.members);
+        let last_seen_before = before
+            .iter()
+            .filter_map(|&member| Some((member, entry.members.get(member)?.last)))
+            .collect();
+        entry.epochs.push(Epoch {
+            number,
+            start: moment.time,
+            n: moment.n,
+            last_seen_before,
+            ..Epoch::default()
+        });
+        let epoch = entry.epochs.len() - 1;
+        self.event(group, moment, None, GroupEventKind::Began { epoch });
         Some(epoch)
     }
 

@@ -85,6 +85,9 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
         .collect();
     let requested_at = first_request(builder, group, exchange, number);
     let is_complete = !listed.is_empty() && message.is_fully_captured();
+    if let Some(member) = member {
+        builder.restart_if_empty(group, number, moment, member);
+    }
     if let Some(epoch) = builder.epoch(group, number, moment, listed.into_iter().chain(member)) {
         epoch.leader = leader.or(epoch.leader);
         epoch.protocol = non_empty(response.text("ProtocolName")).or(epoch.protocol.take());
