@@ -64,7 +64,7 @@ use std::{panic::resume_unwind, thread};
 use crate::analysis::history::{
     ExchangeFilter, History, endings::Endings, focus::Focus, periods::Period,
 };
-use crate::source::session::{Index, Session};
+use crate::source::session::{Exchange, Index, Session};
 
 /// Options for [`check`].
 #[derive(Clone, Copy, Debug)]
@@ -87,7 +87,7 @@ pub fn check(
 ) -> Vec<Finding> {
     let endings = Endings::of(session, index);
     let mut findings = collector::Findings::new(options.extent);
-    messages::check(session, index, keep, &mut findings);
+    messages::check(session, index, &without_copies(session, index, keep), &mut findings);
     collect(
         &History::new(session, index, &endings),
         keep,
@@ -145,7 +145,7 @@ pub(crate) fn check_beside<'a>(
     // capture, and neither needs the other's result.
     let (detected, history) = thread::scope(|scope| {
         let detection = scope.spawn(|| incidents::detect(session, index, endings, beside));
-        messages::check(session, index, keep, &mut findings);
+        messages::check(session, index, &without_copies(session, index, keep), &mut findings);
         detection.join().unwrap_or_else(|panic| resume_unwind(panic))
     });
     let incidents = incidents::rank(detected, &history, keep, focus);
@@ -184,7 +184,20 @@ fn collect(
     notes::check_relays(session, index, keep, findings);
     connections::check(index, &is_in_window, findings);
     proxied::check(index, findings);
+    let keep = &without_copies(session, index, keep);
     // A refused version explains the unanswered request, so it is added first.
     removed_versions::check(session, index, keep, findings);
     exchanges::check(history, keep, &incidents::errors_of_others(history, focus), slow, findings);
+}
+
+/// Like `keep`, but rejects a relay's copy if its original is selected and has the same faults.
+fn without_copies<'k>(
+    session: &Session,
+    index: &'k Index,
+    keep: ExchangeFilter<'k>,
+) -> impl Fn(&Exchange) -> bool + use<'k> {
+    let relays = session.relays(index);
+    move |exchange| {
+        keep(exchange) && !relays.equivalent(index, exchange).is_some_and(|it| keep(&it))
+    }
 }

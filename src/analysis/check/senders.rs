@@ -5,9 +5,9 @@ use std::net::IpAddr;
 use foldhash::HashSet;
 
 use super::{Entry, Kind, Root, Severity, Who};
-use crate::analysis::history::{host_of, offsets::ClientKey};
+use crate::analysis::history::offsets::ClientKey;
 use crate::protocol::schema::Direction;
-use crate::source::session::{Index, Session};
+use crate::source::session::{Index, Session, canonical};
 
 /// Finds who caused each finding that is not an incident, and decides which entries say so in text.
 pub(super) fn complete(entries: &mut [Entry], session: &Session, index: &Index) {
@@ -22,7 +22,7 @@ pub(super) fn complete(entries: &mut [Entry], session: &Session, index: &Index) 
             });
             cited.who = Who::ranked(senders);
         }
-        let own = HashSet::from_iter(entry.who().hosts().into_iter().map(host_of));
+        let own = HashSet::from_iter(entry.who().hosts().into_iter().map(canonical));
         entry.is_among_hosts = own.union(&client_hosts).nth(1).is_some();
     }
 }
@@ -42,8 +42,8 @@ fn is_caused_by_client(kind: Kind, direction: Option<Direction>) -> bool {
 fn client_hosts(session: &Session, index: &Index) -> HashSet<IpAddr> {
     let relays = session.relays(index);
     let used = || (1..).zip(index.connections()).filter(|(_, it)| it.n_exchanges > 0);
-    let servers = HashSet::from_iter(used().map(|(_, it)| host_of(it.server.addr)));
+    let servers = HashSet::from_iter(used().map(|(_, it)| canonical(it.server.addr)));
     let direct = used().filter(|&(n, _)| !relays.is_upstream(n));
-    let hosts = direct.filter_map(|(n, _)| index.client_address(n)).map(host_of);
+    let hosts = direct.filter_map(|(n, _)| index.client_address(n)).map(canonical);
     hosts.filter(|host| !servers.contains(host)).collect()
 }

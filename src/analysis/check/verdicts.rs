@@ -28,10 +28,22 @@ pub(crate) fn verdicts(history: &History<'_>, entries: &[Entry]) -> Verdicts {
             && (due.is_some_and(is_overdue)
                 || codes.any(|&code| !history.error_fates().is_harmless(exchange, code)))
     });
-    let failed = HashSet::from_iter(failed.map(|exchange| exchange.n));
+    let mut failed = HashSet::from_iter(failed.map(|exchange| exchange.n));
     let mut harmless = routine_failures(history, entries);
     harmless.retain(|n| !failed.contains(n));
-    Verdicts { harmless, failed, evidence: cited(entries) }
+    let evidence = cited(entries);
+    // A fault is flagged once: on the client's leg of a relay.
+    let relays = session.relays(index);
+    let copies = relays.copy_numbers().into_values().filter_map(|n| index.exchange(n as usize));
+    for copy in copies.filter(|copy| !evidence.contains(&copy.n)) {
+        if Standing::of(session, index, &copy) > Standing::Sound
+            && relays.equivalent(index, &copy).is_some()
+        {
+            failed.remove(&copy.n);
+            harmless.insert(copy.n);
+        }
+    }
+    Verdicts { harmless, failed, evidence }
 }
 
 /// The exchanges whose failure is routine, unless it is part of something that is reported.

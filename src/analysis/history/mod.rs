@@ -37,7 +37,7 @@ pub(crate) use error_fates::{ErrorFate, ErrorFates};
 pub(crate) use fetch_attribution::FetchAttribution;
 pub(crate) use inferred_names::{infer_broker, infer_topic_names};
 pub(crate) use partition_owners::{OwnershipPeriod, OwnershipState, PartitionOwners};
-pub(crate) use shared_ids::{SharedIds, host_of};
+pub(crate) use shared_ids::SharedIds;
 
 use self::{
     brokers::BrokerHistory,

@@ -2,14 +2,14 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    net::{IpAddr, Ipv4Addr},
+    net::IpAddr,
 };
 
 use foldhash::{HashMap, HashSet};
 
 use super::offsets::ClientKey;
 use crate::protocol::event::Text;
-use crate::source::session::{Index, Session};
+use crate::source::session::{Index, Session, canonical};
 
 /// The client ids that come from several hosts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -26,7 +26,7 @@ impl SharedIds {
     pub(crate) fn new<'c>(clients: impl IntoIterator<Item = ClientKey<'c>>) -> SharedIds {
         let mut by_id: BTreeMap<&str, BTreeSet<IpAddr>> = BTreeMap::new();
         for client in clients.into_iter().filter(|client| !client.id.is_empty()) {
-            by_id.entry(client.id).or_default().extend(client.address.map(host_of));
+            by_id.entry(client.id).or_default().extend(client.address.map(canonical));
         }
         by_id.retain(|_, hosts| hosts.len() > 1);
         SharedIds(by_id.into_iter().map(|(id, hosts)| (id.into(), Hosts::new(&hosts))).collect())
@@ -54,7 +54,7 @@ impl SharedIds {
     /// `sarama@…7525` or `consumer-1@…176.238`.
     pub(crate) fn text(&self, client: ClientKey<'_>) -> Text {
         let at_host = self.0.get(client.id).and_then(|hosts| {
-            let end = hosts.ends.get(&host_of(client.address?))?;
+            let end = hosts.ends.get(&canonical(client.address?))?;
             Some(Text::at_host(client.id, end, hosts.widest))
         });
         at_host.unwrap_or_else(|| Text::name(client.id))
@@ -91,14 +91,6 @@ fn ends(address: &str) -> impl Iterator<Item = &str> {
     let starts = address.rmatch_indices([':', '.']).skip(usize::from(address.contains('.')));
     let ends = starts.filter_map(|(at, _)| address.get(at + 1..));
     ends.filter(|end| !end.is_empty() && !end.starts_with(':'))
-}
-
-/// The host that has `address`. A client on loopback may connect over both IPv4 and IPv6.
-pub(crate) fn host_of(address: IpAddr) -> IpAddr {
-    match address.to_canonical() {
-        IpAddr::V6(address) if address.is_loopback() => Ipv4Addr::LOCALHOST.into(),
-        address => address,
-    }
 }
 
 #[cfg(test)]

@@ -4,7 +4,10 @@
 
 mod pattern;
 
-use std::{collections::BTreeSet, net::IpAddr};
+use std::{
+    collections::BTreeSet,
+    net::{IpAddr, Ipv4Addr, Ipv6Addr},
+};
 
 use super::{
     Column, Filter, ObservedValues, QueryError, RecordFilter, observed::WILDCARDS, text_literal,
@@ -87,6 +90,10 @@ impl Shorthand {
         {
             conditions.push(client_condition(address, observed.of("proxied_client").is_some()));
             conditions.push(address_condition("server", address));
+            // A client that uses both is shown at 127.0.0.1.
+            if address == Ipv4Addr::LOCALHOST {
+                conditions.push(address_condition("client", Ipv6Addr::LOCALHOST.into()));
+            }
         }
         conditions.extend(observed.fetches_of(|group| group == word));
         conditions.extend(patterns);

@@ -35,6 +35,7 @@ pub(crate) fn entity_table(
     entity: Entity,
     sort: Sort,
 ) -> EntityTable {
+    let keep = &session.counting_once(index, keep);
     let mut by_id: HashMap<String, EntityRow> = HashMap::new();
     let losses = Losses::of(index);
     let unplaced = losses.unplaced(keep).fields;

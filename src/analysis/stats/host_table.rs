@@ -11,12 +11,14 @@ use super::{
     tally::{Records, has_error},
 };
 use crate::analysis::history::{ExchangeFilter, offsets::ClientKey, waits::is_intended_wait};
-use crate::source::session::{Index, Session};
+use crate::source::session::{Index, Session, canonical};
 
 /// The exchanges of one client address. That of a PROXY header counts in place of the proxy's.
 #[derive(Clone, Debug)]
 pub(crate) struct HostRow<'a> {
     pub(crate) host: IpAddr,
+    /// The addresses that were captured. `::1` and 127.0.0.1 are one host.
+    pub(crate) addresses: BTreeSet<IpAddr>,
     pub(crate) client_ids: BTreeSet<&'a str>,
     pub(crate) is_proxied: bool,
     pub(crate) tally: Tally,
@@ -30,19 +32,24 @@ pub(crate) fn host_rows<'a>(
     keep: ExchangeFilter<'_>,
     sort: Sort,
 ) -> Vec<HostRow<'a>> {
+    let keep = &session.counting_once(index, keep);
     let mut by_host: HashMap<IpAddr, HostRow<'_>> = HashMap::new();
     let losses = Losses::of(index);
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
         let ClientKey { id, address: Some(host) } = ClientKey::of(index, &exchange) else {
             continue;
         };
-        let row = by_host.entry(host).or_insert_with(|| HostRow {
+        let row = by_host.entry(canonical(host)).or_insert_with(|| HostRow {
             host,
+            addresses: BTreeSet::new(),
             client_ids: BTreeSet::new(),
             is_proxied: false,
             tally: Tally::default(),
             precisions: losses.of_host(host),
         });
+        row.host = row.host.min(host);
+        let source = index.connection(exchange.connection).map(|it| it.client.addr);
+        row.addresses.insert(source.filter(|&it| canonical(it) == host).unwrap_or(host));
         row.precisions.add(losses.of_exchange(&exchange));
         row.client_ids.extend(exchange.client_id.map(|_| id));
         row.is_proxied |= index.proxied_client(exchange.connection).is_some();

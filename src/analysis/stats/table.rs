@@ -68,7 +68,8 @@ impl Supplement {
 }
 
 /// Aggregates the exchanges that `keep` selects into one table for each dimension in `by`. The time
-/// table has at most `max_buckets` rows.
+/// table has at most `max_buckets` rows. A relay's copy of a selected exchange counts only for its
+/// connection.
 pub fn stats(
     session: &Session,
     index: &Index,
@@ -92,14 +93,19 @@ pub(crate) fn report(
 ) -> Report {
     let waits = vec![false; index.len() + 1];
     let losses = Losses::of(index);
-    let unplaced = losses.unplaced(keep);
-    let mut builder = TableBuilder { session, index, keep, inferred, waits, losses, unplaced };
+    let is_counted = &session.counting_once(index, keep);
+    let unplaced = losses.unplaced(is_counted);
+    let mut builder =
+        TableBuilder { session, index, keep, is_counted, inferred, waits, losses, unplaced };
     let mut total = Counts { precisions: unplaced.messages, ..Counts::default() };
     let mut span: Option<(i64, i64)> = None;
     let mut connections = vec![false; index.connections().len()];
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
         if let Some(is_wait) = builder.waits.get_mut(exchange.n as usize) {
             *is_wait = is_intended_wait(session, &exchange);
+        }
+        if !is_counted(&exchange) {
+            continue;
         }
         builder.count(&mut total, &exchange);
         let time = exchange.time();
@@ -147,6 +153,8 @@ struct TableBuilder<'s> {
     session: &'s Session,
     index: &'s Index,
     keep: ExchangeFilter<'s>,
+    /// Like `keep`, without a relay's copies.
+    is_counted: ExchangeFilter<'s>,
     inferred: InferredTopics,
     /// By exchange number, whether the latency is an intended wait, such as a long poll.
     waits: Vec<bool>,
@@ -210,7 +218,7 @@ impl TableBuilder<'_> {
     }
 
     fn exchanges(&self) -> impl Iterator<Item = Exchange> {
-        self.index.exchanges().filter(|exchange| (self.keep)(exchange))
+        self.index.exchanges().filter(|exchange| (self.is_counted)(exchange))
     }
 
     /// Adds an exchange with all of its records.
@@ -344,9 +352,10 @@ impl TableBuilder<'_> {
         row.attribution.add(exchange, part, n_rows);
     }
 
+    /// Both legs of a relay have a row.
     fn connection(&self) -> Vec<Draft> {
         let mut by_key: HashMap<u32, Counts> = HashMap::new();
-        for exchange in self.exchanges() {
+        for exchange in self.index.exchanges().filter(|exchange| (self.keep)(exchange)) {
             self.count(by_key.entry(exchange.connection).or_default(), &exchange);
         }
         by_key

@@ -69,6 +69,7 @@ pub(crate) fn topic_clients<'a>(
     keep: ExchangeFilter<'_>,
     decompress: Decompress,
 ) -> BTreeMap<TopicClient<'a>, Usage> {
+    let keep = &session.counting_once(index, keep);
     // The filter may hide the requests that name a client's group and software.
     let topology = Topology::of(session, index);
     let mut offsets = Offsets::collect(session, index, &topology, &|_| true, Detail::Findings);

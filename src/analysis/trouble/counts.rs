@@ -19,6 +19,9 @@ pub(crate) struct Correction {
     judged: Counts,
     /// What they had been counted as.
     counted: Counts,
+    /// What decides which copies of a relay are hidden: its revision, and the number of copies that have
+    /// trouble of their own.
+    relays: (u64, usize),
 }
 
 impl Counts {
@@ -29,7 +32,7 @@ impl Counts {
         self.n_uneventful += usize::from(interest < Interest::Eventful);
     }
 
-    pub(crate) fn corrected(self, Correction { judged, counted }: Correction) -> Counts {
+    pub(crate) fn corrected(self, Correction { judged, counted, .. }: Correction) -> Counts {
         Counts {
             n_flagged: (self.n_flagged + judged.n_flagged).saturating_sub(counted.n_flagged),
             n_routine: self.n_routine.saturating_sub(counted.n_routine),
@@ -42,7 +45,11 @@ impl Counts {
 
 impl Correction {
     pub(crate) fn of(session: &Session, index: &Index, verdicts: &Verdicts) -> Correction {
-        let mut correction = Correction::default();
+        let relays = session.relays(index);
+        let copies = relays.copy_numbers().into_values().filter_map(|n| index.exchange(n as usize));
+        let n_troubled = copies.filter(|copy| relays.equivalent(index, copy).is_none()).count();
+        let mut correction =
+            Correction { relays: (relays.revision, n_troubled), ..Correction::default() };
         let numbers = verdicts.evidence.union(&verdicts.failed).chain(&verdicts.harmless);
         for exchange in numbers.filter_map(|&n| index.exchange(n as usize)) {
             let is_follower = || is_follower_fetch(session, &exchange);

@@ -37,7 +37,8 @@ pub(crate) struct Verdicts {
     pub(crate) evidence: HashSet<u32>,
     /// The exchanges that look harmless, but whose error lasted or whose response is overdue.
     pub(crate) failed: HashSet<u32>,
-    /// The exchanges whose failure `check` calls routine. None is in the other sets.
+    /// The exchanges whose failure `check` calls routine, or that are a relay's copy of another's. None is
+    /// in the other sets.
     pub(crate) harmless: HashSet<u32>,
 }
 

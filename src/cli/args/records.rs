@@ -62,7 +62,7 @@ pub(in crate::cli) struct RecordsArgs {
     /// control_type.
     ///
     /// Result: outcome, error, delivery_count, marks, and each mark: retry, replica, aborted,
-    /// control, skipped, corrupt, masked.
+    /// control, skipped, corrupt, masked, relayed.
     ///
     /// Decoded: key_type, key_fields, key_error, value_type, value_fields, value_error, key_guess,
     /// value_guess, and paths such as value.customer.name, value.items[0] or header.trace-id.

@@ -58,6 +58,34 @@ pub(in crate::cli) fn print_relays(
     }
 }
 
+/// Explains a relay once, as soon as one is known, without testing the filter on each exchange.
+pub(in crate::cli) struct RelayNote<'a> {
+    /// The text of `--filter`.
+    filter: Option<&'a str>,
+    pub(in crate::cli) is_done: bool,
+}
+
+impl RelayNote<'_> {
+    pub(in crate::cli) fn new(filter: Option<&str>) -> RelayNote<'_> {
+        RelayNote { filter, is_done: false }
+    }
+
+    /// Prints the note, unless that has been done or the filter is the one that it suggests.
+    pub(in crate::cli) fn poll(&mut self, session: &Session, output: &mut Output) {
+        let index = session.index();
+        let relays = session.relays(&index);
+        if self.is_done || relays.is_empty() {
+            return;
+        }
+        self.is_done = true;
+        let omits_copies = self.filter.is_some_and(|text| text.contains(&relays.filter(&index)));
+        let note = relays.note(&index, &|_| !omits_copies);
+        drop(index);
+        let scope = if session.progress().finished { "" } else { "so far, " };
+        note.inspect(|note| output.note(&format!("{scope}{note}")));
+    }
+}
+
 /// Reports how many topic ids have no name, if any.
 pub(in crate::cli) fn print_unresolved(index: &Index, output: &mut Output) {
     if let Some(note) = unresolved_note(index) {

@@ -129,9 +129,13 @@ impl History {
     }
 
     /// The marks for the batches of an exchange, or with `None` for stored batches.
-    pub(super) fn marks_of(&self, exchange: Option<&Exchange>) -> ClusterMarks<'_> {
+    pub(super) fn marks_of(
+        &self,
+        exchange: Option<&Exchange>,
+        is_relayed: bool,
+    ) -> ClusterMarks<'_> {
         let cluster = exchange.map_or(0, |exchange| self.clusters.cluster_of(exchange));
-        ClusterMarks { history: self, cluster }
+        ClusterMarks { history: self, cluster, is_relayed }
     }
 
     fn add_batches_and_ends(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
@@ -231,8 +235,8 @@ impl History {
             Some(batch) => Sender::ProducerId(batch.producer_id),
             None => Sender::ClientId(provenance.client_id.clone()),
         };
-        let recent =
-            self.recent.entry((PartitionKey::new(self.cluster, provenance), sender)).or_default();
+        let partition = self.clusters.partition(self.cluster, provenance);
+        let recent = self.recent.entry((partition.clone(), sender)).or_default();
         let n = provenance.exchange.unwrap_or_default();
         let overlapping = || recent.iter().filter(|attempt| attempt.overlaps(start));
         let (id, answered) = (self.correlation_id, self.response_time);
@@ -268,7 +272,7 @@ impl History {
                 epoch: batch.producer_epoch,
                 next_offset: offset.saturating_add(batch.records_count.max(1).into()),
             };
-            let writer = Writer::new(self.cluster, provenance, batch.producer_id);
+            let writer = Writer::new(partition, batch.producer_id);
             self.transactions.add_produced(writer, offset, produced);
         }
     }
@@ -291,8 +295,8 @@ impl History {
         let Some((batch, base_offset)) = overview.batch.zip(start.base_offset) else {
             return false;
         };
-        let key =
-            || (PartitionKey::new(self.cluster, start.provenance), start.provenance.connection);
+        let partition = || self.clusters.partition(self.cluster, start.provenance);
+        let key = || (partition(), start.provenance.connection);
         let reader = match is_transactional {
             true => self.readers.entry(key()).or_default(),
             false if self.readers.is_empty() => return false,
@@ -318,7 +322,7 @@ impl History {
         }
         open.marker = is_marker.then_some(base_offset);
         if start.marks.has(Mark::Aborted) {
-            let writer = Writer::new(self.cluster, start.provenance, batch.producer_id);
+            let writer = Writer::new(partition(), batch.producer_id);
             self.transactions.add_aborted(writer, base_offset);
         } else if !is_marker {
             open.base_offsets.push(base_offset);
@@ -422,8 +426,8 @@ impl Visitor for History {
 
     /// Ends a transaction at its marker.
     fn record(&mut self, marker: &Record<'_>) -> ControlFlow<()> {
-        let key =
-            (PartitionKey::new(self.cluster, marker.provenance), marker.provenance.connection);
+        let partition = self.clusters.partition(self.cluster, marker.provenance);
+        let key = (partition.clone(), marker.provenance.connection);
         if marker.marks.has(Mark::Control)
             && let Some(reader) = self.readers.get_mut(&key)
             && let Some((producer, end)) = marker.producer.zip(marker.offset)
@@ -431,7 +435,7 @@ impl Visitor for History {
             let open = reader.open.remove(&producer.id).unwrap_or_default();
             // A consumer that seeks backwards has also read batches after this marker.
             let offsets = open.base_offsets.into_iter().filter(|&offset| offset < end);
-            let writer = Writer::new(self.cluster, marker.provenance, producer.id);
+            let writer = Writer::new(partition, producer.id);
             match marker.key.and_then(ControlType::of_key) {
                 Some(ControlType(0)) => {
                     for offset in offsets {
@@ -452,14 +456,16 @@ impl Visitor for History {
     }
 }
 
-/// Marks the batches of one cluster as retried or aborted.
+/// Marks the batches of one cluster as retried, aborted or relayed.
 pub(super) struct ClusterMarks<'h> {
     history: &'h History,
     cluster: usize,
+    is_relayed: bool,
 }
 
 impl BatchMarks for ClusterMarks<'_> {
     fn add_marks(&self, start: &mut BatchStart<'_>) {
+        start.marks.add_if(Mark::Relayed, self.is_relayed);
         if let Some(n) = start.provenance.exchange {
             let key = (n, start.at);
             start.marks.add_if(Mark::Retry, self.history.retries.contains(&key));
@@ -469,7 +475,8 @@ impl BatchMarks for ClusterMarks<'_> {
         if start.overview.attributes.is_transactional()
             && let Some((batch, offset)) = start.overview.batch.zip(start.base_offset)
         {
-            let writer = Writer::new(self.cluster, start.provenance, batch.producer_id);
+            let partition = self.history.clusters.partition(self.cluster, start.provenance);
+            let writer = Writer::new(partition, batch.producer_id);
             match self.history.transactions.abort(writer, offset) {
                 Some(Abort::Certain) => start.marks.add_if(Mark::Aborted, true),
                 Some(Abort::Possible(n)) => start.possible_abort = Some(n),

@@ -50,7 +50,8 @@ impl Scanner<'_> {
         exchange: &Exchange,
         visitor: &mut dyn Visitor,
     ) -> ControlFlow<()> {
-        let marks = self.history.marks_of(Some(exchange));
+        let is_relayed = session.relays(index).original_of_records(index, exchange).is_some();
+        let marks = self.history.marks_of(Some(exchange), is_relayed);
         Scan { marks: Some(&marks), secrecy: self.secrecy }
             .exchange(session, index, exchange, visitor)
     }
@@ -63,7 +64,7 @@ impl Scanner<'_> {
         bytes: &[u8],
         visitor: &mut dyn Visitor,
     ) -> ControlFlow<()> {
-        let marks = self.history.marks_of(None);
+        let marks = self.history.marks_of(None, false);
         Scan { marks: Some(&marks), secrecy: self.secrecy }.batch(provenance, batch, bytes, visitor)
     }
 }

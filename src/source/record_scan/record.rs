@@ -210,10 +210,12 @@ pub(crate) enum Mark {
     Corrupt,
     /// Secret bytes of its value are replaced with asterisks.
     Masked,
+    /// A relay passed the record on, and the capture has it on the client's leg too.
+    Relayed,
 }
 
 impl Mark {
-    pub(crate) const ALL: [Mark; 7] = [
+    pub(crate) const ALL: [Mark; 8] = [
         Mark::Retry,
         Mark::Replica,
         Mark::Aborted,
@@ -221,6 +223,7 @@ impl Mark {
         Mark::Skipped,
         Mark::Corrupt,
         Mark::Masked,
+        Mark::Relayed,
     ];
 
     /// The name in outputs.
@@ -233,6 +236,7 @@ impl Mark {
             Mark::Skipped => "skipped",
             Mark::Corrupt => "corrupt",
             Mark::Masked => "masked",
+            Mark::Relayed => "relayed",
         }
     }
 }

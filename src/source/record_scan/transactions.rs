@@ -9,18 +9,19 @@ use std::{collections::BTreeMap, sync::Arc};
 use foldhash::{HashMap, HashSet};
 
 use super::{coordinator::Moment, record::Provenance};
+use crate::source::session::TopicInstance;
 
-/// A partition of a topic in one cluster.
+/// A partition of a topic in one cluster, from its creation to its deletion.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct PartitionKey {
-    cluster: usize,
+    instance: TopicInstance,
     topic: Option<Arc<str>>,
     index: Option<i32>,
 }
 
 impl PartitionKey {
-    pub(super) fn new(cluster: usize, provenance: &Provenance) -> PartitionKey {
-        PartitionKey { cluster, topic: provenance.topic.clone(), index: provenance.partition }
+    pub(super) fn new(instance: TopicInstance, provenance: &Provenance) -> PartitionKey {
+        PartitionKey { instance, topic: provenance.topic.clone(), index: provenance.partition }
     }
 }
 
@@ -32,12 +33,12 @@ pub(super) struct Writer {
 }
 
 impl Writer {
-    pub(super) fn new(cluster: usize, provenance: &Provenance, producer_id: i64) -> Writer {
-        Writer { partition: PartitionKey::new(cluster, provenance), producer_id }
+    pub(super) fn new(partition: PartitionKey, producer_id: i64) -> Writer {
+        Writer { partition, producer_id }
     }
 
     fn at_epoch(&self, epoch: i16) -> ProducerKey {
-        ProducerKey { cluster: self.partition.cluster, id: self.producer_id, epoch }
+        ProducerKey { cluster: self.partition.instance.cluster, id: self.producer_id, epoch }
     }
 }
 

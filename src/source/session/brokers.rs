@@ -37,10 +37,15 @@ impl Session {
         };
         let named = |name: &str| nodes(&|address| address.host.eq_ignore_ascii_case(name));
         // A capture cannot resolve an advertised host name. The port still identifies the broker,
-        // unless another server, such as a bootstrap address, uses the same port.
+        // unless another server, such as a bootstrap address, uses the same port. A relay and the server
+        // behind it are one.
         let by_port = || {
-            let is_sole = index.is_sole_server_on_port(server);
-            nodes(&|address| is_sole && host_address(&address.host).is_none())
+            let node = nodes(&|address| host_address(&address.host).is_none())??;
+            let (own, mut servers) =
+                (canonical_server(server), index.servers_on(server.port).map(canonical_server));
+            let is_sole = servers.clone().any(|it| it == own)
+                && servers.all(|it| it == own || self.relays(index).links(it, own));
+            Some(is_sole.then_some(node))
         };
         // A proxy can serve all brokers at one address, and route by the server name.
         server_name

@@ -134,6 +134,7 @@ pub struct Session {
     decrypted: DecryptedRecords,
     nat_aliases: NatAliases,
     derived: derived::Derived,
+    relay_scan: Mutex<relays::RelayScan>,
     /// Locked separately and only briefly, because messages are decoded with the index locked.
     cluster: Mutex<Arc<Cluster>>,
     search_budget: Arc<SearchBudget>,
@@ -173,6 +174,7 @@ impl Session {
             decrypted: DecryptedRecords::default(),
             nat_aliases: NatAliases::default(),
             derived: derived::Derived::default(),
+            relay_scan: Mutex::default(),
             cluster: Mutex::default(),
             bytes_read: AtomicU64::new(0),
             finished: AtomicBool::new(false),

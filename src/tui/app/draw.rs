@@ -33,7 +33,9 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
             let spare_rows = blank_rows(areas.status, buffer);
             app.tables.draw(ui, app.status.len, area, spare_rows, buffer);
         }
-        (Screen::Records, _) => app.records.draw(ui, app.status.len, area, buffer),
+        (Screen::Records, _) => {
+            app.records.draw(ui, app.status.len, app.list.has_ended, area, buffer)
+        }
         _ => app.panes.draw_inspector(ui, areas.inspector, buffer),
     }
     if let Some(overlay) = &app.overlay {
@@ -101,7 +103,9 @@ fn empty_list_text(app: &App) -> Cow<'_, str> {
         format!("scanning {}, {n} of {total} so far; F shows all", app.list.unit.plural()).into()
     } else if total > 0 && app.list.hidden() != Hidden::Nothing {
         let key = app.keymap.name_of(Action::HideRoutine);
-        format!("nothing to list with routine traffic hidden: {key} shows it, f edits the filter")
+        let has_relays = app.traffic.traffic().is_some_and(|traffic| traffic.has_relays);
+        let kinds = if has_relays { "routine and relayed" } else { "routine" };
+        format!("nothing to list with {kinds} traffic hidden: {key} shows it, f edits the filter")
             .into()
     } else if total > 0 {
         "no exchanges match the filter: f edits it, F shows all".into()

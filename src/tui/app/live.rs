@@ -118,6 +118,7 @@ impl App {
         // If the file of `--write` is incomplete, the spool has the only copy.
         self.saver.is_volatile |= status.as_ref().is_some_and(|it| it.copy_failure.is_some());
         let n_known = self.live.information().len();
+        self.list.has_ended = status.as_ref().is_some_and(|it| it.has_ended);
         self.live.status = status;
         let news = self.live.information().get(n_known..).unwrap_or_default();
         if !news.is_empty() {

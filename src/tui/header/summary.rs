@@ -220,10 +220,14 @@ impl Summary<'_> {
     }
 
     fn hidden(&self, ui: DrawContext<'_>) -> Option<Item> {
-        self.traffic?;
+        let hides_copies = self.traffic?.has_relays && self.is_list;
         let n_routine = if self.is_list { self.counts.n_idle } else { self.counts.n_routine };
         let text = match self.hidden {
             Hidden::Nothing => return None,
+            Hidden::RoutineByDefault | Hidden::Routine if hides_copies => {
+                "routine and relayed hidden".to_owned()
+            }
+            Hidden::Uneventful if hides_copies => "uneventful and relayed hidden".to_owned(),
             Hidden::RoutineByDefault | Hidden::Routine if self.has_discarded => {
                 "routine hidden".to_owned()
             }

@@ -275,7 +275,7 @@ fn heading(list: &ExchangeList) -> String {
     if let Some(time) = list.scope.time_mark {
         text.push_str(&format!(", marked {}", time_of_day(time)));
     }
-    if list.follows {
+    if list.follows && !list.has_ended {
         text.push_str(", following");
     }
     text

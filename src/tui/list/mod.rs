@@ -64,6 +64,8 @@ pub(super) struct ExchangeList {
     has_jumped: bool,
     /// Whether the selection moves to each newly indexed exchange.
     pub follows: bool,
+    /// Whether the capture program has ended, so that nothing is left to follow.
+    pub has_ended: bool,
     pub columns: Columns,
     pub unit: Unit,
     pub scope: scope::Scope,

@@ -178,7 +178,7 @@ impl RecordList {
 
     /// Whether the scan is complete and has found only routine records.
     pub(super) fn is_all_hidden(&self) -> bool {
-        self.has_caught_up && self.index.len() == 0 && self.overview.has_hidden_routine
+        self.has_caught_up && self.index.len() == 0 && self.overview.hidden().is_some()
     }
 
     /// The values that all records share, for the title.

@@ -186,7 +186,7 @@ impl RecordsView {
     }
 
     pub(super) fn has_hidden_routine(&self) -> bool {
-        self.top().is_some_and(|list| list.overview.has_hidden_routine)
+        self.top().is_some_and(|list| list.overview.hidden().is_some())
     }
 
     /// Follows each change of the exchange list's setting.
@@ -434,6 +434,7 @@ impl RecordsView {
         &self,
         ui: DrawContext<'_>,
         n_exchanges: usize,
+        has_ended: bool,
         area: Rect,
         buffer: &mut Buffer,
     ) {
@@ -443,7 +444,8 @@ impl RecordsView {
         let placeholder = match (&list.selection, list.progress()) {
             (_, Some(_)) => String::new(),
             (_, None) if list.is_all_hidden() => format!(
-                "no records to list with routine traffic hidden: {} shows it",
+                "no records to list with {} traffic hidden: {} shows it",
+                list.overview.hidden().unwrap_or_default(),
                 ui.keymap.name_of(Action::HideRoutine)
             ),
             (RecordSelection::All, None) => "no records found".to_owned(),
@@ -454,6 +456,6 @@ impl RecordsView {
                 ui.keymap.name_of(Action::ClearFilter)
             ),
         };
-        list.draw(ui, (&title(list, n_exchanges), &placeholder), area, buffer);
+        list.draw(ui, (&title(list, n_exchanges, has_ended), &placeholder), area, buffer);
     }
 }

@@ -109,10 +109,13 @@ impl RecordSearch {
         let (Hits { exact, others }, index) = self.found.as_ref()?;
         let (n_exact, len) = (exact.len(), exact.len() + others.len());
         if len == 0 {
-            let scope = match index.n_records() > index.len() {
-                true => " within the sort limit",
-                false if list.overview.has_hidden_routine => "; routine records are hidden",
-                false => "",
+            let scope = if index.n_records() > index.len() {
+                " within the sort limit".to_owned()
+            } else {
+                list.overview
+                    .hidden()
+                    .map(|kinds| format!("; {kinds} records are hidden"))
+                    .unwrap_or_default()
             };
             return Some(format!("no key or value matches{scope}"));
         }

@@ -6,7 +6,7 @@ use crate::protocol::event::{Text, counted};
 use crate::tui::source::records::RecordSelection;
 
 /// The position, state and filter of `list`, then the values that all its records share.
-pub(super) fn title(list: &RecordList, n_exchanges: usize) -> Text {
+pub(super) fn title(list: &RecordList, n_exchanges: usize, has_ended: bool) -> Text {
     let (name, noun) = match list.selection {
         RecordSelection::SameAs(_) => ("record trace", "occurrence"),
         _ => ("records", "record"),
@@ -30,10 +30,10 @@ pub(super) fn title(list: &RecordList, n_exchanges: usize) -> Text {
     if list.n_skipped > 0 {
         title.push_str(&format!(", {} skipped as too large to decode", list.n_skipped));
     }
-    if list.overview.has_hidden_routine {
-        title.push_str(", routine hidden");
+    if let Some(kinds) = list.overview.hidden() {
+        title.push_str(&format!(", {kinds} hidden"));
     }
-    if list.anchor == Anchor::Newest {
+    if list.anchor == Anchor::Newest && !has_ended {
         title.push_str(", following");
     }
     if let RecordSelection::Filter(filter) = &list.selection {

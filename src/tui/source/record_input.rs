@@ -20,6 +20,16 @@ pub(crate) trait RecordInput {
         false
     }
 
+    /// Whether `idx` is a relay's copy that shows nothing beyond its original.
+    fn is_copy(&self, _idx: usize) -> bool {
+        false
+    }
+
+    /// Changes whenever records that have been read turn out to be copies.
+    fn copies_revision(&self) -> u64 {
+        0
+    }
+
     /// Whether indexes will keep their meaning.
     fn is_numbering_final(&self) -> bool {
         true
@@ -55,7 +65,19 @@ impl RecordInput for Session {
     fn is_pending(&self, idx: usize) -> bool {
         let index = self.index();
         let exchange = index.exchange(idx + 1);
-        exchange.is_some_and(|exchange| awaits_response(self, &index, &exchange))
+        // Whether a copy is hidden depends on the outcome of its original.
+        let original = exchange.and_then(|copy| self.relays(&index).original(&index, &copy));
+        exchange.iter().chain(&original).any(|exchange| awaits_response(self, &index, exchange))
+    }
+
+    fn is_copy(&self, idx: usize) -> bool {
+        let index = self.index();
+        let copy = index.exchange(idx + 1);
+        copy.is_some_and(|copy| self.relays(&index).equivalent(&index, &copy).is_some())
+    }
+
+    fn copies_revision(&self) -> u64 {
+        self.relays(&self.index()).records_revision
     }
 
     fn is_numbering_final(&self) -> bool {

@@ -186,7 +186,8 @@ impl Exchanges for SessionSource<'_> {
         let index = self.session.index();
         let n_skipped_inputs = self.session.capture().skipped_inputs().len();
         let has_unresolved = index.unresolved_topic_ids().len() > 0;
-        let has_relays = progress.finished && !self.session.relays(&index).is_empty();
+        let is_due = progress.finished || self.session.capture().is_live();
+        let has_relays = is_due && !self.session.relays(&index).is_empty();
         let n_notes = usize::from(has_unresolved)
             + usize::from(has_relays)
             + n_skipped_inputs

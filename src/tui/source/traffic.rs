@@ -42,6 +42,8 @@ pub(crate) struct Traffic {
     pub counts: Counts,
     /// Changes whenever a scan finds anything other than the traffic of idle clients.
     pub activity: u64,
+    /// Whether both legs of a relay were captured.
+    pub has_relays: bool,
     /// The widest cell of each column of the list.
     pub widest: Row,
     /// The time of the first packet, whatever it carries.
@@ -154,7 +156,7 @@ pub(crate) struct TrafficScan {
     pending: Vec<usize>,
     /// The counts of all others.
     settled: Counts,
-    /// The last sum of [`tcp_events`].
+    /// The last sum of [`tcp_events`] and the revision of the relays.
     n_tcp_events: u64,
     /// Whether the fetches of a connection come from a replica.
     followers: HashMap<u32, bool>,
@@ -178,10 +180,13 @@ impl TrafficScan {
         if self.followers.len() > 2 * index.connections().len() {
             self.followers.clear();
         }
-        let n_tcp_events = index.connections().iter().map(tcp_events).sum();
+        let relays = session.relays(&index);
+        self.traffic.has_relays = !relays.is_empty();
+        let n_tcp_events =
+            relays.revision + index.connections().iter().map(tcp_events).sum::<u64>();
         self.traffic.activity += u64::from(n_tcp_events != self.n_tcp_events);
         self.n_tcp_events = n_tcp_events;
-        drop(index);
+        drop((index, relays));
         if self.traffic.first_packet.is_none() && len > 0 {
             self.traffic.first_packet = session.first_packet_time();
         }

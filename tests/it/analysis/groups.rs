@@ -546,3 +546,25 @@ fn timelines_read_the_versions_of_kafka_4_4() {
         assert!(text.contains(expected), "{text}");
     }
 }
+
+#[test]
+fn a_generation_starts_again_only_after_its_members_left_for_good() {
+    for (has_left, instance_id, n_epochs) in
+        [(true, None, 2), (false, None, 1), (true, Some("pod-0"), 1)]
+    {
+        let mut traffic = Traffic::new();
+        for (connection, member) in [(1, "a"), (2, "b")] {
+            let request =
+                json!({"GroupId": "g", "MemberId": member, "GroupInstanceId": instance_id});
+            let pending = traffic.ask(connection, "app", ("JoinGroup", 9), &request);
+            accept_join(&mut traffic, &pending, 1, member, &[member]);
+            if has_left {
+                let request = json!({"GroupId": "g", "MemberId": member});
+                traffic.exchange(connection, "app", ("LeaveGroup", 1), &request, &json!({}));
+            }
+            traffic.wait(1_000_000);
+        }
+        let lines = traffic.json(&["stats", "--groups"]);
+        assert_eq!(values(&lines, "group", "epochs")[0].as_array().unwrap().len(), n_epochs);
+    }
+}

@@ -32,7 +32,11 @@ impl LiveTerminal {
 
     /// Sends the packets that were added to `traffic` since the last call.
     pub(crate) fn feed(&mut self, traffic: &Traffic) -> &mut LiveTerminal {
-        let file = traffic.file();
+        self.feed_file(&traffic.file())
+    }
+
+    /// Sends what was appended to a capture `file` since the last call.
+    pub(crate) fn feed_file(&mut self, file: &[u8]) -> &mut LiveTerminal {
         self.pipe.write_all(&file[self.n_sent..]).unwrap();
         self.n_sent = file.len();
         self

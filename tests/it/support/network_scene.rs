@@ -21,6 +21,8 @@ pub(crate) struct Network {
     /// Each byte of the source MAC address, which tells capture points apart.
     pub(crate) mac: u8,
     pub(crate) ttl: u8,
+    /// The IPv4 identification.
+    pub(crate) ip_id: u16,
     pub(crate) syn_options: Vec<TcpOptionElement>,
     micros: u64,
     n_sockets: u16,
@@ -41,6 +43,7 @@ impl Network {
             file: head.iter().flat_map(|word| word.to_le_bytes()).collect(),
             mac: 2,
             ttl: 64,
+            ip_id: 0,
             syn_options: Vec::new(),
             micros: 1_793_016_000_000_000,
             n_sockets: 0,
@@ -69,6 +72,7 @@ impl Network {
         socket.next[from] += payload.len() as u32 + u32::from(flags.contains(['S', 'F']));
         let mut packet = Vec::new();
         tcp.write(&mut packet, payload).unwrap();
+        packet[18..20].copy_from_slice(&self.ip_id.to_be_bytes());
         let len = packet.len() as u64;
         for word in [self.micros / 1_000_000, self.micros % 1_000_000, len, len] {
             self.file.extend((word as u32).to_le_bytes());

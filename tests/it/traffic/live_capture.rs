@@ -538,3 +538,26 @@ fn the_file_gets_every_packet_while_output_is_blocked() {
     assert!(stderr.contains("packets only written to the file"), "{stderr}");
     assert!(fs::read(programs.path("kept.pcap")).unwrap() == capture);
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_program_that_ends_by_itself_has_the_last_word() {
+    let script = format!(
+        "echo 'dumpcap: a warning' >&2; cat {TOPICS}; echo 'dumpcap: br0 is no longer attached' >&2; \
+         echo 'Packets captured: 90' >&2"
+    );
+    let programs = Programs::new(&[("dumpcap", &script)]);
+    let reason = "dumpcap stopped: br0 is no longer attached";
+    let run = programs.run("list -i br0");
+    assert_eq!((run.status, run.stdout.lines().count()), (2, 25));
+    assert!(run.stderr.contains(reason), "{}", run.stderr);
+    let mut terminal = programs.terminal("-i br0");
+    terminal.wait_for("exchange 24 of 24");
+    let screen = terminal.wait_for("dumpcap stopped: br0");
+    assert!(!screen.contains("following"), "{screen}");
+    terminal.send(":quit!\r");
+    terminal.end();
+    let script =
+        format!("echo 'tcpdump: WARNING: not promiscuous\nlistening on any' >&2; cat {TOPICS}");
+    assert_eq!(Programs::new(&[("tcpdump", &script)]).run("list -i any").status, 0);
+}

@@ -77,7 +77,7 @@ pub(super) fn clients_in_scope(incident: &Incident, traffic: &Traffic<'_>) -> Wh
 
 /// Lets each incident also explain a relay's copies of its exchanges.
 pub(super) fn explain_copies(incidents: &mut [Incident], traffic: &Traffic<'_>) {
-    let numbers = traffic.session.relays(traffic.index).copy_numbers(traffic.index);
+    let numbers = traffic.session.relays(traffic.index).copy_numbers();
     for incident in incidents.iter_mut().filter(|_| !numbers.is_empty()) {
         let copies = Vec::from_iter(incident.exchanges().filter_map(|n| numbers.get(&n)));
         incident.explained_exchanges.extend(copies);

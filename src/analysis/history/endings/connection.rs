@@ -40,6 +40,8 @@ pub(crate) struct TcpConnection<'a> {
     pub(crate) is_to_controller: bool,
     /// Whether the connection ends at a sidecar on the client's host, and not at `info.server`.
     pub(crate) is_redirected: bool,
+    /// Whether a relay opened it to carry the messages of another captured connection.
+    pub(crate) is_relayed: bool,
     /// Whether live input has recent data that may hold responses, but that has yet to be framed.
     pub(crate) is_receiving: bool,
     pub(crate) ending: Ending,
@@ -48,7 +50,7 @@ pub(crate) struct TcpConnection<'a> {
 impl<'a> TcpConnection<'a> {
     /// All connections, without the reasons for their endings.
     pub(super) fn all(session: &Session, index: &'a Index) -> Vec<TcpConnection<'a>> {
-        let redirected = session.redirected();
+        let (redirected, relays) = (session.redirected(), session.relays(index));
         let is_to_broker = broker_test(index);
         let connection = |(info, n): (&'a Connection, u32)| TcpConnection {
             n,
@@ -61,6 +63,7 @@ impl<'a> TcpConnection<'a> {
                     && (is_kafka_address(index.server_name(n), info.server.port)
                         || is_to_broker(info, n)),
             is_redirected: redirected.contains(&(info.client, info.server)),
+            is_relayed: relays.is_upstream(n),
             is_to_controller: false,
             is_receiving: false,
             ending: Ending::default(),

@@ -94,7 +94,9 @@ struct Clients<'h, 'a> {
 impl<'h, 'a> Clients<'h, 'a> {
     fn of(history: &'h History<'a>) -> Self {
         let mut connections: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for connection in history.endings.direct_connections() {
+        for connection in
+            history.endings.direct_connections().into_iter().filter(|it| !it.is_relayed)
+        {
             if let Some(first) = connection.exchanges().find(|first| first.request.is_some()) {
                 let client = ClientKey::of(history.index, &first);
                 connections.entry(client).or_default().push(connection);

@@ -12,11 +12,11 @@ use super::{
 use crate::analysis::history::{failure::Failure, fields::Fields};
 use crate::protocol::explain::Cluster;
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Exchange, Index, Session};
+use crate::source::session::{Exchange, Index, Session, TopicInstance, TopicInstances};
 
 /// Identifies a run of sequence numbers: the producer's index, its epoch, the topic and the
 /// partition.
-type SequenceKey = (usize, i64, Box<str>, i32);
+type SequenceKey = (usize, i64, (Box<str>, TopicInstance), i32);
 
 /// The transaction timelines under construction.
 pub(super) struct TransactionsBuilder<'s> {
@@ -26,6 +26,7 @@ pub(super) struct TransactionsBuilder<'s> {
     result: Transactions,
     /// The number of the cluster that answers the exchange being added.
     pub(super) cluster: usize,
+    pub(super) instances: &'s TopicInstances,
     /// Indices into [`Transactions::ids`], by cluster and transactional id.
     by_id: HashMap<(usize, Box<str>), usize>,
     /// Indices into [`Transactions::producers`], by cluster and producer id.
@@ -41,13 +42,18 @@ pub(super) struct TransactionsBuilder<'s> {
 }
 
 impl<'s> TransactionsBuilder<'s> {
-    pub(super) fn new(session: &'s Session, index: &'s Index) -> TransactionsBuilder<'s> {
+    pub(super) fn new(
+        session: &'s Session,
+        index: &'s Index,
+        instances: &'s TopicInstances,
+    ) -> TransactionsBuilder<'s> {
         TransactionsBuilder {
             session,
             index,
             topic_names: session.cluster(),
             result: Transactions::default(),
             cluster: 0,
+            instances,
             by_id: HashMap::new(),
             by_producer: HashMap::new(),
             by_coordinator: HashMap::new(),

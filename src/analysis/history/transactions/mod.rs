@@ -215,7 +215,7 @@ pub struct Producer {
 
 /// Builds the timelines of all transactional ids and producers.
 pub fn transactions(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Transactions {
-    transactions_in(session, index, &Topology::of_brokers(session, index), keep)
+    transactions_in(session, index, &Topology::of(session, index), keep)
 }
 
 /// Builds the timelines of transactional ids and producers, separately for each cluster of `topology`.
@@ -229,7 +229,7 @@ pub(super) fn transactions_in(
     for snapshot in &topology.snapshots {
         clients.add(&snapshot.exchange, snapshot.cluster());
     }
-    let mut builder = builder::TransactionsBuilder::new(session, index);
+    let mut builder = builder::TransactionsBuilder::new(session, index, &topology.instances);
     let mut gaps = gaps::GapDetector::default();
     let copies = session.relays(index).copies(index, keep);
     for exchange in index.exchanges_by_time().filter(|it| !copies.contains(&it.connection)) {

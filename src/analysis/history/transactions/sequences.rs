@@ -71,7 +71,8 @@ pub(super) fn batch(
         partition,
         trouble,
     };
-    let key = (producer, batch.epoch, topic.into(), partition);
+    let instance = builder.instances.named(builder.cluster, topic, exchange.time());
+    let key = (producer, batch.epoch, (topic.into(), instance), partition);
     let known = builder.sequences.get(&key).copied();
     if let Some(code) = error {
         if let Some(producer) = builder.producer_mut(producer) {

@@ -189,6 +189,7 @@ fields! {
     Skipped "skipped" Bool, Asked, Record: V::Bool(record.marks.has(Mark::Skipped));
     Corrupt "corrupt" Bool, Asked, Record: V::Bool(record.marks.has(Mark::Corrupt));
     Masked "masked" Bool, Asked, Record: V::Bool(record.marks.has(Mark::Masked));
+    Relayed "relayed" Bool, Asked, Record: V::Bool(record.marks.has(Mark::Relayed));
 }
 
 impl RecordField {

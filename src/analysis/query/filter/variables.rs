@@ -22,7 +22,7 @@ use crate::analysis::model::{
 use crate::analysis::query::computed::ComputedField;
 use crate::analysis::query::types::INTEREST;
 use crate::analysis::stats::partitions_of;
-use crate::analysis::trouble::{Interest, Verdicts, is_follower_fetch};
+use crate::analysis::trouble::{Interest, Standing, Verdicts, is_follower_fetch};
 use crate::protocol::schema::Direction;
 use crate::source::session::Entity;
 
@@ -102,7 +102,13 @@ impl VariableResolver for Variables<'_> {
                 let ExchangeFields { session, index, exchange } = state.fields;
                 let standing = Verdicts::of(session).standing(session, index, exchange);
                 let is_follower = || is_follower_fetch(session, exchange);
-                let interest = standing.interest(session, index, exchange, is_follower);
+                let is_copy = standing != Standing::Evidence
+                    && session.relays(index).equivalent(index, exchange).is_some();
+                let interest = if is_copy {
+                    Interest::Routine
+                } else {
+                    standing.interest(session, index, exchange, is_follower)
+                };
                 CowVal::owned(CelInt::from(interest as i64))
             }
             "partitions" => {

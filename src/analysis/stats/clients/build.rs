@@ -23,7 +23,7 @@ use crate::protocol::event::SECOND;
 use crate::protocol::event::{Scope, Value};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{
-    Exchange, Index, NameId, PartitionReader, PartitionRules, Relays, Session,
+    Exchange, Index, NameId, PartitionReader, PartitionRules, Relays, Session, canonical,
 };
 
 impl<'a> Clients<'a> {
@@ -122,7 +122,10 @@ impl<'a> Builder<'_, 'a> {
         let history = self.history;
         let mut sole_clients: HashMap<Option<IpAddr>, Option<usize>> = HashMap::default();
         for (client, &idx) in &self.by_client {
-            sole_clients.entry(client.address).and_modify(|sole| *sole = None).or_insert(Some(idx));
+            sole_clients
+                .entry(client.address.map(canonical))
+                .and_modify(|sole| *sole = None)
+                .or_insert(Some(idx));
         }
         let all = &history.endings.connections;
         let kafka = || all.iter().filter(|connection| connection.is_kafka);
@@ -142,7 +145,7 @@ impl<'a> Builder<'_, 'a> {
             is_attempt || servers.contains(&server) || brokers.is_advertised(server)
         };
         for connection in all {
-            if self.relays.is_upstream(connection.n) {
+            if connection.is_relayed {
                 continue;
             }
             if let Some(last) = connection.exchanges().rfind(has_client_id) {
@@ -158,7 +161,7 @@ impl<'a> Builder<'_, 'a> {
                     history.topology.dialling_host(connection.host(), connection.server());
                 let address =
                     Some(if dialling == connection.host() { host(connection) } else { dialling });
-                let sole = sole_clients.get(&address).copied().flatten();
+                let sole = sole_clients.get(&address.map(canonical)).copied().flatten();
                 let idx = sole.unwrap_or_else(|| self.position(ClientKey { id: "", address }));
                 if let Some(draft) = self.drafts.get_mut(idx) {
                     draft.is_selected |= !self.is_filtered;

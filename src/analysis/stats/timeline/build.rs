@@ -41,12 +41,16 @@ impl Timeline {
         keep: ExchangeFilter<'_>,
         mut spans: Vec<Span>,
     ) -> Option<Timeline> {
-        let connections = broker_connections(history);
+        let History { session, index, .. } = *history;
+        let copies = session.relays(index).copies(index, keep);
+        let keep = &session.counting_once(index, keep);
+        let mut connections = broker_connections(history);
+        connections.retain(|(_, connection)| !copies.contains(&connection.n));
         let period = period(history, &connections, keep)?;
         let n_brokers = connections.iter().map(|(id, _)| id).collect::<BTreeSet<_>>().len();
         let alarms = spans.iter().filter(|span| span.is_alarm());
         let has_clients = alarms.clone().any(|span| !span.clients.is_empty());
-        let shared = has_clients.then(|| SharedIds::of(history.session, history.index));
+        let shared = has_clients.then(|| SharedIds::of(session, index));
         let shared = shared.unwrap_or_default();
         let clients: HashSet<_> = alarms.flat_map(|span| client_lanes(span, &shared)).collect();
         let n_lanes = 1 + n_brokers + clients.len() + history.groups().len();

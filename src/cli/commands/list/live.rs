@@ -10,7 +10,9 @@ use std::{
 };
 
 use super::rows::RowWriter;
-use crate::cli::support::{indexing::IndexingDone, interrupt::Interrupt, output::Output};
+use crate::cli::support::{
+    capture_notes::RelayNote, indexing::IndexingDone, interrupt::Interrupt, output::Output,
+};
 use crate::source::session::{Exchange, Session, unresolved_note};
 
 /// How long a row waits for its response. Consumer long polls take 500 ms by default.
@@ -30,6 +32,7 @@ pub(super) fn print_rows(
     session: &Session,
     done: &IndexingDone,
     writer: &mut RowWriter,
+    relay_note: &mut RelayNote<'_>,
     output: &mut Output,
 ) -> anyhow::Result<()> {
     let mut interrupt = Interrupt::register()?;
@@ -59,6 +62,7 @@ pub(super) fn print_rows(
             output.note(&warning);
             is_warning_pending = false;
         }
+        relay_note.poll(session, output);
         session.release(due);
         arrivals.forget(printed);
         interrupt.poll(session);

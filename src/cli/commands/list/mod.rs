@@ -12,7 +12,7 @@ use crate::cli::{
     Outcome,
     args::ListArgs,
     support::{
-        capture_notes,
+        capture_notes::{self, RelayNote},
         filter::{
             note_no_match, resolve_live_names, resolve_names, selection, warn_undecided,
             warn_unresolved,
@@ -57,6 +57,7 @@ fn list(
         || args.filter.shorthand.is_some()
         || rows.selection.filter.as_ref().is_some_and(Filter::is_provisional)
         || chosen.iter().flatten().any(Column::is_provisional);
+    let mut relay_note = RelayNote::new(args.filter.filter.as_deref());
     if session.capture().is_live() {
         indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {
             true => Ok(()),
@@ -65,7 +66,7 @@ fn list(
             false => {
                 resolve_live_names(&args.filter, &session, &mut rows.selection.filter, output)?;
                 rows.expect_more(chosen.clone());
-                live::print_rows(&session, done, &mut rows, output)
+                live::print_rows(&session, done, &mut rows, &mut relay_note, output)
             }
         })?;
     } else if let Some(limit) = rows.selection.limit.filter(|_| !needs_end) {
@@ -101,7 +102,9 @@ fn list(
         note_no_match(filter, &index, output);
         return Ok(Outcome::Failure);
     }
-    let matches = LazyCell::new(|| Matches::new(filter, &session, &index));
-    capture_notes::print_relays(&session, &index, &|it| matches.contains(it), output);
+    if !relay_note.is_done {
+        let matches = LazyCell::new(|| Matches::new(filter, &session, &index));
+        capture_notes::print_relays(&session, &index, &|it| matches.contains(it), output);
+    }
     Ok(Outcome::Success)
 }

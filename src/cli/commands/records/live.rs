@@ -16,7 +16,9 @@ use super::{
     source::{Source, Window},
     writer::Writer,
 };
-use crate::cli::support::{indexing::IndexingDone, interrupt::Interrupt, output::Output};
+use crate::cli::support::{
+    capture_notes::RelayNote, indexing::IndexingDone, interrupt::Interrupt, output::Output,
+};
 use crate::message::tree::Secrecy;
 use crate::protocol::schema::ApiKey;
 use crate::source::record_scan::{History, Scanner, Visitor};
@@ -42,6 +44,7 @@ pub(super) fn print_rows(
     selection: Selection<'_>,
     secrecy: Secrecy,
     writer: &mut Writer,
+    relay_note: &mut RelayNote<'_>,
     output: &mut Output,
 ) -> anyhow::Result<Totals> {
     let mut interrupt = Interrupt::register()?;
@@ -55,6 +58,7 @@ pub(super) fn print_rows(
         let has_ended = done.wait(POLL_INTERVAL);
         let due = session.due();
         let mut exchanges = pending.take_ready(&session.index(), has_ended, due.n_exchanges);
+        relay_note.poll(session, output);
         for exchange in &exchanges {
             history.add_exchange(session, &session.index(), exchange);
         }

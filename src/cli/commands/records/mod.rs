@@ -5,7 +5,7 @@ mod select;
 mod source;
 mod writer;
 
-use std::{cell::LazyCell, path::Path, time::Duration};
+use std::{path::Path, time::Duration};
 
 use anyhow::{Context, anyhow};
 
@@ -18,7 +18,7 @@ use crate::cli::{
     Outcome,
     args::{ExchangeOptions, RecordsArgs},
     support::{
-        capture_notes,
+        capture_notes::{self, RelayNote},
         filter::warn_skipped,
         indexing::{self, Reading},
         input_kind::{Sniffed, Traffic},
@@ -209,6 +209,7 @@ fn write_capture(
     }
     live.announce(output)?;
     let mut printed = None;
+    let mut relay_note = RelayNote::new(args.filter.as_deref());
     if session.capture().is_live() {
         printed = indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {
             true => Ok(None),
@@ -217,7 +218,15 @@ fn write_capture(
                 let resolved = resolve_word(args, &session, false)?;
                 let selection =
                     Selection { filter: resolved.as_ref().or(selection.filter), ..selection };
-                let printed = live::print_rows(&session, done, selection, secrecy, writer, output);
+                let printed = live::print_rows(
+                    &session,
+                    done,
+                    selection,
+                    secrecy,
+                    writer,
+                    &mut relay_note,
+                    output,
+                );
                 session.stop();
                 printed.map(Some)
             }
@@ -243,7 +252,7 @@ fn write_capture(
             writer.write_all(&source, selection, output)?
         }
     };
-    print_relays(args, &session, output);
+    relay_note.poll(&session, output);
     let n_exchanges = session.index().len();
     let why_empty = match n_exchanges {
         0 => session.explain_no_exchanges(),
@@ -268,12 +277,4 @@ fn resolve_word(
     };
     let text = shorthand.update(text, Rows::Records, known).context("--filter")?;
     Ok(Some(RecordFilter::parse(&text).context("--filter")?))
-}
-
-/// A filter of records selects no exchanges, so only the suggested one is known to omit a leg.
-fn print_relays(args: &RecordsArgs, session: &Session, output: &mut Output) {
-    let index = session.index();
-    let one_leg = LazyCell::new(|| session.relays(&index).filter(&index));
-    let omits_leg = || args.filter.iter().any(|text| text.contains(one_leg.as_str()));
-    capture_notes::print_relays(session, &index, &|_| !omits_leg(), output);
 }

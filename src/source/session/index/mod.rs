@@ -7,6 +7,7 @@ mod discard;
 mod exchange;
 mod extent;
 mod inferred_names;
+mod localhost;
 mod names;
 mod note;
 mod note_log;
@@ -36,7 +37,7 @@ pub(super) use search_budget::{MAX_SEARCHED, SearchBudget};
 pub(super) use summaries::{MessageSummary, Summaries};
 pub(crate) use tcp_analysis::TcpTrouble;
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::{
     net::{IpAddr, SocketAddr},
     ops::RangeInclusive,
@@ -47,6 +48,7 @@ use crate::protocol::schema::{Direction, secrets::HIDDEN};
 use crate::traffic::flow::{Endpoint, FlowId, SparseVec, Timeline};
 use crate::traffic::kafka::Side;
 use crate::traffic::tls::Outline;
+use localhost::Localhost;
 use note_log::NoteLog;
 use order::ServiceOrder;
 use packed::{ExtentPacker, PackedExtent};
@@ -69,8 +71,11 @@ pub struct Index {
     connections: SparseVec<Connection>,
     /// Indexed like `connections`; empty until the connection has finished.
     timelines: SparseVec<Timeline>,
-    /// For each port with exchanges, the address of its server; `None` if there are several.
-    servers: HashMap<u16, Option<IpAddr>>,
+    /// For each port with exchanges, the addresses of its servers.
+    servers: HashMap<u16, BTreeSet<IpAddr>>,
+    localhost: Localhost,
+    /// How often indexing has started again, with other numbers.
+    pub(super) n_restarts: u32,
     /// TLS server names (SNI), by connection number.
     server_names: HashMap<u32, Box<str>>,
     /// PROXY protocol headers, by connection number.
@@ -235,9 +240,9 @@ impl Index {
         numbers.filter(|&n| self.timeline(n).is_some_and(|tcp| tcp.reset_cause.is_some()))
     }
 
-    /// Whether no other server with exchanges has the port of `server`.
-    pub(super) fn is_sole_server_on_port(&self, server: Endpoint) -> bool {
-        self.servers.get(&server.port) == Some(&Some(server.addr))
+    /// The servers with exchanges on `port`.
+    pub(super) fn servers_on(&self, port: u16) -> impl Iterator<Item = Endpoint> + Clone {
+        self.servers.get(&port).into_iter().flatten().map(move |&addr| Endpoint { addr, port })
     }
 
     /// The server name (SNI) in the ClientHello of connection `n`.
@@ -251,9 +256,10 @@ impl Index {
         self.proxy_header(n)?.client
     }
 
-    /// The address of the client of connection `n`: that in its PROXY header, if it has one.
+    /// The address of the client of connection `n`: that in its PROXY header, if it has one. A client
+    /// that uses both `::1` and 127.0.0.1 has only the latter.
     pub(crate) fn client_address(&self, n: u32) -> Option<IpAddr> {
-        let direct = || self.connection(n).map(|connection| connection.client.addr);
+        let direct = || self.connection(n).map(|it| self.localhost.address(n, it.client.addr));
         self.proxied_client(n).map(|client| client.ip()).or_else(direct)
     }
 
@@ -357,6 +363,7 @@ impl Index {
         let search_budget = Arc::clone(&self.search_budget);
         *self = Index {
             revision: self.revision + 1,
+            n_restarts: self.n_restarts + 1,
             search_budget,
             ..Index::for_ports(&self.given_ports)
         };
@@ -401,11 +408,11 @@ impl Index {
             connection.n_exchanges += 1;
             if row.flags.has(RowFlags::API) {
                 connection.apis.insert(row.api_key);
+                self.localhost.add(row.connection + 1, connection, row.client_id);
             }
             if connection.n_exchanges == 1 {
                 let Endpoint { addr, port } = connection.server;
-                let sole = self.servers.entry(port).or_insert(Some(addr));
-                *sole = sole.filter(|&known| known == addr);
+                self.servers.entry(port).or_default().insert(addr);
             }
         }
         let time = row.time();

@@ -1,15 +1,19 @@
-//! Finds traffic that was captured on both legs of a TCP relay, such as a sidecar or docker-proxy.
+//! Traffic that was captured on both legs of a TCP relay, such as docker-proxy or a sidecar.
 //!
 //! The *downstream* leg leads from the client to the relay, and the *upstream* leg from there to the
-//! broker. They carry the same bytes, and each upstream exchange lies within its downstream one. A
-//! retry does not: it follows the response, or the first attempt has none.
+//! broker. An exchange on the upstream leg is a *copy* of its *original* on the downstream leg.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::Arc;
+mod legs;
+mod scan;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, PoisonError};
 
 use foldhash::{HashMap, HashSet};
 
-use super::{Direction, Exchange, Index, NameId, Session};
+pub(super) use scan::RelayScan;
+
+use super::{Endpoint, Exchange, Index, Session, Status};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::traffic::net::Ends;
 
@@ -17,26 +21,39 @@ use crate::traffic::net::Ends;
 /// before it retries.
 pub(crate) const MAX_RELAY_DELAY: i64 = 40 * MILLISECOND;
 
-/// How many answered exchanges are compared from the start of each connection.
-const MAX_SAMPLES: usize = 16;
-
-/// How many equal exchanges prove a relay. Two instances of one application also start with a few.
-const MIN_COPIES: usize = 8;
-
-/// How many earlier samples are searched for the downstream exchange.
-const MAX_DISTANCE: usize = 64;
-
 /// The relayed connections of a capture.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Relays {
     /// The number of the downstream connection, by that of the upstream one.
     downstream: BTreeMap<u32, u32>,
+    /// The canonical servers of the downstream and the upstream legs.
+    servers: HashSet<[Endpoint; 2]>,
+    /// The number of each original, by that of its copy.
+    originals: HashMap<u32, u32>,
+    /// Changes whenever a verdict on two connections changes.
+    pub(crate) revision: u64,
+    /// Changes whenever records that were indexed before become copies, or cease to be.
+    pub(crate) records_revision: u64,
 }
 
 impl Session {
-    /// The relayed connections in `index`, which must be this session's.
+    /// The relayed connections in `index`, which must be this session's or a copy of it. The cost depends
+    /// only on what has been indexed since the last call.
     pub(crate) fn relays(&self, index: &Index) -> Arc<Relays> {
-        self.derive(index, || Relays::find(self, index))
+        let mut scan = self.relay_scan.lock().unwrap_or_else(PoisonError::into_inner);
+        scan.advance(self, index)
+    }
+
+    /// Like `keep`, but rejects each copy whose original is selected too.
+    pub(crate) fn counting_once<'k>(
+        &self,
+        index: &'k Index,
+        keep: &'k dyn Fn(&Exchange) -> bool,
+    ) -> impl Fn(&Exchange) -> bool + use<'k> {
+        let relays = self.relays(index);
+        move |exchange| {
+            keep(exchange) && !relays.original(index, exchange).is_some_and(|it| keep(&it))
+        }
     }
 
     /// The client and server of each connection that ends at a sidecar instead of that server.
@@ -46,26 +63,6 @@ impl Session {
 }
 
 impl Relays {
-    fn find(session: &Session, index: &Index) -> Relays {
-        let (proofs, short): (Vec<_>, Vec<_>) =
-            candidates(index).into_iter().partition(|it| it.exchanges.len() >= MIN_COPIES);
-        let host = |n| index.connection(n).map(|connection| connection.client.addr);
-        let mut relays = Relays::default();
-        let (mut relay_hosts, mut taken) = (HashSet::default(), HashSet::default());
-        for legs in proofs.iter().chain(&short) {
-            if (legs.exchanges.len() >= MIN_COPIES || relay_hosts.contains(&host(legs.upstream)))
-                && !taken.contains(&legs.downstream)
-                && !relays.is_upstream(legs.upstream)
-                && legs.exchanges.iter().all(|&both| have_same_bytes(session, index, both))
-            {
-                relay_hosts.insert(host(legs.upstream));
-                taken.insert(legs.downstream);
-                relays.downstream.insert(legs.upstream, legs.downstream);
-            }
-        }
-        relays
-    }
-
     /// Whether a connection only carries copies of another's messages.
     pub(crate) fn is_upstream(&self, connection: u32) -> bool {
         self.downstream.contains_key(&connection)
@@ -74,6 +71,37 @@ impl Relays {
     /// The connection whose messages `upstream` carries.
     pub(crate) fn downstream(&self, upstream: u32) -> Option<u32> {
         self.downstream.get(&upstream).copied()
+    }
+
+    /// Whether a relay at one of two canonical addresses leads to the other.
+    pub(super) fn links(&self, one: Endpoint, other: Endpoint) -> bool {
+        self.servers.contains(&[one, other]) || self.servers.contains(&[other, one])
+    }
+
+    /// The exchange that `copy` repeats.
+    pub(crate) fn original(&self, index: &Index, copy: &Exchange) -> Option<Exchange> {
+        index.exchange(*self.originals.get(&copy.n)? as usize)
+    }
+
+    /// The original of `copy`, unless the capture has lost some of its records on the client's leg.
+    pub(crate) fn original_of_records(&self, index: &Index, copy: &Exchange) -> Option<Exchange> {
+        self.original(index, copy).filter(|original| {
+            let is_awaited = original.status == Status::Unanswered || !original.is_looked_into;
+            copy.records <= original.records || is_awaited
+        })
+    }
+
+    /// The same, if the copy also has no error or TCP trouble that the original lacks.
+    pub(crate) fn equivalent(&self, index: &Index, copy: &Exchange) -> Option<Exchange> {
+        let original = self.original_of_records(index, copy)?;
+        let has_same_faults = !original.has_only_error_codes()
+            && copy.status == original.status
+            && copy.problems <= original.problems;
+        let troubles = index.tcp_troubles(copy);
+        let is_equivalent = (copy.has_only_error_codes() || has_same_faults)
+            && index.errors(copy).iter().all(|code| index.errors(&original).contains(code))
+            && troubles.iter().all(|trouble| index.tcp_troubles(&original).contains(trouble));
+        is_equivalent.then_some(original)
     }
 
     /// The upstream connections of which `keep` selects both legs.
@@ -87,17 +115,9 @@ impl Relays {
         both.map(|(&upstream, _)| upstream).collect()
     }
 
-    /// The number of each upstream exchange, by that of the downstream exchange that it copies.
-    pub(crate) fn copy_numbers(&self, index: &Index) -> HashMap<u32, u32> {
-        let (mut sent, mut copies) = (HashMap::default(), HashMap::default());
-        for exchange in index.exchanges_by_time().take_while(|_| !self.is_empty()) {
-            let id = exchange.correlation_id;
-            match self.downstream(exchange.connection) {
-                Some(leg) => copies.extend(sent.remove(&(leg, id)).map(|n| (n, exchange.n))),
-                None => sent.extend([((exchange.connection, id), exchange.n)]),
-            }
-        }
-        copies
+    /// The number of each copy, by that of its original.
+    pub(crate) fn copy_numbers(&self) -> HashMap<u32, u32> {
+        self.originals.iter().map(|(&copy, &original)| (original, copy)).collect()
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -109,9 +129,9 @@ impl Relays {
         let copies = self.copies(index, keep);
         let upstream = *copies.first()?;
         Some(format!(
-            "the traffic of {} was captured twice, before and after a relay such as a sidecar \
-             (connection {upstream} carries the messages of connection {}), and totals include \
-             both legs; select one with the filter '{}'",
+            "the traffic of {} was captured twice, before and after a relay such as docker-proxy or \
+             a sidecar (connection {upstream} carries the messages of connection {}); totals count \
+             it once, and the filter '{}' leaves out the copies",
             counted(copies.len(), "connection"),
             self.downstream(upstream)?,
             self.filter(index),
@@ -138,82 +158,4 @@ impl Relays {
         let numbers = Vec::from_iter(self.downstream.keys().map(u32::to_string));
         format!("!(connection in [{}])", numbers.join(","))
     }
-}
-
-/// Two connections that look like the legs of a relay, before their bytes are compared.
-struct Legs {
-    downstream: u32,
-    upstream: u32,
-    /// The numbers of corresponding exchanges.
-    exchanges: Vec<[u32; 2]>,
-}
-
-/// An answered exchange near the start of its connection.
-struct Sample {
-    n: u32,
-    connection: u32,
-    /// The correlation id, the client id and the sizes of both messages.
-    key: (i32, Option<NameId>, u32, u32),
-    sent: i64,
-    answered: i64,
-}
-
-impl Sample {
-    fn of(exchange: &Exchange) -> Option<Sample> {
-        let (request, response) = (exchange.request?, exchange.response?);
-        Some(Sample {
-            n: exchange.n,
-            connection: exchange.connection,
-            key: (exchange.correlation_id, exchange.client_id, request.size, response.size),
-            sent: request.time,
-            answered: response.time,
-        })
-    }
-
-    fn encloses(&self, other: &Sample) -> bool {
-        other.answered < self.answered
-            && self.sent < other.sent
-            && self.key == other.key
-            && self.connection != other.connection
-    }
-}
-
-/// The pairs of connections in which three quarters of the samples correspond. The rest allows for
-/// packet loss, and for exchanges that the start or end of the capture cuts on one leg.
-fn candidates(index: &Index) -> Vec<Legs> {
-    let mut n_samples = vec![0; index.connections().len()];
-    let mut open: VecDeque<Sample> = VecDeque::new();
-    let mut matches: BTreeMap<(u32, u32), Vec<[u32; 2]>> = BTreeMap::new();
-    let mut sample = |n| {
-        let count = n_samples.get_mut(index.connection_position(index.connection_of(n)?)?)?;
-        let sample = (*count < MAX_SAMPLES).then(|| Sample::of(&index.exchange(n)?))??;
-        *count += 1;
-        Some(sample)
-    };
-    for new in index.numbers().filter_map(&mut sample) {
-        while open.len() > MAX_DISTANCE || open.front().is_some_and(|it| it.answered < new.sent) {
-            open.pop_front();
-        }
-        for outer in open.iter().filter(|outer| outer.encloses(&new)) {
-            matches.entry((outer.connection, new.connection)).or_default().push([outer.n, new.n]);
-        }
-        open.push_back(new);
-    }
-    let n_samples = |n| n_samples.get(index.connection_position(n)?).copied();
-    let legs = matches.into_iter().filter_map(|((downstream, upstream), exchanges)| {
-        let n_compared = n_samples(downstream)?.max(n_samples(upstream)?);
-        (4 * exchanges.len() >= 3 * n_compared).then_some(Legs { downstream, upstream, exchanges })
-    });
-    legs.collect()
-}
-
-/// Whether two exchanges agree in the messages that were captured in full on both.
-fn have_same_bytes(session: &Session, index: &Index, numbers: [u32; 2]) -> bool {
-    [Direction::Request, Direction::Response].into_iter().all(|direction| {
-        let [one, other] = numbers.map(|n| {
-            let message = *index.exchange(n as usize)?.message(direction)?;
-            message.is_fully_captured().then(|| session.frame(&message).bytes)
-        });
-        one.zip(other).is_none_or(|(one, other)| one == other)
-    })
 }

@@ -28,6 +28,8 @@ pub(crate) struct Overview {
     pub earliest: Option<i64>,
     /// Whether a record was left out because it is routine.
     pub has_hidden_routine: bool,
+    /// Whether a record was left out because it is a relay's copy.
+    pub has_hidden_copies: bool,
     /// The record with the highest id.
     pub last: RecordId,
     /// The widest cell of each column.
@@ -39,6 +41,16 @@ pub(crate) struct Overview {
 }
 
 impl Overview {
+    /// The kinds of records that were left out, if any.
+    pub(crate) fn hidden(&self) -> Option<&'static str> {
+        match (self.has_hidden_routine, self.has_hidden_copies) {
+            (false, false) => None,
+            (true, false) => Some("routine"),
+            (false, true) => Some("relayed"),
+            (true, true) => Some("routine and relayed"),
+        }
+    }
+
     pub(super) fn add(&mut self, id: RecordId, record: &Record<'_>) {
         self.measure(id, record);
         self.earliest = self.earliest.into_iter().chain(shown_time(record)).min();

@@ -86,6 +86,7 @@ impl ScanState {
 struct Basis {
     is_numbering_final: bool,
     topics_revision: usize,
+    copies_revision: u64,
     shows_secrets: bool,
     /// Number of exchanges in the history, since a later one can abort a transaction.
     history_len: usize,
@@ -133,6 +134,7 @@ pub(crate) fn scan(
     }
     // Topic names decide which records are routine, and whether all have the same topic.
     basis.topics_revision = reader.exchanges.topics_revision();
+    basis.copies_revision = reader.input().map_or(0, |input| input.copies_revision());
     let decide = predicate(reader, selection, len, &mut basis);
     let n_seen = state.examined;
     if state.basis != basis {
@@ -165,9 +167,11 @@ pub(crate) fn scan(
         }
         reader.extend_history(idx + 1);
         state.skipped.remove(&idx);
+        let is_copy = reader.input().is_some_and(|input| input.is_copy(idx));
         let has_loss = reader.visit(idx, &mut |id, record| {
-            if state.hides_routine && is_routine(record) {
-                let has_hidden = &mut state.overview.has_hidden_routine;
+            if state.hides_routine && (is_copy || is_routine(record)) {
+                let Overview { has_hidden_copies, has_hidden_routine, .. } = &mut state.overview;
+                let has_hidden = if is_copy { has_hidden_copies } else { has_hidden_routine };
                 *has_hidden = *has_hidden || decide(record) == Ok(true);
                 return true;
             }

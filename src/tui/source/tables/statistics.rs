@@ -67,7 +67,10 @@ pub(super) fn hosts(input: TableInput<'_>) -> TableData {
             ("client ids", cells::list(row.client_ids.iter().map(|id| Text::name(id))).into()),
             ("traffic", traffic(Figures::of_entity(&row.tally, row.precisions, 0))),
         ]),
-        target: Some(RowTarget::Filter(client_condition(row.host, row.is_proxied))),
+        target: Some(RowTarget::Filter(
+            Vec::from_iter(row.addresses.iter().map(|&it| client_condition(it, row.is_proxied)))
+                .join(" || "),
+        )),
         ..TableRow::default()
     });
     let totals = report(session, index, keep, &[], Sort::Exchanges, 0, InferredTopics::ById);

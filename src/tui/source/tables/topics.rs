@@ -11,13 +11,13 @@ use super::{
     model::{ExchangeSet, RowTarget, TableData, TableId, TableRow, TopicTable},
     statistics::extended,
 };
+use crate::analysis::check;
 use crate::analysis::model::escape_str;
 use crate::analysis::query::text_literal;
 use crate::analysis::stats::{By, ClientRole, Decompress, Key, partition_exchanges, topic_clients};
-use crate::analysis::{check, history::host_of};
 use crate::output::render::wording::{self, AccountTable};
 use crate::protocol::event::{Text, counted};
-use crate::source::session::{Exchange, Index};
+use crate::source::session::{Exchange, Index, canonical};
 
 /// Exchange numbers that the partition rows hold in total, at four bytes each. One Fetch can count
 /// towards thousands of partitions.
@@ -37,7 +37,7 @@ pub(super) fn topics(input: TableInput<'_>) -> TableData {
         hosts.or_default().extend(client.address.filter(|_| !client.id.is_empty()));
     }
     let hosts = users.values().flat_map(Users::values).flatten();
-    let has_hosts = BTreeSet::from_iter(hosts.copied().map(host_of)).len() > 1;
+    let has_hosts = BTreeSet::from_iter(hosts.copied().map(canonical)).len() > 1;
     let columns = vec![
         text_column("topic", 20, 0),
         text_column("producers", 14, 1),

@@ -93,8 +93,8 @@ pub(in crate::analysis::check::incidents) fn describe_silence(
 ) -> &'static str {
     let last = member.and_then(|member| traffic.index.exchange(member.last_request?.1 as usize));
     let is_alive = last.is_some_and(|last| {
-        let host = last.request.map(|request| request.source.addr);
-        let own = traffic.endings.connections.iter().filter(|it| Some(it.info.client.addr) == host);
+        let host = traffic.endings.connection(last.connection).map(|it| it.host());
+        let own = traffic.endings.connections.iter().filter(|it| Some(it.host()) == host);
         let mut later = own.filter(|connection| connection.tcp.start > last.time());
         later.any(|connection| connection.client(traffic) == traffic.client(&last))
     });

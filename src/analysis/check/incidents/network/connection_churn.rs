@@ -36,7 +36,7 @@ const LARGE_METADATA_BYTES: u64 = 10_000;
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
     // Each client's short-lived connections, and the number of its exchanges on any connection.
     let mut by_client: BTreeMap<ClientKey<'_>, (Vec<&TcpConnection<'_>>, usize)> = BTreeMap::new();
-    for connection in connections.all() {
+    for connection in connections.all().filter(|connection| !connection.is_relayed) {
         let mut client = connection.client(traffic);
         client.id = without_instance_number(client.id);
         let (short_lived, n_exchanges) = by_client.entry(client).or_default();
@@ -44,7 +44,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
         *n_exchanges += connection.exchange_numbers.len();
     }
     let churning = by_client.iter().filter(|(_, (connections, _))| {
-        let mut by_server = connections.chunk_by(|a, b| a.info.server == b.info.server);
+        let mut by_server = connections.chunk_by(|a, b| a.server() == b.server());
         by_server.any(reconnects_often)
     });
     churning

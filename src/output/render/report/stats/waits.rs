@@ -84,6 +84,7 @@ fn totals(
     index: &Index,
     keep: ExchangeFilter<'_>,
 ) -> BTreeMap<(Endpoint, bool), Totals> {
+    let keep = &session.counting_once(index, keep);
     let mut rows: BTreeMap<(Endpoint, bool), Totals> = BTreeMap::new();
     let kept = index.exchanges().filter(|exchange| keep(exchange));
     let waits = kept.filter_map(|it| Some((it, it.request?, Wait::of(session, index, &it)?)));
