@@ -24,7 +24,9 @@ use crate::analysis::history::{
     waits::MIN_OVERDUE,
 };
 use crate::protocol::explain::ErrorCode;
-use crate::protocol::schema::{ApiKey, Catalogue, Direction, error_codes::INVALID_TOPIC_EXCEPTION};
+use crate::protocol::schema::{
+    ApiKey, ApiProperty, Catalogue, Direction, error_codes::INVALID_TOPIC_EXCEPTION,
+};
 use crate::source::session::{
     Close, Connection, Endpoint, Exchange, Index, Kind as ExchangeKind, Status,
 };
@@ -358,7 +360,7 @@ fn is_interrupted_poll(connection: &TcpConnection<'_>, exchange: &Exchange, due:
     let is_in_time =
         |(closed, how): (i64, Close)| how == Close::Fin && closed < due.saturating_add(GRACE_NANOS);
     let is_precedent = |other: Exchange| other.api == exchange.api && other.response.is_some();
-    matches!(exchange.api_key(), ApiKey::FETCH | ApiKey::SHARE_FETCH)
+    exchange.api_key().is(ApiProperty::LongPoll)
         && connection.server_close().is_some_and(is_in_time)
         && connection.exchanges().any(is_precedent)
 }

@@ -5,8 +5,8 @@ use foldhash::HashMap;
 use crate::analysis::history::{
     ErrorClass, ErrorFate, History, endings::Reason, error_fates::Excuse, is_retried,
 };
-use crate::analysis::trouble::{OVERDUE, is_at_edge, is_lookup};
-use crate::protocol::schema::error_codes::OUT_OF_ORDER_SEQUENCE_NUMBER;
+use crate::analysis::trouble::{OVERDUE, is_at_edge};
+use crate::protocol::schema::{ApiProperty, error_codes::OUT_OF_ORDER_SEQUENCE_NUMBER};
 use crate::source::session::{Exchange, Message, Status};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,7 +99,7 @@ fn is_cancelled_lookup(history: &History<'_>, exchange: &Exchange) -> bool {
     let (Some(request), Some(closed)) = (exchange.request, closed) else {
         return false;
     };
-    is_lookup(exchange.api_key())
+    exchange.api_key().is(ApiProperty::Lookup)
         && exchange.status == Status::Unanswered
         && closed.saturating_sub(request.last_time) < OVERDUE
 }

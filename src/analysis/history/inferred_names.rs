@@ -6,7 +6,7 @@ use super::{
     offsets::{Detail, Offsets},
     topology::Topology,
 };
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::ApiProperty;
 use crate::source::session::{Endpoint, Exchange, Index, Session};
 
 /// Stores the inferred names in the index of a completely indexed session. Nothing is decoded unless
@@ -34,9 +34,7 @@ impl History<'_> {
 }
 
 fn may_infer_names(session: &Session, index: &Index) -> bool {
-    let is_commit = |exchange: Exchange| {
-        matches!(exchange.api_key(), ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT)
-    };
+    let is_commit = |exchange: Exchange| exchange.api_key().is(ApiProperty::Commit);
     index.unresolved_topic_ids().len() > 0
         && !index.has_inferred_names()
         && !session.was_abandoned()

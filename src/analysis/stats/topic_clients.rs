@@ -14,7 +14,7 @@ use crate::analysis::history::{
     topology::Topology,
 };
 use crate::protocol::records::BatchMeter;
-use crate::protocol::schema::{ApiKey, Direction};
+use crate::protocol::schema::{ApiKey, ApiProperty, Direction};
 use crate::source::session::{Index, Precision, Session};
 
 /// What a client does with a topic.
@@ -91,7 +91,7 @@ pub(crate) fn topic_clients<'a>(
             ApiKey::FETCH if fetcher.is_some_and(|fetcher| fetcher.is_replica) => {
                 ClientRole::Follower
             }
-            ApiKey::FETCH | ApiKey::SHARE_FETCH => ClientRole::Consumer,
+            api if api.is(ApiProperty::LongPoll) => ClientRole::Consumer,
             _ => continue,
         };
         let client = ClientKey::of(index, &exchange);

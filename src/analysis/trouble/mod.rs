@@ -14,7 +14,7 @@ pub(crate) use counts::{Correction, Counts};
 pub(crate) use routine::{Interest, OVERDUE, ignored_trailing_bytes, is_follower_fetch};
 
 use crate::analysis::history::ErrorClass;
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::ApiProperty;
 use crate::source::session::{Connection, Exchange, Index, Session, Status};
 
 /// What is wrong with an exchange, from least to most.
@@ -112,31 +112,15 @@ impl Standing {
 fn lacks_side_harmlessly(exchange: &Exchange, connection: &Connection) -> bool {
     let mut messages = exchange.request.iter().chain(&exchange.response);
     let is_whole = exchange.problems == 0 && messages.all(|message| message.is_fully_captured());
-    let is_poll = matches!(exchange.api_key(), ApiKey::FETCH | ApiKey::SHARE_FETCH);
+    let is_poll = exchange.api_key().is(ApiProperty::LongPoll);
     is_whole
         && match exchange.status {
             Status::Unanswered if connection.is_closed_by_client() => {
-                is_poll || is_lookup(exchange.api_key())
+                is_poll || exchange.api_key().is(ApiProperty::Lookup)
             }
             Status::Unanswered | Status::RequestNotCaptured => is_at_edge(exchange, connection),
             _ => false,
         }
-}
-
-/// Whether a request only asks for information, so that a client that closes need not wait for it.
-pub(crate) fn is_lookup(api: ApiKey) -> bool {
-    matches!(
-        api,
-        ApiKey::API_VERSIONS
-            | ApiKey::DESCRIBE_CLUSTER
-            | ApiKey::DESCRIBE_TOPIC_PARTITIONS
-            | ApiKey::FIND_COORDINATOR
-            | ApiKey::GET_TELEMETRY_SUBSCRIPTIONS
-            | ApiKey::LIST_OFFSETS
-            | ApiKey::METADATA
-            | ApiKey::OFFSET_FETCH
-            | ApiKey::OFFSET_FOR_LEADER_EPOCH
-    )
 }
 
 /// Whether the request was sent before the capture started, or the capture ended before the response.

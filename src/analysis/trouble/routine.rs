@@ -5,7 +5,7 @@ use std::cell::LazyCell;
 
 use crate::analysis::history::{fields::fields, waits::allowed_wait};
 use crate::protocol::event::{Code, Meaning, Names, Problem, ProblemSink, SECOND, Scope, Value};
-use crate::protocol::schema::{ApiKey, Direction};
+use crate::protocol::schema::{ApiKey, ApiProperty, Direction};
 use crate::source::session::{Exchange, Index, Kind, Session, Status};
 
 /// A response is overdue from this long after the wait that its request allows.
@@ -19,13 +19,6 @@ const EMPTY_FETCH_BYTES: u32 = 24;
 /// The acknowledgements with which a share consumer says that it could not process a record.
 const RELEASE: i8 = 2;
 const REJECT: i8 = 3;
-
-/// The heartbeats that also join, leave and carry assignments.
-const GROUP_HEARTBEATS: [ApiKey; 3] = [
-    ApiKey::CONSUMER_GROUP_HEARTBEAT,
-    ApiKey::SHARE_GROUP_HEARTBEAT,
-    ApiKey::STREAMS_GROUP_HEARTBEAT,
-];
 
 /// What brokers and controllers send to each other while no leader, voter or replica changes.
 const CONTROLLER_APIS: [ApiKey; 6] = [
@@ -102,16 +95,11 @@ impl Interest {
     /// The interest of an exchange if it succeeds in time and reports no change.
     fn if_quiet(exchange: &Exchange, is_follower: impl FnOnce() -> bool) -> Interest {
         let api = exchange.api_key();
-        let is_handshake = exchange.kind == Kind::SaslToken
-            || matches!(
-                api,
-                ApiKey::API_VERSIONS | ApiKey::SASL_HANDSHAKE | ApiKey::SASL_AUTHENTICATE
-            );
+        let is_handshake = exchange.kind == Kind::SaslToken || api.is(ApiProperty::Handshake);
         let is_routine = match api {
             ApiKey::FETCH => exchange.records == 0 || is_follower(),
             ApiKey::SHARE_FETCH => exchange.records == 0,
-            ApiKey::HEARTBEAT => true,
-            _ => GROUP_HEARTBEATS.contains(&api) || CONTROLLER_APIS.contains(&api),
+            _ => api.is(ApiProperty::Heartbeat) || CONTROLLER_APIS.contains(&api),
         };
         if is_handshake {
             Interest::Handshake
@@ -182,7 +170,7 @@ fn has_news(session: &Session, exchange: &Exchange, is_follower: impl FnOnce() -
                     matches!((name, value), ("EndOffset", Value::Int64(0..)))
                 })
         }
-        api if GROUP_HEARTBEATS.contains(&api) => {
+        api if api.is(ApiProperty::Assigning) => {
             let joins_leaves_or_owns: fn(&str, Value<'_>) -> bool = |name, value| {
                 matches!(
                     (name, value),

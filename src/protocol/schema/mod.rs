@@ -23,6 +23,7 @@ pub(crate) mod token_secrets;
 mod unknown_version;
 mod versions;
 
+pub(crate) use api::ApiProperty;
 pub use api::{
     ApiKey, fallback_version, produce_starts_with_transactional_id, request_header_version,
     response_header_version,

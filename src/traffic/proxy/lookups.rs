@@ -25,18 +25,6 @@ const MIN_STAY: Duration = Duration::from_millis(500);
 /// Longer than a client's backoff, and shorter than its periodic refresh.
 const MAX_INTERVAL: Duration = Duration::from_secs(15);
 
-/// What a client sends to any broker before it turns to its leaders or coordinator.
-const PREPARATORY: [ApiKey; 8] = [
-    ApiKey::API_VERSIONS,
-    ApiKey::SASL_HANDSHAKE,
-    ApiKey::SASL_AUTHENTICATE,
-    ApiKey::METADATA,
-    ApiKey::FIND_COORDINATOR,
-    ApiKey::INIT_PRODUCER_ID,
-    ApiKey::GET_TELEMETRY_SUBSCRIPTIONS,
-    ApiKey::PUSH_TELEMETRY,
-];
-
 /// What a client has used one connection for.
 #[derive(Default)]
 pub(super) struct Purpose {
@@ -57,7 +45,7 @@ impl Purpose {
         if previous.is_some_and(|time| now - time >= MIN_STAY) {
             self.has_stayed.store(true, Ordering::Relaxed);
         }
-        if !PREPARATORY.contains(&api) {
+        if !api.is_preliminary() && api != ApiKey::INIT_PRODUCER_ID {
             self.does_work.store(true, Ordering::Relaxed);
         }
         if api != ApiKey::METADATA {

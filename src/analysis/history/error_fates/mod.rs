@@ -14,7 +14,7 @@ use super::{
     ErrorClass, History,
     retries::{Resolution, outlasts_retries},
 };
-use crate::protocol::schema::{ApiKey, error_codes::*};
+use crate::protocol::schema::{ApiProperty, error_codes::*};
 use crate::source::session::Exchange;
 pub(crate) use runs::{Excuse, Failure, MAX_GAP, MAX_SILENCE, Run, RunEnd, follow, outlast, span};
 pub(crate) use targets::Owner;
@@ -78,7 +78,7 @@ impl ErrorFates {
     /// COORDINATOR_NOT_AVAILABLE also stands for a failed write, so its retry must succeed.
     pub(crate) fn is_harmless(&self, exchange: &Exchange, code: i16) -> bool {
         let api = exchange.api_key();
-        let is_commit = matches!(api, ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT);
+        let is_commit = api.is(ApiProperty::Commit);
         self.excuse(exchange.n).is_some()
             || ErrorClass::of(api, code).is_protocol_step()
                 && match self.get(exchange.n, code) {

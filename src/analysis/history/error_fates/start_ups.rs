@@ -6,10 +6,8 @@ use foldhash::HashMap;
 
 use super::runs::{Excuse, MAX_GAP, Run};
 use crate::analysis::history::{History, retries::Resolution};
-use crate::protocol::schema::{ApiKey, error_codes::*};
+use crate::protocol::schema::{ApiKey, ApiProperty, error_codes::*};
 use crate::source::session::Exchange;
-
-const TOPIC_LOOKUPS: [ApiKey; 2] = [ApiKey::METADATA, ApiKey::DESCRIBE_TOPIC_PARTITIONS];
 
 /// By topic and cluster, when a response first showed that the topic exists.
 type Appearances<'a> = HashMap<(&'a str, usize), i64>;
@@ -33,7 +31,7 @@ fn asks_for_unknown_topic(run: &Run) -> bool {
     run.target.topic.is_some()
         && run.target.partition.is_none()
         && run.failures.iter().all(|failure| {
-            TOPIC_LOOKUPS.contains(&failure.api)
+            failure.api.is(ApiProperty::TopicLookup)
                 && matches!(failure.code, UNKNOWN_TOPIC_OR_PARTITION | LEADER_NOT_AVAILABLE)
         })
 }
@@ -64,7 +62,7 @@ fn appearances<'a>(history: &History<'a>) -> Appearances<'a> {
     let mut times = Appearances::default();
     for exchange in history.index.exchanges().filter(Exchange::is_accepted) {
         let api = exchange.api_key();
-        let shows_topics = TOPIC_LOOKUPS.contains(&api)
+        let shows_topics = api.is(ApiProperty::TopicLookup)
             || matches!(api, ApiKey::CREATE_TOPICS | ApiKey::PRODUCE | ApiKey::FETCH);
         let (true, Some(response)) = (shows_topics, exchange.response) else { continue };
         let cluster = history.topology.cluster_of(&exchange);

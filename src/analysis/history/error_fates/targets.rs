@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, sync::Arc};
 
 use crate::analysis::history::{ErrorClass, History, fields::fields};
-use crate::protocol::schema::{ApiKey, Direction, error_codes::*};
+use crate::protocol::schema::{ApiKey, ApiProperty, Direction, error_codes::*};
 use crate::source::session::{Entity, Exchange, PartitionReader, Session};
 
 /// How a broker's message starts if its NOT_ENOUGH_REPLICAS stands for an error of the transaction's
@@ -50,7 +50,8 @@ pub(super) fn results(
     }));
     results.extend(topic_results(history.session, exchange).unwrap_or_default());
     // A coordinator repeats its verdict on a member for each partition, which may then be reassigned.
-    if let api @ (ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT) = exchange.api_key() {
+    let api = exchange.api_key();
+    if api.is(ApiProperty::Commit) {
         results.retain(|&(_, code)| {
             let class = ErrorClass::of(api, code);
             !class.is_about_cluster()

@@ -7,10 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use foldhash::{HashMap, HashSet};
 
-use super::{
-    Clients, LeaderHistory, Miss, MissKind, Rejections, Served, is_for_any_broker,
-    named_coordinator,
-};
+use super::{Clients, LeaderHistory, Miss, MissKind, Rejections, Served, named_coordinator};
 use crate::analysis::history::{
     History,
     endings::TcpConnection,
@@ -19,7 +16,10 @@ use crate::analysis::history::{
     retries::{Resolution, outlasts_retries},
     topology::{Listener, Node, TopicPartition, canonical_server},
 };
-use crate::protocol::schema::error_codes::{COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR};
+use crate::protocol::schema::{
+    ApiProperty,
+    error_codes::{COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR},
+};
 use crate::source::session::{Endpoint, Exchange};
 
 /// A request that was rejected by a server which was never seen to be the right broker for it.
@@ -165,7 +165,9 @@ impl<'a> Search<'_, 'a> {
         // needs no further proof.
         let mut others = self.connections(client).iter().filter(|other| other.server() != server);
         let is_funnelled = intended(&strays).len() > 1
-            && others.all(|other| other.exchanges().all(|sent| is_for_any_broker(sent.api_key())));
+            && others.all(|other| {
+                other.exchanges().all(|sent| sent.api_key().is(ApiProperty::AnyBroker))
+            });
         strays.retain(|stray| is_funnelled || stray.is_informed && stray.is_other_broker);
         let (listing, listeners) =
             self.clients.listing(&strays.first()?.exchange, &intended(&strays))?;

@@ -133,21 +133,6 @@ impl<'h, 'a> Clients<'h, 'a> {
     }
 }
 
-/// Whether every broker answers this API alike, so that a bootstrap address can serve it.
-pub(crate) fn is_for_any_broker(api: ApiKey) -> bool {
-    matches!(
-        api,
-        ApiKey::API_VERSIONS
-            | ApiKey::SASL_HANDSHAKE
-            | ApiKey::SASL_AUTHENTICATE
-            | ApiKey::METADATA
-            | ApiKey::DESCRIBE_CLUSTER
-            | ApiKey::FIND_COORDINATOR
-            | ApiKey::GET_TELEMETRY_SUBSCRIPTIONS
-            | ApiKey::PUSH_TELEMETRY
-    )
-}
-
 /// The broker that a successful FindCoordinator exchange names.
 fn named_coordinator(history: &History<'_>, exchange: &Exchange) -> Option<Node> {
     if exchange.api_key() != ApiKey::FIND_COORDINATOR

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use foldhash::HashMap;
 
-use super::{Clients, Miss, MissKind, Served, is_for_any_broker, named_coordinator, wrong_node};
+use super::{Clients, Miss, MissKind, Served, named_coordinator, wrong_node};
 use crate::analysis::history::{
     Absence, History,
     endings::TcpConnection,
@@ -18,7 +18,7 @@ use crate::analysis::history::{
     topology::Node,
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
-use crate::protocol::schema::{ApiKey, Direction};
+use crate::protocol::schema::{ApiKey, ApiProperty, Direction};
 use crate::source::session::Exchange;
 
 /// How many lookups show that a client is retrying. A healthy client makes up to three at its start.
@@ -105,7 +105,8 @@ fn needs(
             && fields(history.session, exchange, Direction::Request)
                 .is_some_and(|request| request.text("TransactionalId").is_none())
     };
-    if !exchanges().all(|sent| is_for_any_broker(sent.api_key()) || is_idempotent_start(&sent))
+    if !exchanges()
+        .all(|sent| sent.api_key().is(ApiProperty::AnyBroker) || is_idempotent_start(&sent))
         || exchanges().any(|sent| wrong_node::is_rejected(history, &sent))
     {
         return None;

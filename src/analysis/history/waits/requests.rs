@@ -4,7 +4,7 @@ use std::iter;
 
 use crate::analysis::history::defaults::{FETCH_MAX_WAIT, MAX_POLL_INTERVAL};
 use crate::protocol::event::{MILLISECOND, Node, Scope, Value};
-use crate::protocol::schema::{ApiKey, Catalogue, Definition, Direction};
+use crate::protocol::schema::{ApiKey, ApiProperty, Catalogue, Definition, Direction};
 use crate::source::session::{Exchange, Index, Session};
 
 /// The shortest latency that can be an intended wait. Serving any request may take this long.
@@ -64,11 +64,11 @@ impl RequestClass {
 pub(crate) fn allowed_wait(session: &Session, index: &Index, exchange: &Exchange) -> i64 {
     let ms = match exchange.api_key() {
         _ if exchange.latency().is_some_and(|nanos| nanos < MIN_WAIT) => None,
-        ApiKey::FETCH | ApiKey::SHARE_FETCH => return long_poll(session, exchange),
+        api if api.is(ApiProperty::LongPoll) => return long_poll(session, exchange),
         // A rebalance may take the longest rebalance timeout of any member, which the capture may
         // not show.
-        ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP if exchange.response.is_some() => return i64::MAX,
-        ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP => {
+        api if api.is(ApiProperty::Rebalance) && exchange.response.is_some() => return i64::MAX,
+        api if api.is(ApiProperty::Rebalance) => {
             let earlier = iter::successors(Some(*exchange), |later| index.served_before(later));
             let is_join = |earlier: &Exchange| earlier.api_key() == ApiKey::JOIN_GROUP;
             let Some(join) = earlier.take(MAX_JOIN_DISTANCE).find(is_join) else {
@@ -94,8 +94,8 @@ pub(crate) fn allowed_wait(session: &Session, index: &Index, exchange: &Exchange
 /// The field in which a request says how long the broker may hold it.
 pub(crate) fn wait_field(api: ApiKey) -> &'static str {
     match api {
-        ApiKey::FETCH | ApiKey::SHARE_FETCH => "MaxWaitMs",
-        ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP => "RebalanceTimeoutMs",
+        api if api.is(ApiProperty::LongPoll) => "MaxWaitMs",
+        api if api.is(ApiProperty::Rebalance) => "RebalanceTimeoutMs",
         _ => "TimeoutMs",
     }
 }
@@ -118,8 +118,8 @@ pub(crate) fn is_wait_unknown(session: &Session, exchange: &Exchange) -> bool {
 pub(crate) fn is_intended_wait(session: &Session, exchange: &Exchange) -> bool {
     let latency = exchange.latency().filter(|&latency| latency >= MIN_WAIT);
     latency.is_some_and(|latency| match exchange.api_key() {
-        ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP => true,
-        ApiKey::FETCH | ApiKey::SHARE_FETCH => {
+        api if api.is(ApiProperty::Rebalance) => true,
+        api if api.is(ApiProperty::LongPoll) => {
             long_poll(session, exchange) >= (latency - MAX_OVERRUN).max(1)
         }
         _ => false,

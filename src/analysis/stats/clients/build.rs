@@ -7,7 +7,6 @@ use foldhash::{HashMap, HashSet};
 use super::{
     Activity, ClientAccount, Clients, Recovery, connections, count_requests,
     errors::ErrorLog,
-    is_preliminary,
     start::{Start, looks_up_offsets},
     transfer::{TransferDraft, TransferReader},
 };
@@ -21,7 +20,7 @@ use crate::analysis::history::{
 use crate::analysis::stats::Losses;
 use crate::protocol::event::SECOND;
 use crate::protocol::event::{Scope, Value};
-use crate::protocol::schema::{ApiKey, Direction};
+use crate::protocol::schema::{ApiKey, ApiProperty, Direction};
 use crate::source::session::{
     Exchange, Index, NameId, PartitionReader, PartitionRules, Relays, Session, canonical,
 };
@@ -108,7 +107,7 @@ impl<'a> Builder<'_, 'a> {
             draft.errors.add(history, &exchange);
             match exchange.api_key() {
                 ApiKey::PRODUCE => draft.add_produce(history, &exchange),
-                ApiKey::FETCH | ApiKey::SHARE_FETCH => {
+                api if api.is(ApiProperty::LongPoll) => {
                     draft.add_fetch(index, &mut reader, &exchange)
                 }
                 _ => draft.add_membership(history, &exchange),
@@ -378,13 +377,12 @@ impl Draft {
             {
                 Membership::SoughtCoordinator
             }
-            ApiKey::JOIN_GROUP
-            | ApiKey::CONSUMER_GROUP_HEARTBEAT
-            | ApiKey::SHARE_GROUP_HEARTBEAT
-            | ApiKey::STREAMS_GROUP_HEARTBEAT => match is_admitted() {
-                Some(true) => Membership::Served,
-                _ => Membership::AskedToJoin,
-            },
+            api if api == ApiKey::JOIN_GROUP || api.is(ApiProperty::Assigning) => {
+                match is_admitted() {
+                    Some(true) => Membership::Served,
+                    _ => Membership::AskedToJoin,
+                }
+            }
             ApiKey::HEARTBEAT | ApiKey::SYNC_GROUP | ApiKey::OFFSET_COMMIT => Membership::Served,
             _ => Membership::None,
         };
@@ -409,7 +407,7 @@ impl Draft {
         let has_failed_to_join = match self.membership {
             // A tool also looks for the coordinator, but then sends it other requests.
             Membership::SoughtCoordinator => {
-                !lacks_brokers && requests.keys().all(|&api| is_preliminary(api))
+                !lacks_brokers && requests.keys().all(|&api| api.is_preliminary())
             }
             Membership::AskedToJoin => true,
             Membership::None | Membership::Served => false,

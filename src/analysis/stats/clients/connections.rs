@@ -10,7 +10,7 @@ use crate::analysis::history::{
     waits::{MIN_OVERDUE, allowed_wait, is_wait_unknown},
 };
 use crate::analysis::stats::losses::is_mostly_skipped;
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiKey, ApiProperty};
 use crate::source::session::{End, Endpoint, Exchange, Protocol};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -90,7 +90,7 @@ pub(super) fn add_end(
     let ends = activity.ends.entry(end_at(connection, Stage::Awaiting(api))).or_default();
     ends.add(connection);
     ends.waits.insert(wait);
-    if matches!(api, ApiKey::FETCH | ApiKey::SHARE_FETCH) && allowed > 0 && is_known {
+    if api.is(ApiProperty::LongPoll) && allowed > 0 && is_known {
         ends.allowed_waits.insert(allowed);
     }
 }

@@ -85,24 +85,6 @@ impl Activity {
 
 pub(crate) type RequestCounts = BTreeMap<ApiKey, u64>;
 
-/// Whether a request sets up a connection or reports metrics, and so says nothing about a client's
-/// work.
-pub(crate) fn is_overhead(api: ApiKey) -> bool {
-    matches!(
-        api,
-        ApiKey::API_VERSIONS
-            | ApiKey::SASL_HANDSHAKE
-            | ApiKey::SASL_AUTHENTICATE
-            | ApiKey::GET_TELEMETRY_SUBSCRIPTIONS
-            | ApiKey::PUSH_TELEMETRY
-    )
-}
-
-/// Whether a request only leads a client to the broker that does its work.
-pub(crate) fn is_preliminary(api: ApiKey) -> bool {
-    matches!(api, ApiKey::METADATA | ApiKey::FIND_COORDINATOR) || is_overhead(api)
-}
-
 fn median(mut values: Vec<i64>) -> Option<i64> {
     let middle = values.len().checked_sub(1)? / 2;
     Some(*values.select_nth_unstable(middle).1)

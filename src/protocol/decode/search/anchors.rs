@@ -6,7 +6,7 @@ use crate::protocol::decode::{Framing, message::request};
 use crate::protocol::event::{
     Descend, DynSink, Meaning, Names, Node, Problem, Role, Severity, Shape, Sink, Value,
 };
-use crate::protocol::schema::{ApiKey, Catalogue};
+use crate::protocol::schema::{ApiProperty, Catalogue};
 use crate::protocol::wire::{BufferId, Span};
 
 /// What a request says about the values of its response.
@@ -32,13 +32,7 @@ impl Anchors {
         anchors.correlation_id = header.correlation_id;
         anchors.has_size = framing != Framing::Bare;
         // These responses assign partitions, whichever the request names.
-        let is_assignment = matches!(
-            header.api,
-            ApiKey::CONSUMER_GROUP_HEARTBEAT
-                | ApiKey::SHARE_GROUP_HEARTBEAT
-                | ApiKey::STREAMS_GROUP_HEARTBEAT
-        );
-        if anchors.is_open || is_assignment {
+        if anchors.is_open || header.api.is(ApiProperty::Assigning) {
             anchors.closed.clear();
         }
         anchors

@@ -40,14 +40,6 @@ impl Direction {
 }
 
 impl ApiKey {
-    /// Whether requests name resources, whose configs they read or change.
-    pub(crate) fn is_about_configs(self) -> bool {
-        matches!(
-            self,
-            ApiKey::DESCRIBE_CONFIGS | ApiKey::ALTER_CONFIGS | ApiKey::INCREMENTAL_ALTER_CONFIGS
-        )
-    }
-
     /// The message that carries records, if either does.
     pub(crate) fn records_direction(self) -> Option<Direction> {
         match self {

@@ -44,7 +44,7 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
-use crate::protocol::schema::{Direction, secrets::HIDDEN};
+use crate::protocol::schema::{ApiProperty, Direction, secrets::HIDDEN};
 use crate::traffic::flow::{Endpoint, FlowId, SparseVec, Timeline};
 use crate::traffic::kafka::Side;
 use crate::traffic::tls::Outline;
@@ -297,7 +297,7 @@ impl Index {
     /// Like [`Index::topics`], but none for a request about configs, whose outcome says nothing about
     /// the use of a topic and may concern a resource of another type.
     pub(crate) fn used_topics(&self, exchange: &Exchange) -> impl Iterator<Item = &str> {
-        let is_use = !exchange.api_key().is_about_configs();
+        let is_use = !exchange.api_key().is(ApiProperty::Configs);
         is_use.then(|| self.topics(exchange)).into_iter().flatten()
     }
 

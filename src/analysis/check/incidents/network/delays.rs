@@ -14,7 +14,7 @@ use crate::analysis::history::{
     waits::{RequestClass, UnintendedWait, WaitPart},
 };
 use crate::protocol::event::MILLISECOND;
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiKey, ApiProperty};
 use crate::source::session::{Endpoint, Exchange, Status};
 
 /// The shortest wait that counts as a delay by itself. Clients absorb shorter waits, since they
@@ -108,7 +108,7 @@ fn delay(
 ) -> Option<Delay> {
     // Fetches differ too much in size to show a slowdown. Their higher threshold also avoids
     // decoding every ordinary long poll.
-    let is_fetch = matches!(exchange.api_key(), ApiKey::FETCH | ApiKey::SHARE_FETCH);
+    let is_fetch = exchange.api_key().is(ApiProperty::LongPoll);
     let threshold = if is_fetch { MIN_DELAY } else { MIN_SLOWDOWN };
     if end.saturating_sub(exchange.time()) < threshold {
         return None;

@@ -7,7 +7,7 @@ use crate::analysis::check::incidents::{
     traffic::Traffic,
 };
 use crate::analysis::history::{ErrorClass, ErrorFate, error_fates::Failure};
-use crate::protocol::schema::{ApiKey, error_codes::*};
+use crate::protocol::schema::{ApiKey, ApiProperty, error_codes::*};
 
 /// The requests without which an application cannot work, and what each does.
 const OPERATIONS: &[(ApiKey, &str)] = &[
@@ -59,10 +59,12 @@ pub(super) fn is_essential(api: ApiKey) -> bool {
 /// the client never gets past it.
 pub(super) fn counts(traffic: &Traffic<'_>, failure: &Failure) -> bool {
     let Failure { n, api, code, class, .. } = *failure;
+    if api == ApiKey::PRODUCE || api.is(ApiProperty::Telemetry) {
+        return false;
+    }
     let is_unknown_topic = matches!(code, UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID);
     match (api, class) {
-        (ApiKey::PRODUCE | ApiKey::GET_TELEMETRY_SUBSCRIPTIONS | ApiKey::PUSH_TELEMETRY, _)
-        | (_, ErrorClass::StartUp | ErrorClass::Answer) => false,
+        (_, ErrorClass::StartUp | ErrorClass::Answer) => false,
         (_, ErrorClass::Step) => {
             (code != REBALANCE_IN_PROGRESS || api == ApiKey::SYNC_GROUP)
                 && traffic.history.error_fates().get(n, code) == ErrorFate::Lasting

@@ -10,12 +10,10 @@ use crate::analysis::check::{
 use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{
-    ApiKey,
+    ApiKey, ApiProperty,
     error_codes::{NONE, TOPIC_ALREADY_EXISTS},
 };
 use crate::source::session::Exchange;
-
-const LOOKUPS: [ApiKey; 2] = [ApiKey::METADATA, ApiKey::DESCRIBE_TOPIC_PARTITIONS];
 
 /// A final error for one topic of a CreateTopics request.
 pub(super) struct RefusedCreation {
@@ -67,7 +65,7 @@ pub(super) fn refused(traffic: &Traffic<'_>) -> HashMap<(String, usize), Vec<Ref
 /// again or looked up, and is not seen to exist. One refusal by itself may be an operator's attempt.
 pub(in crate::analysis::check::incidents) fn needed(traffic: &Traffic<'_>) -> HashSet<u32> {
     let mut looked_up = HashSet::new();
-    for lookup in LOOKUPS.into_iter().flat_map(|api| traffic.of_api(api)) {
+    for lookup in ApiKey::having(ApiProperty::TopicLookup).flat_map(|api| traffic.of_api(api)) {
         if !traffic.index.sent_errors(&lookup).is_empty() {
             let cluster = traffic.cluster(&lookup);
             looked_up.extend(traffic.index.topics(&lookup).map(|topic| (topic, cluster)));

@@ -4,7 +4,7 @@ use crate::analysis::check::{
     evidence::Evidence,
     incidents::{incident::Incident, traffic::Traffic},
 };
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::ApiProperty;
 
 impl Incident {
     /// If the primary evidence is an error code, puts the refused field in its place, and keeps the
@@ -16,9 +16,7 @@ impl Incident {
         // In a fetch session, the refused value may have been sent in an earlier request (KIP-227).
         let is_self_contained = |error: &&Evidence| {
             let exchange = error.n.and_then(|n| traffic.index.exchange(n as usize));
-            exchange.is_some_and(|exchange| {
-                !matches!(exchange.api_key(), ApiKey::FETCH | ApiKey::SHARE_FETCH)
-            })
+            exchange.is_some_and(|exchange| !exchange.api_key().is(ApiProperty::LongPoll))
         };
         let error = self.evidence.get(self.primary_idx()).filter(is_self_contained);
         match error.and_then(|error| error.refused(traffic.index)) {

@@ -19,7 +19,7 @@ use crate::analysis::history::{
     periods::{Period, Periods},
 };
 use crate::protocol::event::{MILLISECOND, counted, duration};
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiKey, ApiProperty};
 use crate::source::session::Exchange;
 
 /// A client id is reported when its throttle times add up to one quota sample
@@ -91,7 +91,7 @@ fn report(
             "raise the producer_byte_rate quota (or request_percentage) of this user or client id with kafka-configs.sh, or send less{}",
             library.mention(", for example with ", Setting::Compression),
         ),
-        ApiKey::FETCH | ApiKey::SHARE_FETCH => {
+        api if api.is(ApiProperty::LongPoll) => {
             "raise the consumer_byte_rate quota (or request_percentage) of this user or client id with kafka-configs.sh, or fetch less"
         }
         ApiKey::CREATE_TOPICS | ApiKey::CREATE_PARTITIONS | ApiKey::DELETE_TOPICS => {

@@ -2,7 +2,8 @@
 //! and a header without tagged fields.
 
 use crate::protocol::schema::{
-    ApiKey, Catalogue, Direction, Plan, request_header_version, response_header_version,
+    ApiKey, ApiProperty, Catalogue, Direction, Plan, request_header_version,
+    response_header_version,
 };
 use crate::traffic::kafka::RequestHeader;
 
@@ -63,7 +64,7 @@ impl BodyLocator {
     #[inline(always)]
     pub(super) fn request_plan(&mut self, head: &RequestHeader) -> Option<&'static Plan> {
         // Only the decoder tells whether a resource is a topic.
-        if ApiKey(head.api_key).is_about_configs() {
+        if ApiKey(head.api_key).is(ApiProperty::Configs) {
             return None;
         }
         let layout = self.layout(ApiKey(head.api_key), Direction::Request, head.version)?;

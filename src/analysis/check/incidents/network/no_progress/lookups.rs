@@ -17,7 +17,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{Absence, periods::Period, reach::MissKind, topology::Node};
 use crate::protocol::event::{MILLISECOND, SECOND, duration, times};
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiKey, ApiProperty};
 use crate::source::session::Exchange;
 
 /// How many lookups show that a client is retrying. A healthy one makes up to three at its start.
@@ -35,8 +35,7 @@ pub(super) fn detect<'a>(traffic: &Traffic<'a>, progress: &Progress<'a>) -> Vec<
         ClientKey { address: client.address.map(canonical), ..client }
     };
     let mut by_client: BTreeMap<_, Vec<Exchange>> = BTreeMap::new();
-    let apis = [ApiKey::METADATA, ApiKey::FIND_COORDINATOR];
-    for lookup in apis.into_iter().flat_map(|api| traffic.of_api(api)) {
+    for lookup in ApiKey::having(ApiProperty::Discovery).flat_map(|api| traffic.of_api(api)) {
         let client = client_of(&lookup);
         if progress.stage(client) == Stage::Starting && lookup.is_accepted() {
             by_client.entry(client).or_default().push(lookup);

@@ -15,9 +15,8 @@ use crate::analysis::check::incidents::{
     incident::Incident,
     traffic::{ClientKey, Traffic},
 };
-use crate::analysis::history::reach::is_for_any_broker;
 use crate::protocol::event::SECOND;
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiKey, ApiProperty};
 use crate::source::session::{Endpoint, Exchange};
 
 /// How long a client must get nothing done. That is several retries at the longest default backoff
@@ -128,5 +127,5 @@ fn stage_of(connection: &TcpConnection<'_>) -> Stage {
 
 fn is_start_up(exchange: &Exchange) -> bool {
     let api = exchange.api_key();
-    exchange.api.is_some() && (is_for_any_broker(api) || api == ApiKey::INIT_PRODUCER_ID)
+    exchange.api.is_some() && (api.is(ApiProperty::AnyBroker) || api == ApiKey::INIT_PRODUCER_ID)
 }

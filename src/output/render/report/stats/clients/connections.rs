@@ -8,10 +8,10 @@ use super::{
 };
 use crate::analysis::check::list;
 use crate::analysis::history::endings::ConnectionFailure;
-use crate::analysis::stats::clients::{Activity, ConnectionEnd, EndCount, Stage, is_preliminary};
+use crate::analysis::stats::clients::{Activity, ConnectionEnd, EndCount, Stage};
 use crate::output::render::report::stats::timeline::wording::clock;
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration, times};
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiKey, ApiProperty};
 
 /// A client closes a connection to each broker when it stops, so only more closes are mentioned.
 const MIN_CLOSES_PER_BROKER: u64 = 3;
@@ -120,7 +120,7 @@ fn ending(activity: &Activity, end: ConnectionEnd, ends: &EndCount) -> Option<Fa
 
 /// Whether healthy clients abandon such a request when they stop or leave their bootstrap broker.
 fn is_dispensable(api: ApiKey) -> bool {
-    matches!(api, ApiKey::FETCH | ApiKey::SHARE_FETCH) || is_preliminary(api)
+    api.is(ApiProperty::LongPoll) || api.is_preliminary()
 }
 
 /// `5 s into Fetch, which may wait 8 s`.

@@ -3,14 +3,14 @@
 use std::cmp::Reverse;
 
 use crate::analysis::model::escape_unquoted;
-use crate::analysis::stats::clients::{RequestCounts, is_overhead};
+use crate::analysis::stats::clients::RequestCounts;
 use crate::protocol::event::counted;
 
 /// The counts of up to `limit` APIs, such as `12 Metadata, 3 Heartbeat`.
 pub(super) fn commonest(requests: &RequestCounts, limit: usize) -> String {
     let mut counts: Vec<_> = requests.iter().map(|(&api, &count)| (api, count)).collect();
-    if counts.iter().any(|&(api, _)| !is_overhead(api)) {
-        counts.retain(|&(api, _)| !is_overhead(api));
+    if counts.iter().any(|&(api, _)| !api.is_overhead()) {
+        counts.retain(|&(api, _)| !api.is_overhead());
     }
     counts.sort_by_key(|&(_, count)| Reverse(count));
     counts.truncate(limit);

@@ -7,9 +7,7 @@ use super::{
     lists::{commonest, names},
 };
 use crate::analysis::history::is_retried;
-use crate::analysis::stats::clients::{
-    Activity, Pause, Start, Transfer, is_preliminary, retry_api,
-};
+use crate::analysis::stats::clients::{Activity, Pause, Start, Transfer, retry_api};
 use crate::output::render::report::stats::timeline::wording::clock;
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration, times};
 use crate::protocol::explain::ErrorCode;
@@ -212,7 +210,7 @@ fn other_work(activity: &Activity, length: Length) -> Fact {
         (Rank::Unusual, "read nothing".to_owned())
     } else if has_sent(ApiKey::INIT_PRODUCER_ID) {
         (Rank::Unusual, "wrote nothing".to_owned())
-    } else if activity.requests.keys().all(|&api| is_preliminary(api)) {
+    } else if activity.requests.keys().all(|&api| api.is_preliminary()) {
         (Rank::Common, "wrote nothing and read nothing".to_owned())
     } else {
         return (Rank::Steady, format!("sent {requests}"));
