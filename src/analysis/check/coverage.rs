@@ -108,7 +108,7 @@ impl Coverage {
 
         let served = &history.reach().served;
         Coverage {
-            period: examined_period(history),
+            period: history.examined_period(),
             n_listed_brokers: served.n_listed,
             n_seen_brokers: served.n_seen,
             unseen_brokers: served.unseen.clone(),
@@ -130,20 +130,5 @@ impl Coverage {
                 })
                 .count(),
         }
-    }
-}
-
-/// The period of all messages and TCP segments. Findings also rest on segments without a message,
-/// such as failed connection attempts.
-pub(super) fn examined_period(history: &History<'_>) -> Option<Period> {
-    let messages = history.index.times().map(|(start, end)| Period::new(start, end));
-    let finished = history.endings.connections.iter().filter(|connection| connection.is_finished());
-    let spans =
-        finished.map(|connection| Period::new(connection.attempt_start(), connection.tcp.end));
-    let whole = spans.chain(messages).reduce(Period::union)?;
-    match messages {
-        // A connection can be older than the traffic that `--window` has kept.
-        Some(kept) if history.index.n_discarded() > 0 => Some(Period::new(kept.start, whole.end)),
-        _ => Some(whole),
     }
 }

@@ -9,7 +9,6 @@ use std::{
 use super::{
     Severity,
     collector::Findings,
-    coverage::examined_period,
     deadlines::Deadlines,
     evidence::{Evidence, FieldRef, SegmentRef},
     findings::Kind,
@@ -172,7 +171,7 @@ impl Activity {
         let mut activity = Activity {
             two_way: two_way.map(path).collect(),
             by_connection: HashMap::new(),
-            end: examined_period(history).map_or(i64::MIN, |period| period.end),
+            end: history.examined_period().map_or(i64::MIN, |period| period.end),
             has_responses: false,
             has_modern_broker: false,
         };

@@ -4,7 +4,6 @@ use foldhash::HashSet;
 
 use super::{
     Entry, Extent, Kind, Root, Severity,
-    coverage::examined_period,
     deadlines::Deadlines,
     routine::{self, Routine},
 };
@@ -14,7 +13,7 @@ use crate::analysis::trouble::{OVERDUE, Standing, Verdicts};
 /// The verdicts on a capture, given all its `entries`.
 pub(crate) fn verdicts(history: &History<'_>, entries: &[Entry]) -> Verdicts {
     let History { session, index, endings, .. } = *history;
-    let end = examined_period(history).map_or(i64::MIN, |period| period.end);
+    let end = history.examined_period().map_or(i64::MIN, |period| period.end);
     let mut deadlines = Deadlines::default();
     let failed = index.exchanges().filter(|exchange| {
         let due = deadlines.advance(session, index, exchange);

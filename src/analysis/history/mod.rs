@@ -5,6 +5,7 @@
 pub(crate) mod brokers;
 mod capture_gaps;
 mod changes;
+mod cut_messages;
 mod declarations;
 pub(crate) mod defaults;
 pub(crate) mod endings;
@@ -41,9 +42,11 @@ pub(crate) use shared_ids::SharedIds;
 
 use self::{
     brokers::BrokerHistory,
+    cut_messages::CutMessages,
     endings::Endings,
     groups::{Group, groups_in},
     offsets::{Detail, Offsets},
+    periods::Period,
     reach::Reach,
     topology::Topology,
     transactions::{Transactions, transactions_in},
@@ -65,6 +68,7 @@ pub(crate) struct History<'a> {
     fetch_attribution: OnceLock<FetchAttribution<'a>>,
     declarations: OnceLock<Declarations>,
     capture_gaps: OnceLock<CaptureGaps>,
+    cut_messages: OnceLock<CutMessages<'a>>,
     changes: OnceLock<Changes>,
     reach: OnceLock<Reach<'a>>,
     brokers: OnceLock<BrokerHistory<'a>>,
@@ -84,10 +88,27 @@ impl<'a> History<'a> {
             fetch_attribution: OnceLock::new(),
             declarations: OnceLock::new(),
             capture_gaps: OnceLock::new(),
+            cut_messages: OnceLock::new(),
             changes: OnceLock::new(),
             reach: OnceLock::new(),
             brokers: OnceLock::new(),
             error_fates: OnceLock::new(),
+        }
+    }
+
+    /// The period of all messages and TCP segments. Findings also rest on segments without a message,
+    /// such as failed connection attempts.
+    pub(crate) fn examined_period(&self) -> Option<Period> {
+        let messages = self.index.times().map(|(start, end)| Period::new(start, end));
+        let finished =
+            self.endings.connections.iter().filter(|connection| connection.is_finished());
+        let spans =
+            finished.map(|connection| Period::new(connection.attempt_start(), connection.tcp.end));
+        let whole = spans.chain(messages).reduce(Period::union)?;
+        match messages {
+            // A connection can be older than the traffic that `--window` has kept.
+            Some(kept) if self.index.n_discarded() > 0 => Some(Period::new(kept.start, whole.end)),
+            _ => Some(whole),
         }
     }
 
@@ -119,6 +140,10 @@ impl<'a> History<'a> {
 
     pub(crate) fn capture_gaps(&self) -> &CaptureGaps {
         self.capture_gaps.get_or_init(|| CaptureGaps::of(self.session, self.index, self.endings))
+    }
+
+    pub(crate) fn cut_messages(&self) -> &CutMessages<'a> {
+        self.cut_messages.get_or_init(|| CutMessages::of(self.index))
     }
 
     /// Which brokers the clients reached.

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use super::runs::{Excuse, Failure, MAX_BACKOFF, MAX_GAP, Run, RunEnd, outlast};
 use crate::analysis::history::{
-    Absence, ErrorClass, History, offsets::ClientKey, periods::Period, retries::Resolution,
+    Absence, ErrorClass, History, brokers::MIN_FAILOVER, offsets::ClientKey, periods::Period,
+    retries::Resolution,
 };
-use crate::protocol::schema::{ApiKey, error_codes::*};
+use crate::protocol::schema::{ApiKey, Direction, error_codes::*};
 
 /// Marks the brief runs with which leaders and coordinators move. `runs` are in time order.
 pub(super) fn mark_routine(history: &History<'_>, runs: &mut [Run]) {
@@ -87,7 +88,13 @@ fn follows_handover(history: &History<'_>, run: &Run) -> bool {
     let redirects =
         Vec::from_iter(run.failures.iter().copied().filter(|it| it.class == ErrorClass::Redirect));
     let brokers = history.brokers();
+    // A Metadata response that was cut short does not show whether a move was planned.
+    let around = Period::new(first.answered - MIN_FAILOVER, first.answered + MIN_FAILOVER);
+    let may_be_handing_over = || {
+        brokers.has_change(cluster, around)
+            && history.cut_messages().has((ApiKey::METADATA, Direction::Response), None, around)
+    };
     brokers.is_restarting(cluster, first.answered)
-        || brokers.is_handing_over(cluster, first.answered)
+        || (brokers.is_handing_over(cluster, first.answered) || may_be_handing_over())
             && (run.end == RunEnd::Succeeded || !outlast(&redirects, Resolution::Unresolved))
 }

@@ -38,6 +38,8 @@ pub(crate) struct Run {
     pub(crate) end: RunEnd,
     /// The exchange in which the operation next succeeded. It is a retry only if `end` says so.
     pub(crate) next_success: Option<u32>,
+    /// Whether it ended at a cut message, which may hide a success.
+    pub(crate) may_have_succeeded: bool,
     /// Whether its requests are a relay's copies of others.
     pub(crate) is_copy: bool,
     /// Why it is routine, if it is.
@@ -60,7 +62,8 @@ pub(crate) enum Excuse {
 pub(crate) enum RunEnd {
     /// A retry succeeded. For a write, each refused record was acknowledged.
     Succeeded,
-    /// The retry may have gone to a broker that was not captured, or its records cannot be compared.
+    /// The retry may have gone to a broker that was not captured, was cut short, or has records that
+    /// cannot be compared.
     Undecided,
     /// The capture has no further attempt.
     WithCapture,
@@ -113,6 +116,9 @@ pub(crate) fn follow(history: &History<'_>, exchanges: impl Iterator<Item = Exch
                     ended.extend(served.into_iter().map(|run| run.followed_by(exchange.n)));
                 }
             }
+            if !exchange.is_fully_captured() {
+                runs.end_at_cut(&exchange, &results, &mut ended);
+            }
             if runs.by_topic.is_empty() {
                 open.remove(&key(operation));
             }
@@ -121,11 +127,8 @@ pub(crate) fn follow(history: &History<'_>, exchanges: impl Iterator<Item = Exch
             continue;
         }
         let owner = owners.first().cloned().unwrap_or_default();
-        let is_unverified = LazyCell::new(|| {
-            api == ApiKey::PRODUCE
-                && owner.transactional_id.is_some()
-                && awaits_coordinator(session, &exchange)
-        });
+        let is_unverified =
+            LazyCell::new(|| api == ApiKey::PRODUCE && awaits_coordinator(session, &exchange));
         for &(ref target, code) in results.iter().filter(|(_, code)| *code != NONE) {
             let class = if code == NOT_ENOUGH_REPLICAS && *is_unverified {
                 ErrorClass::CoordinatorLoading
@@ -228,26 +231,50 @@ impl OpenRuns {
         taken
     }
 
+    /// Ends the runs whose success `exchange` may hide: in the missing part of its response, or for an
+    /// owner in the missing part of its request.
+    fn end_at_cut(&mut self, exchange: &Exchange, results: &[(Target, i16)], ended: &mut Vec<Run>) {
+        let is_response_cut = exchange.response.is_some_and(|it| !it.is_fully_captured());
+        let is_owner_cut = !matches!(exchange.api_key(), ApiKey::PRODUCE | ApiKey::FETCH);
+        let may_have_succeeded =
+            |run: &Run| match results.iter().find(|(target, _)| *target == run.target) {
+                Some(&(_, code)) => code == NONE && is_owner_cut,
+                None => is_response_cut,
+            };
+        let hidden = self.extract_if(may_have_succeeded).into_iter();
+        ended.extend(hidden.map(|run| Run {
+            end: if run.end == RunEnd::Fatal { RunEnd::Fatal } else { RunEnd::Undecided },
+            may_have_succeeded: true,
+            ..run
+        }));
+    }
+
     /// Ends the runs whose client has stayed away, so that its other fetches are not decoded for ever.
     fn end_redirected(&mut self, now: i64, ended: &mut Vec<Run>) {
         if now < self.next_sweep || !self.may_have_redirects {
             return;
         }
         self.next_sweep = now.saturating_add(MAX_SILENCE);
-        self.may_have_redirects = false;
-        let mut has_left = |run: &Run| {
+        let mut has_redirects = false;
+        let left = self.extract_if(|run| {
             let silence = run.silence_after_redirect(now).map(|(_, silence)| silence);
-            self.may_have_redirects |= silence.is_some();
+            has_redirects |= silence.is_some();
             silence >= Some(Resolution::Resolved.min_duration())
-        };
+        });
+        self.may_have_redirects = has_redirects;
+        ended.extend(left.into_iter().map(|run| Run { end: RunEnd::Undecided, ..run }));
+    }
+
+    fn extract_if(&mut self, mut is_over: impl FnMut(&Run) -> bool) -> Vec<Run> {
+        let mut extracted = Vec::new();
         self.by_topic.retain(|_, partitions| {
             partitions.retain(|_, runs| {
-                let left = runs.extract_if(|_, run| has_left(run));
-                ended.extend(left.map(|(_, run)| Run { end: RunEnd::Undecided, ..run }));
+                extracted.extend(runs.extract_if(|_, run| is_over(run)).map(|(_, run)| run));
                 !runs.is_empty()
             });
             !partitions.is_empty()
         });
+        extracted
     }
 }
 
@@ -265,6 +292,7 @@ impl Run {
             failures: Vec::new(),
             end: RunEnd::WithCapture,
             next_success: None,
+            may_have_succeeded: false,
             is_copy,
             excuse: None,
             is_relapse: false,

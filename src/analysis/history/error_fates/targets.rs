@@ -105,11 +105,21 @@ fn topic_results(session: &Session, exchange: &Exchange) -> Option<Vec<(Target, 
     Some(results.collect())
 }
 
-/// Whether a write got NOT_ENOUGH_REPLICAS only because its coordinator was not ready.
+/// Whether a transactional write got NOT_ENOUGH_REPLICAS only because its coordinator was not ready. If
+/// the fields that would say so were cut off, it may have.
 pub(super) fn awaits_coordinator(session: &Session, produce: &Exchange) -> bool {
+    let is_cut = |direction| produce.message(direction).is_some_and(|it| !it.is_fully_captured());
+    let is_id_cut = || {
+        is_cut(Direction::Request)
+            && fields(session, produce, Direction::Request).is_none_or(|it| !it.has("Acks"))
+    };
+    if session.entity_ids(produce, Entity::TransactionalId).is_empty() && !is_id_cut() {
+        return false;
+    }
+    let is_cut = is_cut(Direction::Response);
     fields(session, produce, Direction::Response).is_some_and(|response| {
         let rows = response.rows("Responses").flat_map(|topic| topic.rows("PartitionResponses"));
         rows.filter(|row| row.int("ErrorCode") == Some(NOT_ENOUGH_REPLICAS.into()))
-            .all(|row| row.text("ErrorMessage").is_some_and(|text| text.starts_with(UNVERIFIED)))
+            .all(|row| row.text("ErrorMessage").map_or(is_cut, |text| text.starts_with(UNVERIFIED)))
     })
 }

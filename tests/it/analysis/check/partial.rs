@@ -1,11 +1,13 @@
 //! A partial view of the traffic neither invents a finding nor withdraws one that it cannot refute.
 
-use serde_json::json;
+use serde_json::{Value as Json, json};
 
 use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata},
     program::kafscope,
-    recording::{Recording, incidents},
+    random::Random,
+    recording::{Recording, incidents, incidents_of, recordings},
+    sweep,
 };
 
 const NOT_LEADER_OR_FOLLOWER: i16 = 6;
@@ -102,5 +104,62 @@ fn a_packet_lost_before_a_members_last_request_cannot_hide_its_leave() {
         let mut lossy = whole.clone();
         lossy.packets.remove(lost_idx);
         assert!(report(&lossy.to_pcap()).contains("[rebalance-wait]"), "{lost_idx}");
+    }
+}
+
+fn warnings(args: &[&str], input: &[u8]) -> Vec<Json> {
+    let mut found = incidents(args, input);
+    found.retain(|incident| incident["severity"] != "note");
+    found
+}
+
+fn warnings_in(name: &str) -> Vec<Json> {
+    warnings(&[&format!("tests/data/partial/{name}.pcap.zst")], &[])
+}
+
+#[test]
+fn cut_fetches_may_have_delivered_records() {
+    for name in ["topic-ids-s200", "backlog-s200"] {
+        assert_eq!(warnings_in(name), [] as [Json; 0], "{name}");
+    }
+}
+
+#[test]
+fn a_frozen_follower_is_not_blamed_on_its_leader() {
+    assert_eq!(warnings_in("frozen-follower")[0]["kind"], "slow-replication");
+}
+
+fn snapped(name: &str, snap_length: usize) -> Vec<u8> {
+    let mut recording = Recording::read(name);
+    recording.packets.iter_mut().for_each(|packet| packet.frame.truncate(snap_length));
+    recording.to_pcap()
+}
+
+#[test]
+fn an_error_that_a_snap_length_leaves_visible_is_still_reported() {
+    for (name, kind) in [
+        ("librdkafka-3.9.2-produce-failures.pcap.zst", "produce-failures"),
+        ("kafkago-4.4.0-no-commits.pcap.zst", "no-commits"),
+    ] {
+        assert!(
+            warnings(&["-"], &snapped(name, 200)).iter().any(|it| it["kind"] == kind),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn no_snap_length_accuses_a_healthy_client() {
+    let mut random = Random(145);
+    let mut names = recordings();
+    names.retain(|name| incidents_of(name).all(|incident| incident["severity"] == "note"));
+    assert!(names.len() > 15);
+    for name in names {
+        for _ in 0..sweep::size(2, 10) {
+            let snap_length = 100 + random.below(400);
+            let found = warnings(&["-"], &snapped(&name, snap_length));
+            assert_eq!(found, [] as [Json; 0], "{name} at {snap_length}");
+        }
     }
 }

@@ -87,7 +87,7 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
             .collect();
         let shortages = traffic.history.error_fates().runs().iter().filter_map(|run| {
             let refusals = run.failures.iter().filter(|it| it.code == NOT_ENOUGH_REPLICAS);
-            refusals.map(|it| Period::new(it.sent, it.answered)).reduce(Period::union)
+            refusals.map(|it| Period::at(it.answered)).reduce(Period::union)
         });
         BrokerActivity { traffic, response_times, serving, shortages: shortages.collect() }
     }

@@ -157,7 +157,7 @@ fn judge(traffic: &Traffic<'_>, attempts: &[Attempt<'_>]) -> Option<Verdict> {
     }
     let still_alternates = first_run.next_success != run.next_success && silence <= MAX_GAP;
     let has_recovered = run.next_success.is_some() && !still_alternates;
-    let may_have_recovered = is_retriable && silence > MAX_SILENCE;
+    let may_have_recovered = is_retriable && silence > MAX_SILENCE || run.may_have_succeeded;
     if outlasts(if has_recovered || may_have_recovered { Resolution::Resolved } else { unresolved })
     {
         return Some(if has_recovered { Verdict::Resolved } else { Verdict::Unresolved });
@@ -165,7 +165,7 @@ fn judge(traffic: &Traffic<'_>, attempts: &[Attempt<'_>]) -> Option<Verdict> {
     if has_recovered && outlasts(unresolved) {
         return Some(Verdict::Brief);
     }
-    let is_final = run.next_success.is_none() && stops_application(last);
+    let is_final = run.next_success.is_none() && !run.may_have_succeeded && stops_application(last);
     (is_final && silence >= MIN_FINAL_SILENCE).then_some(Verdict::GaveUp)
 }
 

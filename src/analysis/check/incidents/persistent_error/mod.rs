@@ -18,7 +18,7 @@ use crate::analysis::check::evidence::{Evidence, FieldRef};
 use crate::analysis::history::{
     Absence, Subject, error_fates::RunEnd, is_retried, periods::Period,
 };
-use crate::protocol::event::{MILLISECOND, counted, duration};
+use crate::protocol::event::{MILLISECOND, Topic, counted, duration};
 use crate::protocol::schema::{ApiKey, error_codes::REBALANCE_IN_PROGRESS};
 use crate::source::session::Exchange;
 use episodes::{Episode, Verdict};
@@ -34,7 +34,7 @@ enum Fault {
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let mut incidents = Vec::new();
+    let mut by_api: BTreeMap<ApiKey, Vec<Incident>> = BTreeMap::new();
     for (api, mut lasting) in episodes::lasting(traffic) {
         let needed = (api == ApiKey::CREATE_TOPICS).then(|| creations::needed(traffic));
         let mut by_fault: BTreeMap<_, Vec<Episode>> = BTreeMap::new();
@@ -53,10 +53,30 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         }
         for mut episodes in by_fault.into_values() {
             let is_brief = retain_worst(&mut episodes, |episode| episode.verdict == Verdict::Brief);
-            incidents.extend(incident(traffic, api, &episodes).map(|it| it.note_if(is_brief)));
+            let incident = incident(traffic, api, &episodes).map(|it| it.note_if(is_brief));
+            by_api.entry(api).or_default().extend(incident);
         }
     }
-    incidents
+    if let Some(mut lookups) = by_api.remove(&ApiKey::FIND_COORDINATOR) {
+        let creations = by_api.entry(ApiKey::CREATE_TOPICS).or_default();
+        creations.retain(|creation| !lookups.iter_mut().any(|it| takes_creation(it, creation)));
+        by_api.insert(ApiKey::FIND_COORDINATOR, lookups);
+    }
+    by_api.into_values().flatten().collect()
+}
+
+/// Lets a failing `lookup` of a coordinator explain a failing `creation` of internal topics, and returns
+/// whether it does. A broker asks for such a topic whenever a client looks for its coordinator.
+fn takes_creation(lookup: &mut Incident, creation: &Incident) -> bool {
+    let topics = &creation.scope.topics;
+    let is_taken = !topics.is_empty()
+        && topics.iter().all(|name| Topic::named(name.as_bytes()) != Topic::Ordinary)
+        && lookup.impact <= creation.impact
+        && lookup.period().zip(creation.period()).is_some_and(|(a, b)| a.overlaps(b));
+    if is_taken {
+        lookup.explained_exchanges.extend(creation.exchanges());
+    }
+    is_taken
 }
 
 fn fault(traffic: &Traffic<'_>, episode: &Episode) -> Fault {
@@ -103,7 +123,7 @@ fn incident(traffic: &Traffic<'_>, api: ApiKey, episodes: &[Episode]) -> Option<
         summary: format!(
             "{} could not {}{how_long}: {} failed with {code}{ending}. {}",
             clients(failed.iter().map(|exchange| traffic.client(exchange))),
-            operations::describe(api, &scope.groups),
+            operations::describe(first, &scope.groups),
             counted(failed.len(), "request"),
             remedy.reason,
         ),

@@ -8,6 +8,7 @@ use crate::analysis::check::incidents::{
 };
 use crate::analysis::history::{ErrorClass, ErrorFate, error_fates::Failure};
 use crate::protocol::schema::{ApiKey, ApiProperty, error_codes::*};
+use crate::source::session::{Entity, Exchange};
 
 /// The requests without which an application cannot work, and what each does.
 const OPERATIONS: &[(ApiKey, &str)] = &[
@@ -38,7 +39,8 @@ const OPERATIONS: &[(ApiKey, &str)] = &[
 ];
 
 /// What a request tries to do, such as `join group billing`.
-pub(super) fn describe(api: ApiKey, groups: &BTreeSet<String>) -> String {
+pub(super) fn describe(request: &Exchange, groups: &BTreeSet<String>) -> String {
+    let api = request.api_key();
     let Some((_, operation)) = OPERATIONS.iter().find(|(other, _)| *other == api) else {
         return format!("complete {api}");
     };
@@ -46,6 +48,9 @@ pub(super) fn describe(api: ApiKey, groups: &BTreeSet<String>) -> String {
         format!("{operation} {}", named("group", groups.iter().map(String::as_str)))
     } else if api == ApiKey::FIND_COORDINATOR {
         format!("{operation} its transactions")
+    } else if Entity::Group.may_be_in(request) {
+        // The group id was cut off.
+        format!("{operation} its group")
     } else {
         (*operation).to_owned()
     }

@@ -64,16 +64,19 @@ impl<'a> Activity<'a> {
     }
 
     fn add_last_delivery(&mut self, offsets: &Offsets<'a>, connection: u32, partition: Partition) {
-        let reading = offsets.readings.get(&(connection, partition));
-        let delivery = reading.and_then(|reading| reading.deliveries.last());
-        let Some((delivery, fetcher)) = delivery.zip(offsets.fetchers.get(&connection)) else {
+        let Some(reading) = offsets.readings.get(&(connection, partition)) else { return };
+        let delivered = reading.deliveries.last().map(|delivery| delivery.end.time);
+        if offsets.reader.is_unnamed(partition.topic) {
+            // A rising fetch offset shows a delivery whose response was cut short.
+            let run = reading.fetch_runs.0.last().filter(|it| it.position.offset > it.start.offset);
+            let last = self.unnamed_deliveries.entry(partition.index).or_default();
+            *last = delivered.max(run.map(|run| run.position.time)).unwrap_or(0).max(*last);
+        }
+        let Some((time, fetcher)) = delivered.zip(offsets.fetchers.get(&connection)) else {
             return;
         };
-        let raise = |last: &mut i64| *last = delivery.end.time.max(*last);
+        let raise = |last: &mut i64| *last = time.max(*last);
         raise(self.topic_deliveries.entry(partition.topic).or_default());
         raise(self.client_deliveries.entry(fetcher.client).or_default());
-        if offsets.reader.is_unnamed(partition.topic) {
-            raise(self.unnamed_deliveries.entry(partition.index).or_default());
-        }
     }
 }

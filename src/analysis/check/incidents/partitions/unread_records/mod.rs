@@ -25,11 +25,12 @@ use crate::analysis::history::{
     Absence, PartitionOwners, Subject,
     defaults::AUTO_COMMIT_INTERVAL,
     groups::{Group, GroupAnalysis, LogEnds, Member},
-    offsets::{Offsets, latest},
+    offsets::{ClientKey, Offsets, latest},
     periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, Text, duration};
 use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Partition};
 use waits::{MIN_WAIT, Obstacle, UnreadSearch, Wait};
 
@@ -46,7 +47,10 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                 matches!(wait.obstacle, Obstacle::NotFetched | Obstacle::NotProcessed)
                     && wait.period.length().saturating_sub(backoffs.of(wait.partition.topic))
                         < MIN_WAIT;
-            !is_backing_off && !has_unseen_ending(traffic, &owners, wait)
+            !is_backing_off
+                && !has_unseen_ending(traffic, &owners, wait)
+                && !has_cut_fetch(traffic, &owners, wait)
+                && !may_hold_records(traffic, &owners, wait)
         };
         let search = UnreadSearch::new(traffic.index, offsets, attribution, &owners, &log_ends);
         for wait in search.waits(is_reported) {
@@ -76,6 +80,33 @@ fn has_unseen_ending(traffic: &Traffic<'_>, owners: &PartitionOwners<'_>, wait: 
             client: member.and_then(|member| member.host),
             server: request.map(|request| request.server()),
         })
+}
+
+/// Whether the group may have asked for the partition in a Fetch request that was cut short. Any
+/// client may fetch for a group whose own fetches are unknown, or whose owner is silent.
+fn has_cut_fetch(traffic: &Traffic<'_>, owners: &PartitionOwners<'_>, wait: &Wait) -> bool {
+    let group = owners.group();
+    let is_fetcher_known = wait.obstacle != Obstacle::SilentOwner
+        && traffic.history.fetch_attribution().fetches.contains_key(&*group.id);
+    let owner = group.members.get(wait.ownership.member).map(|member| ClientKey {
+        id: member.client_id.as_deref().unwrap_or_default(),
+        address: member.host,
+    });
+    let client = if is_fetcher_known { owner } else { None };
+    traffic.history.cut_messages().has((ApiKey::FETCH, Direction::Request), client, wait.period)
+}
+
+/// Whether the response to the partition's last fetch was cut short, so that the owner may still be
+/// busy with any number of records.
+fn may_hold_records(traffic: &Traffic<'_>, owners: &PartitionOwners<'_>, wait: &Wait) -> bool {
+    let fetches =
+        traffic.history.fetch_attribution().fetches_of(&owners.group().id, wait.partition);
+    let positions = fetches.iter().filter_map(|&(_, connection)| {
+        let fetched = traffic.history.offsets().fetched.get(&(connection, wait.partition))?;
+        latest(fetched, wait.period.start)
+    });
+    let last = positions.max_by_key(|at| at.time).and_then(|at| exchange(traffic, at.n)?.response);
+    wait.obstacle == Obstacle::NotFetched && last.is_some_and(|response| response.hides_fields)
 }
 
 fn incident(
