@@ -7,6 +7,7 @@ use crate::analysis::history::{
     ExchangeFilter, History,
     brokers::{BrokerEvent, may_be_same_cluster},
     error_fates::{Failure, RunEnd},
+    focus::Focus,
     offsets::ClientKey,
     periods::Period,
 };
@@ -27,14 +28,11 @@ pub(crate) struct ClusterSummary<'a> {
 }
 
 impl<'a> ClusterSummary<'a> {
-    /// The events within `window`, and the clients whose last failure `keep` selects.
-    pub(crate) fn of(
-        history: &History<'a>,
-        keep: ExchangeFilter<'_>,
-        window: Option<Period>,
-    ) -> Self {
+    /// The events in the window of `focus`, and the clients whose last failure `keep` selects.
+    pub(crate) fn of(history: &History<'a>, keep: ExchangeFilter<'_>, focus: &Focus<'_>) -> Self {
+        let examined = history.examined_period().unwrap_or(Period::ALWAYS);
         let events = history.brokers().events.iter();
-        let events = events.filter(|it| window.is_none_or(|window| it.absence().overlaps(window)));
+        let events = events.filter(|it| focus.is_in_window(it.absence().intersection(examined)));
         let mut summary = ClusterSummary { events: events.cloned().collect(), ..Self::default() };
         for run in history.error_fates().runs().iter().filter(|run| run.end >= RunEnd::Abandoned) {
             let Some(last) = run.failures.last() else { continue };

@@ -123,7 +123,7 @@ pub(crate) fn check_with_history<'a>(
     index: &'a Index,
     endings: &'a Endings<'a>,
     keep: ExchangeFilter<'_>,
-    focus: &Focus,
+    focus: &Focus<'_>,
     options: Options,
 ) -> (Vec<Entry>, History<'a>) {
     check_beside(session, index, endings, keep, focus, options, |_| {})
@@ -136,7 +136,7 @@ pub(crate) fn check_beside<'a>(
     index: &'a Index,
     endings: &'a Endings<'a>,
     keep: ExchangeFilter<'_>,
-    focus: &Focus,
+    focus: &Focus<'_>,
     options: Options,
     beside: impl FnOnce(&History<'a>) + Send,
 ) -> (Vec<Entry>, History<'a>) {
@@ -166,7 +166,7 @@ pub(crate) fn check_beside<'a>(
 fn collect(
     history: &History<'_>,
     keep: ExchangeFilter<'_>,
-    focus: &Focus,
+    focus: &Focus<'_>,
     slow: Option<i64>,
     findings: &mut collector::Findings,
 ) {
@@ -175,10 +175,7 @@ fn collect(
     coverage::check(session, index, findings);
     let is_in_window = |n| {
         let tcp = history.endings.connection(n).filter(|it| it.is_finished()).map(|it| it.tcp);
-        focus
-            .window
-            .zip(tcp)
-            .is_none_or(|(window, tcp)| window.overlaps(Period::new(tcp.start, tcp.end)))
+        tcp.is_none_or(|tcp| focus.is_in_window(Period::new(tcp.start, tcp.end)))
     };
     notes::check(history, keep, &is_in_window, findings);
     notes::check_relays(session, index, keep, findings);

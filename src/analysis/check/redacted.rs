@@ -6,7 +6,14 @@ use std::{
     fmt, io,
 };
 
-use super::{Entry, Evidence, Extent, Incident, Options, Root, Severity, check_with_incidents};
+use super::{
+    Entry, Evidence, Extent, Incident, Options, Root, Severity, check_with_history,
+    check_with_incidents,
+};
+use crate::analysis::history::{
+    endings::Endings,
+    focus::{Focus, Passes},
+};
 use crate::source::session::{Exchange, Index, RedactedCopy, Selection, Session, WriteOptions};
 
 /// Identifies a finding in both a capture and its redacted copy. The subject is not escaped.
@@ -53,6 +60,7 @@ pub(crate) fn redact_capture(
 pub(crate) fn check_redacted(
     session: &Session,
     numbers: &[usize],
+    focus: Focus<'_>,
     options: Options,
 ) -> io::Result<(Vec<Entry>, Differences)> {
     let original = Original::check(session, Some(numbers));
@@ -67,7 +75,13 @@ pub(crate) fn check_redacted(
     let keep = |exchange: &Exchange| {
         numbering.exchanges.get(&exchange.n).is_some_and(|n| selected.contains(n))
     };
-    let mut entries = check_with_incidents(&copy.session, &index, &keep, options);
+    let originals = &numbering.exchanges;
+    let passes = focus.passes.map(|passes| -> Passes<'_> {
+        Box::new(move |idx, n| originals.get(&n).is_some_and(|&n| passes(idx, n)))
+    });
+    let (focus, endings) = (Focus { passes, ..focus }, Endings::of(&copy.session, &index));
+    let (mut entries, _) =
+        check_with_history(&copy.session, &index, &endings, &keep, &focus, options);
     entries.iter_mut().for_each(|entry| numbering.apply(entry));
     let differences = original.compare(&entries);
     Ok((entries, differences))

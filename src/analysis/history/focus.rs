@@ -1,26 +1,70 @@
-//! What a filter names, apart from the exchanges that it selects.
+//! What a filter asks for, apart from the exchanges that it selects. One exchange can be about
+//! thousands of topics, and a failed connection or a stalled cluster has no exchange at all.
 
-use super::periods::Period;
+use super::periods::{Period, Periods};
 use crate::source::session::Index;
 
-/// The time, topics and partitions to which a filter is confined. One exchange can be about thousands
-/// of topics, and a failed connection has no exchange at all.
-#[derive(Debug, Default)]
-pub(crate) struct Focus {
-    pub(crate) window: Option<Period>,
-    /// Each is a topic, or one of its partitions.
-    pub(crate) names: Vec<(String, Option<i32>)>,
-    /// Whether the filter has no other condition.
-    pub(crate) is_whole_filter: bool,
+/// A filter, split at `&&` and `||`. The default stands for a selection of exchanges that has no
+/// such parts.
+pub(crate) struct Focus<'f> {
+    /// The times to which the whole filter is confined.
+    pub(crate) window: Option<Periods>,
+    pub(crate) condition: Condition,
+    /// `None` if the only test is the selection itself.
+    pub(crate) passes: Option<Passes<'f>>,
 }
 
-impl Focus {
+/// Whether the test with an index accepts the exchange with a number.
+pub(crate) type Passes<'f> = Box<dyn Fn(usize, u32) -> bool + 'f>;
+
+pub(crate) enum Condition {
+    All(Vec<Condition>),
+    Any(Vec<Condition>),
+    Term(Term),
+}
+
+pub(crate) enum Term {
+    /// The bounds on `time` that one `&&` joins.
+    During(Periods),
+    /// Any other expression. It has a name if it is like `"orders" in topics`.
+    Test { idx: usize, name: Option<Name> },
+}
+
+/// A topic, or one of its partitions.
+pub(crate) struct Name {
+    pub(crate) topic: String,
+    pub(crate) partition: Option<i32>,
+}
+
+impl Default for Focus<'_> {
+    fn default() -> Self {
+        let condition = Condition::Term(Term::Test { idx: 0, name: None });
+        Focus { window: None, condition, passes: None }
+    }
+}
+
+impl Focus<'_> {
+    pub(crate) fn is_in_window(&self, period: Period) -> bool {
+        self.window.as_ref().is_none_or(|window| window.overlaps(period))
+    }
+}
+
+impl Condition {
+    /// Whether it is true, given the truth of its terms.
+    pub(crate) fn holds(&self, judge: &mut impl FnMut(&Term) -> bool) -> bool {
+        match self {
+            Condition::All(parts) => parts.iter().all(|part| part.holds(judge)),
+            Condition::Any(parts) => parts.iter().any(|part| part.holds(judge)),
+            Condition::Term(term) => judge(term),
+        }
+    }
+}
+
+impl Name {
     /// Whether it names this partition or, without one, any of the topic.
     pub(crate) fn has(&self, index: &Index, topic: &str, partition: Option<i32>) -> bool {
-        let topic = index.inferred_name(topic).unwrap_or(topic);
-        self.names.iter().any(|(name, named)| {
-            index.inferred_name(name).unwrap_or(name) == topic
-                && named.zip(partition).is_none_or(|(a, b)| a == b)
-        })
+        let named = |topic| index.inferred_name(topic).unwrap_or(topic);
+        named(&self.topic) == named(topic)
+            && self.partition.zip(partition).is_none_or(|(own, other)| own == other)
     }
 }

@@ -100,4 +100,8 @@ impl Periods {
         let rest = self.0.get(n_past..).unwrap_or_default();
         rest.iter().map(move |own| own.intersection(period)).take_while(|part| !part.is_empty())
     }
+
+    pub(crate) fn overlaps(&self, period: Period) -> bool {
+        self.within(period).next().is_some()
+    }
 }

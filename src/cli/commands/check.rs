@@ -78,14 +78,14 @@ fn run_on_capture(
     if selects_nothing {
         note_no_match(filter.as_ref(), &index, output);
     }
-    let focus = filter.as_ref().map(|filter| filter.focus(&index)).unwrap_or_default();
+    let focus = filter.as_ref().map(|filter| filter.focus(&session, &index)).unwrap_or_default();
     let mut clients = None;
     let (entries, history) =
         check_beside(&session, &index, &endings, &keep, &focus, options, |history| {
             clients = (!args.json).then(|| Clients::of(history, &keep));
         });
     let places = Places::in_capture(&session, &index, &printed_evidence(args, &entries));
-    let cluster = ClusterSummary::of(&history, &keep, focus.window);
+    let cluster = ClusterSummary::of(&history, &keep, &focus);
     if !args.json {
         let (palette, width) = (output.palette(), fitted_width(screen::truncation(args.wide)));
         output.stream(|out| cluster_text(out, &cluster_lines(&cluster, extent), palette, width))?;

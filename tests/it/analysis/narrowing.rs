@@ -1,7 +1,7 @@
 //! A warning survives a filter on what it affects, any window that overlaps it, and a later end of
 //! the capture.
 
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
 
 use jiff::Timestamp;
 use serde_json::Value as Json;
@@ -128,4 +128,76 @@ fn a_longer_capture_keeps_the_warning_about_a_lasting_fault() {
         n_warned += usize::from(verdicts.contains(&true));
     }
     assert!(n_warned >= 3, "{n_warned}");
+}
+
+/// The incidents that `flags` keep, each by its kind, subject and start.
+fn kept(name: &str, flags: &[&str]) -> BTreeSet<String> {
+    let path = format!("{DIRECTORY}/{name}");
+    let found = incidents(&[&[path.as_str()], flags].concat(), "");
+    found.iter().map(|it| format!("{} {} {}", it["kind"], it["subject"], it["time"])).collect()
+}
+
+/// Terms that select some incidents of a recording, and terms that select none.
+fn terms(name: &str) -> Vec<String> {
+    let mut terms = vec![r#""other" in topics"#.to_owned(), r#"api == "Metadata""#.to_owned()];
+    for incident in incidents_of(name) {
+        for (member, term) in [
+            ("groups", "group == {}"),
+            ("client_ids", "client_id == {}"),
+            ("topics", "{} in topics"),
+        ] {
+            let names = incident[member].as_array().unwrap();
+            terms.extend(names.iter().map(|name| term.replace("{}", &name.to_string())));
+        }
+        for topic in incident["topics"].as_array().unwrap() {
+            terms.push(format!(r#""{}-0" in partitions"#, topic.as_str().unwrap()));
+        }
+        let [start, end] = period(incident);
+        terms.extend([
+            format!(r#"time < timestamp("{start}")"#),
+            format!(r#"time > timestamp("{end}")"#),
+        ]);
+    }
+    terms
+}
+
+#[test]
+#[ignore = "slow"]
+fn or_keeps_what_either_term_keeps_and_and_what_both_keep() {
+    let mut random = Random(67);
+    let mut n_distinct = 0;
+    for name in recordings_of_every_kind(10) {
+        let terms = terms(&name);
+        for _ in 0..sweep::size(1, 4) {
+            let [a, b] = [(); 2].map(|()| &terms[random.below(terms.len())]);
+            let kept = |filter: &str| kept(&name, &["--filter", filter]);
+            let (of_a, of_b) = (kept(a), kept(b));
+            n_distinct += usize::from(of_a != of_b);
+            assert_eq!(kept(&format!("{a} || {b}")), &of_a | &of_b, "{name}: {a} || {b}");
+            assert!(kept(&format!("{a} && {b}")).is_subset(&(&of_a & &of_b)), "{name}: {a} && {b}");
+        }
+    }
+    assert!(n_distinct > 5, "{n_distinct}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_window_keeps_nothing_that_begins_after_it_or_has_ended() {
+    let mut random = Random(68);
+    for name in recordings_of_every_kind(11) {
+        let parts = incidents_of(&name)
+            .flat_map(|it| [it].into_iter().chain(it["symptoms"].as_array().into_iter().flatten()));
+        let periods = parts.flat_map(|it| {
+            let periods = it["periods"].as_array().into_iter().flatten();
+            [&it["time"]].into_iter().chain(periods.map(|period| &period[0]))
+        });
+        let starts = periods.filter_map(|time| time.as_str()?.parse::<Timestamp>().ok());
+        let Some(start) = starts.min() else { continue };
+        let until = (start - Duration::from_millis(1_000 + random.below(5_000) as u64)).to_string();
+        assert_eq!(kept(&name, &["--until", &until]), BTreeSet::new(), "{name}");
+
+        let end = Recording::read(&name).packets.last().unwrap().time + Duration::from_secs(1);
+        let since = Timestamp::from_second(end.as_secs() as i64 + 1).unwrap().to_string();
+        assert_eq!(kept(&name, &["--since", &since]), BTreeSet::new(), "{name}");
+    }
 }

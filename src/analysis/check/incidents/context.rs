@@ -1,5 +1,6 @@
 //! Adds context to incidents: the preceding change in the cluster or group, the clients at fault,
-//! the clusters that they concern, a relay's copies, and which topic names are inferred.
+//! the clusters that they concern, a relay's copies, how long an address stayed unreachable, and which
+//! topic names are inferred.
 
 use foldhash::HashMap;
 
@@ -81,6 +82,26 @@ pub(super) fn explain_copies(incidents: &mut [Incident], traffic: &Traffic<'_>) 
     for incident in incidents.iter_mut().filter(|_| !numbers.is_empty()) {
         let copies = Vec::from_iter(incident.exchanges().filter_map(|n| numbers.get(&n)));
         incident.explained_exchanges.extend(copies);
+    }
+}
+
+/// Lets an incident last to the end of the capture if it cites a failed connection attempt, and no
+/// later attempt of that host at that address succeeded.
+pub(super) fn extend_unreachable(incidents: &mut [Incident], traffic: &Traffic<'_>) {
+    let established = traffic.endings.connections.iter().filter(|it| it.is_established());
+    let mut last_success = HashMap::default();
+    for connection in established {
+        let last = last_success.entry((connection.host(), connection.server())).or_insert(i64::MIN);
+        *last = connection.tcp.start.max(*last);
+    }
+    let never_succeeded = |piece: &Evidence| {
+        piece.connection.and_then(|n| traffic.endings.connection(n)).is_some_and(|it| {
+            it.never_connected()
+                && last_success.get(&(it.host(), it.server())) < Some(&it.tcp.start)
+        })
+    };
+    for incident in incidents.iter_mut().filter(|it| it.latest_end.is_none()) {
+        incident.latest_end = incident.evidence.iter().any(never_succeeded).then_some(i64::MAX);
     }
 }
 

@@ -44,6 +44,9 @@ pub(crate) struct Incident {
     pub(super) periods: Vec<Period>,
     /// When the incident ended, if that is later than the time of its last evidence.
     pub(super) end: Option<i64>,
+    /// Until when it may have gone on unseen: clients stop trying a broker long before it is back.
+    /// `i64::MAX` stands for the end of the capture.
+    pub(super) latest_end: Option<i64>,
     pub(super) impact: Impact,
     /// The worst harm that the incident or any of its symptoms did to records.
     pub(super) records: RecordHarm,
@@ -117,6 +120,7 @@ impl Incident {
             primary: None,
             periods: Vec::new(),
             end: None,
+            latest_end: None,
             impact: kind.impact(),
             records: if kind.has(Property::LosesRecords) {
                 RecordHarm::Lost

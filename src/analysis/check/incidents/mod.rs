@@ -81,6 +81,7 @@ pub(super) fn detect<'a>(
     incidents.retain(|incident| !rests_on_capture_gap(incident, &traffic));
     context::explain_copies(&mut incidents, &traffic);
     context::assign_who(&mut incidents, &traffic);
+    context::extend_unreachable(&mut incidents, &traffic);
     context::assign_clusters(&mut incidents, &traffic);
     context::mark_inferred_names(&mut incidents, &traffic);
     incidents.iter_mut().for_each(Incident::sort_evidence);
@@ -110,9 +111,9 @@ pub(super) fn rank(
     mut roots: Vec<Incident>,
     history: &History<'_>,
     keep: ExchangeFilter<'_>,
-    focus: &Focus,
+    focus: &Focus<'_>,
 ) -> Vec<Incident> {
-    selection::retain(&mut roots, history.session, history.index, keep, focus);
+    selection::retain(&mut roots, history, keep, focus);
     let mut roots = namesakes::merge(roots, history);
     ranking::sort(&mut roots, history.index);
     roots

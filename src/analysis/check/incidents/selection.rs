@@ -1,19 +1,24 @@
-//! Decides which incidents a filter of exchanges selects.
+//! Decides which incidents a filter selects. Each of its terms is judged by itself, so `a || b` keeps
+//! whatever `a` or `b` keeps, and `a && b` what both keep.
 //!
-//! An incident is selected by one of its exchanges, or by what it affects while it lasts. The latter
-//! matters because evidence is sparse: that of a failing consumer may be two Fetch responses to
-//! another client, which name neither its group nor the seconds in between.
+//! Bounds on `time` keep an incident that lasts into their window. Any other term keeps an incident by
+//! one of its exchanges, or by what it affects. The latter matters because evidence is sparse: that of
+//! a failing consumer may be two Fetch responses to another client, which do not name its group.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, cell::LazyCell};
 
 use foldhash::{HashMap, HashSet};
 
 use super::incident::Incident;
-use crate::analysis::history::{ExchangeFilter, History, focus::Focus, periods::Period};
-use crate::protocol::{event::MILLISECOND, schema::ApiKey};
+use crate::analysis::history::{
+    ExchangeFilter, History,
+    focus::{Focus, Name, Term},
+    periods::Period,
+};
+use crate::protocol::schema::ApiKey;
 use crate::source::session::{Entity, Exchange, Index, Session};
 
-/// A set of exchanges that a filter can select as a whole.
+/// A set of exchanges that a term can select as a whole.
 #[derive(Clone, PartialEq, Eq, Hash)]
 enum Subject<'a> {
     Capture,
@@ -22,150 +27,135 @@ enum Subject<'a> {
     Id(Entity, Cow<'a, str>),
 }
 
-/// What a filter does with the exchanges of one subject.
-struct Coverage {
-    has_kept: bool,
-    /// The period around all kept exchanges in which none of the subject is rejected; `None` if the
-    /// filter rejects one between them.
-    period: Option<Period>,
-}
-
-/// Keeps the incidents that `keep` selects, or of which it selects a symptom. If it selects no
-/// exchange, the filter's window decides, because a stalled cluster may have none for a while.
+/// Keeps the incidents that the filter behind `keep` and `focus` selects, or of which it selects a
+/// symptom.
 pub(super) fn retain(
     incidents: &mut Vec<Incident>,
-    session: &Session,
-    index: &Index,
+    history: &History<'_>,
     keep: ExchangeFilter<'_>,
-    focus: &Focus,
+    focus: &Focus<'_>,
 ) {
-    if !focus.names.is_empty() {
-        incidents.retain(|root| root.with_symptoms().any(|it| concerns(it, index, keep, focus)));
-    }
-    let window = focus.window;
-    let is_kept = |n: u32| index.exchange(n as usize).is_some_and(|exchange| keep(&exchange));
-    let is_in_window = |root: &Incident| {
-        window.is_none_or(|window| root.with_symptoms().any(|it| extent(it).overlaps(window)))
-    };
-    let is_cited = |root: &Incident| {
-        // Only its time can reject evidence that is a TCP segment.
-        root.evidence.iter().any(|piece| piece.n.is_none()) && is_in_window(root)
-            || root.with_symptoms().flat_map(Incident::exchanges).any(is_kept)
-    };
-    if incidents.iter().all(is_cited) {
-        return;
-    }
-    let affected = incidents.iter().flat_map(Incident::with_symptoms).flat_map(subjects_of);
-    let selected = selected_periods(affected, session, index, keep)
-        .unwrap_or_else(|| window.map(|window| (Subject::Capture, window)).into_iter().collect());
-    let is_affected = |incident: &Incident| {
-        let period = extent(incident);
-        let mut periods = subjects_of(incident).filter_map(|subject| selected.get(&subject));
-        periods.any(|selected| selected.overlaps(period))
-    };
-    // No exchange has a partition that only Metadata reports.
-    let is_named = |incident: &Incident| {
-        focus.is_whole_filter
-            && is_in_window(incident)
-            && incident
-                .partitions()
-                .any(|(topic, partition)| focus.has(index, topic, Some(partition)))
-    };
-    let is_selected = |root: &Incident| {
-        is_cited(root) || root.with_symptoms().any(|it| is_affected(it) || is_named(it))
-    };
-    let verdicts: Vec<bool> = incidents.iter().map(is_selected).collect();
-    let mut verdicts = verdicts.into_iter();
+    let mut verdicts = verdicts(incidents, history, keep, focus).into_iter();
     incidents.retain(|_| verdicts.next() == Some(true));
 }
 
-fn extent(incident: &Incident) -> Period {
+fn verdicts(
+    roots: &[Incident],
+    history: &History<'_>,
+    keep: ExchangeFilter<'_>,
+    focus: &Focus<'_>,
+) -> Vec<bool> {
+    let History { session, index, .. } = *history;
+    let passes = |idx: usize, n: u32| match &focus.passes {
+        Some(passes) => passes(idx, n),
+        None => index.exchange(n as usize).is_some_and(|exchange| keep(&exchange)),
+    };
+    let capture_end = LazyCell::new(|| history.examined_period().map_or(i64::MAX, |it| it.end));
+    let members = LazyCell::new(|| members(roots, session, index));
+    let mut whole = HashMap::default();
+    let mut selects_whole = |idx, subject| {
+        *whole.entry((idx, subject)).or_insert_with_key(|(_, subject)| {
+            let numbers = members.get(subject).map_or(&[][..], Vec::as_slice);
+            !numbers.is_empty() && numbers.iter().all(|&n| passes(idx, n))
+        })
+    };
+    let verdicts = roots.iter().map(|root| {
+        focus.condition.holds(&mut |term| match *term {
+            Term::During(ref window) => {
+                root.with_symptoms().any(|it| window.overlaps(extent(it, *capture_end)))
+            }
+            Term::Test { idx, ref name } => {
+                let passes = |n| passes(idx, n);
+                if let Some(name) = name {
+                    return root.with_symptoms().any(|it| concerns(it, name, index, &passes));
+                }
+                // Only its time can reject evidence that is a TCP segment.
+                root.evidence.iter().any(|piece| piece.n.is_none())
+                    || root.with_symptoms().flat_map(Incident::exchanges).any(passes)
+                    || root.with_symptoms().flat_map(subjects_of).any(|it| selects_whole(idx, it))
+            }
+        })
+    });
+    verdicts.collect()
+}
+
+/// From the first sign of an incident to the latest time at which it may have ended.
+fn extent(incident: &Incident, capture_end: i64) -> Period {
     let cited = incident.period().unwrap_or(Period::ALWAYS);
-    // Clients stop trying a broker long before it is back.
-    let downtime = incident.figure("downtime_ms").unwrap_or(0).saturating_mul(MILLISECOND);
-    let cited = cited.union(Period::at(cited.start.saturating_add(downtime)));
-    incident.periods.iter().copied().fold(cited, Period::union)
+    let latest_end = incident.latest_end.map(|time| Period::at(time.min(capture_end)));
+    incident.periods.iter().copied().chain(latest_end).fold(cited, Period::union)
 }
 
-/// Whether the incident is about what `focus` names, or may have hit it. An outage does so through any
-/// exchange but Metadata, which lists topics that its client never uses.
-fn concerns(incident: &Incident, index: &Index, keep: ExchangeFilter<'_>, focus: &Focus) -> bool {
-    let cites_partitions = incident.evidence.iter().all(|piece| piece.partition().is_some());
+/// Whether the incident is about `name`, or may have hit it. An outage does so through any exchange
+/// but Metadata, which lists topics that its client never uses. `passes` says whether an exchange has
+/// the name.
+fn concerns(incident: &Incident, name: &Name, index: &Index, passes: &dyn Fn(u32) -> bool) -> bool {
     let mut exchanges = incident.exchanges().filter_map(|n| index.exchange(n as usize));
-    is_about(incident, index, focus)
-        || incident.scope.topics.is_empty() && incident.partitions().next().is_none()
-        || !cites_partitions && exchanges.any(|it| it.api_key() != ApiKey::METADATA && keep(&it))
+    if incident.scope.topics.is_empty() && incident.partitions().next().is_none() {
+        return incident.evidence.iter().any(|piece| piece.n.is_none())
+            || exchanges.any(|it| passes(it.n));
+    }
+    let cites_partitions = incident.evidence.iter().all(|piece| piece.partition().is_some());
+    is_about(incident, name, index)
+        || !cites_partitions && exchanges.any(|it| it.api_key() != ApiKey::METADATA && passes(it.n))
 }
 
-/// Whether it has a named partition, or a named topic of which it singles out no partition.
-fn is_about(incident: &Incident, index: &Index, focus: &Focus) -> bool {
+/// Whether it has the named partition, or the named topic of which it singles out no partition.
+fn is_about(incident: &Incident, name: &Name, index: &Index) -> bool {
     let mut partitions =
-        incident.partitions().filter(|(topic, _)| focus.has(index, topic, None)).peekable();
+        incident.partitions().filter(|(topic, _)| name.has(index, topic, None)).peekable();
     match partitions.peek() {
-        Some(_) => partitions.any(|(topic, partition)| focus.has(index, topic, Some(partition))),
-        None => incident.scope.topics.iter().any(|topic| focus.has(index, topic, None)),
+        Some(_) => partitions.any(|(topic, partition)| name.has(index, topic, Some(partition))),
+        None => incident.scope.topics.iter().any(|topic| name.has(index, topic, None)),
     }
 }
 
 /// The exchanges whose errors all belong to other topics or partitions than `focus` names.
 pub(in crate::analysis::check) fn errors_of_others(
     history: &History<'_>,
-    focus: &Focus,
+    focus: &Focus<'_>,
 ) -> HashSet<u32> {
+    let admits = |has: &dyn Fn(&Name) -> bool| {
+        focus.condition.holds(&mut |term| match term {
+            Term::Test { name: Some(name), .. } => has(name),
+            _ => true,
+        })
+    };
     let (mut own, mut others) = (HashSet::default(), HashSet::default());
-    for run in history.error_fates().runs().iter().take_while(|_| !focus.names.is_empty()) {
-        let is_own = run
-            .target
-            .topic
-            .as_ref()
-            .is_none_or(|topic| focus.has(history.index, topic, run.target.partition));
+    if admits(&|_| false) {
+        return others;
+    }
+    for run in history.error_fates().runs() {
+        let is_own = run.target.topic.as_ref().is_none_or(|topic| {
+            admits(&|name| name.has(history.index, topic, run.target.partition))
+        });
         let set = if is_own { &mut own } else { &mut others };
         set.extend(run.failures.iter().map(|failure| failure.n));
     }
     &others - &own
 }
 
-/// The subjects that a filter selects as a whole, each with the period in which it keeps all their
-/// exchanges; `None` if it keeps nothing. `--topic` selects a topic for ever, `--since` and `--until`
-/// select the capture for a period, and together they select the topic for that period.
-fn selected_periods<'a>(
-    subjects: impl Iterator<Item = Subject<'a>>,
+/// The numbers of the exchanges of each subject that an incident affects.
+fn members<'a>(
+    roots: &'a [Incident],
     session: &Session,
     index: &'a Index,
-    keep: ExchangeFilter<'_>,
-) -> Option<HashMap<Subject<'a>, Period>> {
-    let kept = index.exchanges().filter(|exchange| keep(exchange));
-    let span = kept.map(|exchange| Period::at(exchange.time())).reduce(Period::union)?;
-    let unseen = |subject| (subject, Coverage { has_kept: false, period: Some(Period::ALWAYS) });
-    let mut coverage: HashMap<_, _> = subjects.map(unseen).collect();
+) -> HashMap<Subject<'a>, Vec<u32>> {
+    let subjects = roots.iter().flat_map(Incident::with_symptoms).flat_map(subjects_of);
+    let mut members: HashMap<_, _> = subjects.map(|subject| (subject, Vec::new())).collect();
     // Ids are decoded on demand, so they are looked up only if an incident has one.
     let entities = Entity::ALL.into_iter().filter(|&entity| {
-        coverage.keys().any(|subject| matches!(subject, Subject::Id(other, _) if *other == entity))
+        members.keys().any(|subject| matches!(subject, Subject::Id(other, _) if *other == entity))
     });
     let entities: Vec<Entity> = entities.collect();
     for exchange in index.exchanges() {
-        let is_kept = keep(&exchange);
         for subject in subjects_in(&exchange, session, index, &entities) {
-            match coverage.get_mut(&subject) {
-                Some(coverage) if is_kept => coverage.has_kept = true,
-                Some(coverage) => coverage.reject(exchange.time(), span),
-                None => {}
+            if let Some(numbers) = members.get_mut(&subject) {
+                numbers.push(exchange.n);
             }
         }
     }
-    let whole = coverage.into_iter().filter(|(_, coverage)| coverage.has_kept);
-    Some(whole.filter_map(|(subject, coverage)| Some((subject, coverage.period?))).collect())
-}
-
-impl Coverage {
-    /// Notes a rejected exchange. `span` reaches from the first to the last kept one.
-    fn reject(&mut self, time: i64, span: Period) {
-        match &mut self.period {
-            Some(period) if time < span.start => period.start = period.start.max(time + 1),
-            Some(period) if time > span.end => period.end = period.end.min(time - 1),
-            _ => self.period = None,
-        }
-    }
+    members
 }
 
 fn subjects_of(incident: &Incident) -> impl Iterator<Item = Subject<'_>> {

@@ -28,6 +28,7 @@ mod references;
 mod required;
 mod source_map;
 mod syntax;
+mod terms;
 mod topic_names;
 mod typecheck;
 mod undecided;
@@ -56,9 +57,9 @@ use self::{
     references::Reads,
     source_map::SourceMap,
     syntax::syntax_error,
+    terms::Splitter,
     typecheck::check,
     variables::{EvalState, Variables},
-    window::Window,
 };
 use super::error::QueryError;
 use crate::analysis::history::focus::Focus;
@@ -70,6 +71,8 @@ use crate::source::session::{Entity, Exchange, Index, Session};
 /// A compiled, type-checked filter.
 pub struct Filter {
     expr: IdedExpr,
+    /// The expression with its aliases expanded, before it was rewritten for evaluation.
+    written: IdedExpr,
     depth: usize,
     /// The functions and constants of the expression.
     context: Context<'static, 'static>,
@@ -77,9 +80,7 @@ pub struct Filter {
     reads: Reads,
     /// Which of the variables `group` and `transactional_id` the filter uses.
     entities: Vec<Entity>,
-    window: Window,
     required_topics: Vec<String>,
-    required_partitions: Vec<String>,
     warnings: Vec<QueryError>,
     /// The exchanges that were rejected although they might match.
     undecided: Mutex<HashMap<u32, Undecided>>,
@@ -109,9 +110,8 @@ impl Filter {
         let hex_warnings = bytes_operands::rewrite(&mut expr, &source_map);
         let (dependencies, mut warnings) = check(text, &expr, program.source_info())?;
         warnings.extend(hex_warnings);
-        let window = Window::of(&expr);
-        let required_topics = topic_names::required_in("topics", &expr);
-        let required_partitions = topic_names::required_in("partitions", &expr);
+        let written = expr.clone();
+        let required_topics = topic_names::required_topics(&expr);
         let reads = Reads::of(&mut expr);
         let env = Arc::new(env);
         let mut context = Context::with_env(Arc::clone(&env));
@@ -127,14 +127,13 @@ impl Filter {
         }
         Ok(Filter {
             expr,
+            written,
             depth,
             context,
             dependencies,
             reads,
             entities,
-            window,
             required_topics,
-            required_partitions,
             warnings,
             undecided: Mutex::default(),
         })
@@ -165,24 +164,20 @@ impl Filter {
         self.dependencies.time
     }
 
-    /// The period of a capture to which the filter confines `time`, if it has such a condition.
-    pub(crate) fn window(&self, index: &Index) -> Option<Period> {
-        let (start, end) = index.times()?;
-        self.window.period(start.midpoint(end))
-    }
-
-    pub(crate) fn focus(&self, index: &Index) -> Focus {
-        let partitions = self.required_partitions.iter().filter_map(|name| {
-            let (topic, partition) = name.rsplit_once('-')?;
-            Some((topic.to_owned(), Some(partition.parse().ok()?)))
-        });
-        let topics = self.required_topics.iter().map(|topic| (topic.clone(), None));
-        let names = Vec::from_iter(topics.chain(partitions));
-        Focus {
-            window: self.window(index),
-            is_whole_filter: names.len() == self.window.n_other_terms,
-            names,
-        }
+    pub(crate) fn focus<'f>(&'f self, session: &'f Session, index: &'f Index) -> Focus<'f> {
+        let mut attempts = index.numbered_connections().filter_map(|(_, n)| index.timeline(n));
+        let times = index.times().or_else(|| attempts.next().map(|it| (it.start, it.end)));
+        let (start, end) = times.unwrap_or_default();
+        let mut splitter = Splitter { capture: Period::new(start, end), tests: Vec::new() };
+        let (condition, window) = splitter.conjunction((&self.written, &self.expr));
+        let passes = move |idx: usize, n: u32| {
+            let operands = splitter.tests.get(idx).zip(index.exchange(n as usize));
+            operands.is_some_and(|(test, exchange)| {
+                let fields = ExchangeFields { session, index, exchange: &exchange };
+                with_evaluator_stack(self.depth, || self.test(test, fields, None)) == Ok(true)
+            })
+        };
+        Focus { window, condition, passes: Some(Box::new(passes)) }
     }
 
     /// Whether the filter uses `topics` or `partitions`.
@@ -241,7 +236,23 @@ impl Filter {
         exchange: &Exchange,
         assumed: Option<(Entity, &str)>,
     ) -> bool {
-        let fields = ExchangeFields { session, index, exchange };
+        let result = self.test(&self.expr, ExchangeFields { session, index, exchange }, assumed);
+        if let Err(reason) = result
+            && let Ok(mut undecided) = self.undecided.lock()
+        {
+            undecided.insert(exchange.n, reason);
+        }
+        result == Ok(true)
+    }
+
+    /// Evaluates the filter's expression, or a part of it.
+    fn test(
+        &self,
+        expr: &IdedExpr,
+        fields: ExchangeFields<'_>,
+        assumed: Option<(Entity, &str)>,
+    ) -> Result<bool, Undecided> {
+        let exchange = fields.exchange;
         let mut state = EvalState::new(fields, &self.reads);
         if let Some((entity, id)) = assumed {
             state.assume_id(entity, id);
@@ -249,13 +260,13 @@ impl Filter {
         let may_decide = self.reads.has_index_values || !self.dependencies.decoded;
         let mut is_unusable = false;
         let mut result = |state: &EvalState<'_>, body: Option<Direction>| {
-            let result = self.evaluate(state, body);
+            let result = evaluate(expr, &self.context, &Variables { state, body });
             is_unusable |=
                 result == Err(Failure::Unusable) && state.decodes == self.dependencies.decoded;
             result
         };
         if may_decide && let Ok(is_match) = result(&state, None) {
-            return is_match;
+            return Ok(is_match);
         }
         state.decodes = true;
         let is_match = match (self.dependencies.decoded, self.dependencies.either_message) {
@@ -268,23 +279,15 @@ impl Filter {
                 .any(|direction| result(&state, Some(direction)) == Ok(true)),
         };
         let sides = [Direction::Request, Direction::Response];
-        let reason = if sides.into_iter().any(|side| state.content(side).has_met_limit()) {
-            Some(Undecided::BeyondLimit)
+        if is_match {
+            Ok(true)
+        } else if sides.into_iter().any(|side| state.content(side).has_met_limit()) {
+            Err(Undecided::BeyondLimit)
+        } else if is_unusable {
+            Err(Undecided::Unusable)
         } else {
-            is_unusable.then_some(Undecided::Unusable)
-        };
-        if !is_match
-            && let Some(reason) = reason
-            && let Ok(mut undecided) = self.undecided.lock()
-        {
-            undecided.insert(exchange.n, reason);
+            Ok(false)
         }
-        is_match
-    }
-
-    fn evaluate(&self, state: &EvalState<'_>, body: Option<Direction>) -> Result<bool, Failure> {
-        let variables = Variables { state, body };
-        evaluate(&self.expr, &self.context, &variables)
     }
 }
 

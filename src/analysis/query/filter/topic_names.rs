@@ -42,22 +42,28 @@ impl QuotedNames {
     }
 }
 
-/// The members that the list `variable` must have for `expr` to be true, as with `"orders" in topics && …`.
-pub(super) fn required_in(variable: &str, expr: &IdedExpr) -> Vec<String> {
+/// The topics that an exchange must have for `expr` to be true, as with `"orders" in topics && …`.
+pub(super) fn required_topics(expr: &IdedExpr) -> Vec<String> {
     let (mut topics, mut pending) = (Vec::new(), vec![expr]);
     while let Some(expr) = pending.pop() {
-        let Expr::Call(call) = &expr.expr else {
-            continue;
-        };
-        match (call.func_name.as_str(), call.args.as_slice()) {
-            (op::LOGICAL_AND, operands) => pending.extend(operands),
-            (op::IN, [name, list]) if matches!(&list.expr, Expr::Ident(it) if it == variable) => {
-                if let Expr::Literal(LiteralValue::String(name)) = &name.expr {
-                    topics.push(name.inner().to_owned());
-                }
-            }
-            _ => {}
+        match &expr.expr {
+            Expr::Call(call) if call.func_name == op::LOGICAL_AND => pending.extend(&call.args),
+            _ => topics.extend(member_of("topics", expr).map(str::to_owned)),
         }
     }
     topics
+}
+
+/// The name in `"name" in variable`.
+pub(super) fn member_of<'e>(variable: &str, expr: &'e IdedExpr) -> Option<&'e str> {
+    let Expr::Call(call) = &expr.expr else { return None };
+    let (op::IN, [name, list]) = (call.func_name.as_str(), call.args.as_slice()) else {
+        return None;
+    };
+    match (&name.expr, &list.expr) {
+        (Expr::Literal(LiteralValue::String(name)), Expr::Ident(list)) if list == variable => {
+            Some(name.inner())
+        }
+        _ => None,
+    }
 }

@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 
 use crate::analysis::check::{Entry, Evidence, Extent, Options, Place, Pointer, places};
+use crate::analysis::query::Filter;
 use crate::output::render::html::{self, Overview};
 use crate::source::session::{Exchange, Index, Session};
 
@@ -80,6 +81,7 @@ pub(super) fn overview(
     session: &Session,
     index: &Index,
     numbers: &[usize],
+    filter: Option<&Filter>,
     entries: Option<Vec<Entry>>,
 ) -> Overview {
     let mut is_selected = vec![false; index.len() + 1];
@@ -90,7 +92,8 @@ pub(super) fn overview(
     }
     let keep = |exchange: &Exchange| is_selected.get(exchange.n as usize) == Some(&true);
     let exchanges = numbers.iter().filter_map(|&n| index.exchange(n));
-    Overview::of(session, index, exchanges, &keep, entries, CHECK_OPTIONS)
+    let focus = filter.map(|filter| filter.focus(session, index)).unwrap_or_default();
+    Overview::of(session, index, exchanges, &keep, &focus, entries, CHECK_OPTIONS)
 }
 
 /// The places of the listed evidence that is a TCP segment.

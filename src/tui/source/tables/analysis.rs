@@ -70,7 +70,7 @@ impl Findings {
     ) -> (Findings, History<'a>) {
         let TableInput { session, index, keep, .. } = input;
         let options = Options { extent: Extent::All, slow: None };
-        let focus = input.filter.map(|filter| filter.focus(index)).unwrap_or_default();
+        let focus = input.filter.map(|filter| filter.focus(session, index)).unwrap_or_default();
         let (entries, history) =
             check_beside(session, index, endings, keep, &focus, options, beside);
         let timeline = Timeline::of(&history, keep, spans(&entries)).map(|mut timeline| {
@@ -80,7 +80,7 @@ impl Findings {
             timeline
         });
         let coverage = Coverage::of(&history);
-        let cluster = cluster_lines(&ClusterSummary::of(&history, keep, focus.window), Extent::All);
+        let cluster = cluster_lines(&ClusterSummary::of(&history, keep, &focus), Extent::All);
         let selects_nothing = !index.is_empty() && !index.exchanges().any(|it| keep(&it));
         (Findings { entries, timeline, cluster, coverage, selects_nothing }, history)
     }

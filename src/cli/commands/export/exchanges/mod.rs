@@ -22,7 +22,7 @@ use super::{
 use crate::analysis::check::{Differences, Entry, check_redacted};
 use crate::analysis::history::infer_topic_names;
 use crate::analysis::model::{DecodedAs, JsonLine};
-use crate::analysis::query::{Column, INFO, columns};
+use crate::analysis::query::{Column, Filter, INFO, columns};
 use crate::cli::{
     Outcome,
     args::{ExportArgs, ExportFormat, api_spec, exchange_numbers},
@@ -130,11 +130,16 @@ pub(super) fn run(
         &|it| selected.contains(&(it.n as usize)),
         output,
     );
+    let is_whole_match = ranges.is_empty() && selection.limit.is_none();
+    let filter = if is_whole_match { selection.filter.as_ref() } else { None };
     // Redact only now, so that the filter sees the original data but no output does.
     let (mut report, mut redacted_findings) = (None, None);
     if args.redact && format != ExportFormat::Pcap {
         if format == ExportFormat::Html && !is_single_page(args, format, &numbers) {
-            redacted_findings = Some(check_redacted(&session, &numbers, contents::CHECK_OPTIONS)?);
+            let index = session.index();
+            let focus = filter.map(|filter| filter.focus(&session, &index)).unwrap_or_default();
+            redacted_findings =
+                Some(check_redacted(&session, &numbers, focus, contents::CHECK_OPTIONS)?);
         }
         let (unconfirmed, n_selected) = (unconfirmed_exchanges(&session, &|| false), numbers.len());
         numbers.retain(|n| !unconfirmed.contains(n));
@@ -147,6 +152,7 @@ pub(super) fn run(
         args,
         session: &session,
         numbers,
+        filter,
         columns,
         finding,
         is_page: matches!(format, ExportFormat::Html | ExportFormat::Svg),
@@ -201,6 +207,8 @@ struct SelectedExchanges<'a> {
     session: &'a Session,
     /// Exchange numbers in output order.
     numbers: Vec<usize>,
+    /// The filter, if nothing else selected the exchanges.
+    filter: Option<&'a Filter>,
     columns: Option<Vec<Column>>,
     /// The finding that selected the exchanges.
     finding: Option<SelectedFinding>,

@@ -70,8 +70,9 @@ impl SelectedExchanges<'_> {
                 numbers => {
                     let title = counted(numbers.len(), "exchange");
                     document.open(out, &title, &self.facts(name, &index))?;
-                    let overview = (format == ExportFormat::Html)
-                        .then(|| contents::overview(self.session, &index, numbers, entries));
+                    let overview = (format == ExportFormat::Html).then(|| {
+                        contents::overview(self.session, &index, numbers, self.filter, entries)
+                    });
                     let max_rows = if self.args.wide { usize::MAX } else { MAX_LISTED_ROWS };
                     let preferred = match (&self.finding, &overview, self.args.messages) {
                         (Some(finding), ..) => slice::from_ref(&finding.entry),

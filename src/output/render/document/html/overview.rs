@@ -47,12 +47,13 @@ impl Overview {
         index: &Index,
         exchanges: impl Iterator<Item = Exchange>,
         keep: ExchangeFilter<'_>,
+        focus: &Focus<'_>,
         entries: Option<Vec<Entry>>,
         options: Options,
     ) -> Overview {
         let endings = Endings::of(session, index);
         let (entries, history) = match entries {
-            None => check_with_history(session, index, &endings, keep, &Focus::default(), options),
+            None => check_with_history(session, index, &endings, keep, focus, options),
             Some(entries) => (entries, History::new(session, index, &endings)),
         };
         let charts = Timeline::of(&history, keep, spans(&entries)).map(|timeline| {
