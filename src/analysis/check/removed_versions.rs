@@ -12,7 +12,10 @@ use super::{
     evidence::{Evidence, FieldRef},
     findings::Kind,
 };
-use crate::analysis::history::{ExchangeFilter, endings::is_removed};
+use crate::analysis::history::{
+    ExchangeFilter,
+    endings::{is_removed, is_unsupported},
+};
 use crate::analysis::stats::software;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Connection, Index, Session};
@@ -112,6 +115,7 @@ fn is_refused(index: &Index, evidence: &Evidence) -> bool {
     evidence.n.and_then(|n| index.exchange(n as usize)).is_some_and(|exchange| {
         exchange.response.is_none()
             && index.connection(exchange.connection).is_some_and(Connection::is_closed_by_server)
+            && is_unsupported(index, &exchange)
     })
 }
 

@@ -85,7 +85,9 @@ impl Changes {
         changes.add_actions(topology);
         changes.add_topics(topology);
         for (partition, states) in &topology.partitions {
-            for (before, now) in states.iter().zip(states.iter().skip(1)) {
+            for (before, now) in
+                states.iter().zip(states.iter().skip(1)).filter(|(_, now)| !now.is_stand_in)
+            {
                 changes.add_state(partition, before, now);
             }
         }

@@ -2,6 +2,7 @@
 
 mod advice;
 mod causes;
+mod claims;
 mod cuts;
 mod excuses;
 mod failed_attempts;

@@ -21,7 +21,7 @@ pub(crate) use brokers::{Brokers, Standing};
 pub(crate) use connection::{TcpConnection, broker_test, is_kafka_address, is_kafka_name};
 pub(crate) use failure::ConnectionFailure;
 pub(crate) use mismatch::{MAX_WELL_KNOWN_PORT, Mismatch};
-pub(crate) use reasons::{Reason, is_removed};
+pub(crate) use reasons::{Reason, is_removed, is_unsupported};
 pub(crate) use service::Service;
 pub(crate) use shutdowns::{MAX_HANDOVER, Shutdown};
 pub(crate) use tls::{TlsCause, TlsFailure};

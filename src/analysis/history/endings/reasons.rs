@@ -1,11 +1,11 @@
 //! Finds the reason for an ending by comparing it with the other connections to the same server.
 
-use std::{cell::OnceCell, collections::HashMap, fmt, net::IpAddr};
+use std::{cell::OnceCell, collections::HashMap, fmt, iter, net::IpAddr};
 
 use super::{ConnectionFailure, MAX_REACTION, Mismatch, Outcome, TcpConnection, TlsFailure};
 use crate::analysis::history::defaults::{BATCH_SIZE, CLASSIC_HEARTBEAT_INTERVAL};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::source::session::{Close, FailureKind, Message, NameId};
+use crate::source::session::{Close, Exchange, FailureKind, Index, Message, NameId};
 
 /// The shortest silence that counts as idle. Even a coordinator's connection in constant use is
 /// silent for `heartbeat.interval.ms`.
@@ -153,7 +153,7 @@ impl<'c> Server<'c> {
         let is_abandoned = ending.outcome == Outcome::Abandoned;
         let is_reset = ending.outcome == Outcome::Server(Close::Reset);
         let rejected = request.filter(|_| !is_abandoned);
-        if rejected.and(pending).and_then(|exchange| exchange.api).is_some_and(is_removed) {
+        if rejected.and(pending).is_some_and(|it| is_unsupported(connection.index, &it)) {
             return Some(Reason::RemovedVersion);
         }
         if is_reset && ending.is_idle_partial {
@@ -259,6 +259,13 @@ pub(crate) fn is_removed(api: (i16, i16)) -> bool {
         let is_old = definition.valid.is_empty() || version < definition.valid.min;
         definition.ever.contains(version) && is_old
     })
+}
+
+/// Whether a request has a removed version, which its connection has not answered before.
+pub(crate) fn is_unsupported(index: &Index, exchange: &Exchange) -> bool {
+    let mut earlier = iter::successors(index.served_before(exchange), |it| index.served_before(it));
+    exchange.api.is_some_and(is_removed)
+        && !earlier.any(|it| it.api == exchange.api && it.response.is_some())
 }
 
 impl Reason {

@@ -6,6 +6,7 @@ use std::{fmt, hash::BuildHasher, net::IpAddr, sync::Arc};
 use foldhash::{HashMap, HashSet, fast::FixedState};
 use uuid::Uuid;
 
+use super::shared_cluster_ids::{self, Splits};
 use crate::analysis::history::{
     fields::{Fields, fields},
     usable::usable_exchange,
@@ -97,22 +98,31 @@ pub(super) fn snapshots(
         })
         .collect();
     exchanges.sort_unstable();
-    let mut reader = Reader {
-        session,
-        instances,
-        cluster_ids: Vec::new(),
-        bodies: HashMap::default(),
-        last_new: HashMap::default(),
-        node_lists: HashSet::default(),
+    let read = |instances: &mut TopicInstances, splits: Splits| {
+        let mut reader = Reader {
+            session,
+            instances,
+            splits,
+            clusters: Vec::new(),
+            bodies: HashMap::default(),
+            last_new: HashMap::default(),
+            node_lists: HashSet::default(),
+        };
+        let exchanges = exchanges.iter().filter_map(|&(.., n)| index.exchange(n as usize));
+        let mut snapshots = Vec::from_iter(exchanges.filter_map(|it| reader.snapshot(it)));
+        snapshots.sort_by_key(|snapshot| snapshot.time);
+        (Vec::from_iter(reader.clusters.into_iter().map(|(id, _)| id)), snapshots)
     };
-    let exchanges = exchanges.into_iter().filter_map(|(.., n)| index.exchange(n as usize));
-    let mut snapshots: Vec<_> =
-        exchanges.filter_map(|exchange| reader.snapshot(exchange)).collect();
-    snapshots.sort_by_key(|snapshot| snapshot.time);
-    if reader.cluster_ids.len() > 1 {
-        add_unlisted_servers(index, &snapshots, reader.instances);
+    let (mut cluster_ids, mut snapshots) = read(instances, Splits::default());
+    let splits = shared_cluster_ids::split(&cluster_ids, &snapshots);
+    if !splits.is_empty() {
+        *instances = TopicInstances::default();
+        (cluster_ids, snapshots) = read(instances, splits);
     }
-    (reader.cluster_ids, snapshots)
+    if cluster_ids.len() > 1 {
+        add_unlisted_servers(index, &snapshots, instances);
+    }
+    (cluster_ids, snapshots)
 }
 
 /// A broker with a host name that answers no Metadata request belongs to the cluster of its
@@ -143,7 +153,9 @@ fn add_unlisted_servers(
 struct Reader<'r> {
     session: &'r Session,
     instances: &'r mut TopicInstances,
-    cluster_ids: Vec<String>,
+    splits: Splits,
+    /// The id of each cluster, and which of the clusters with that id it is.
+    clusters: Vec<(String, usize)>,
     /// The decoded responses, by the hash of their version and bytes.
     bodies: HashMap<u64, Arc<Body>>,
     /// For each connection, the hash and time of the last Metadata response that was not a repeat.
@@ -166,7 +178,7 @@ impl Reader<'_> {
         if !self.bodies.contains_key(&hash) {
             let fields = fields(self.session, &exchange, Direction::Response)?;
             let cluster = match fields.text("ClusterId").filter(|id| !id.is_empty()) {
-                Some(id) => self.number_of(id),
+                Some(id) => self.number_of(id, exchange.server()),
                 None => self.instances.cluster_of(response.source, time),
             };
             let body = self.body(cluster, &fields);
@@ -190,13 +202,13 @@ impl Reader<'_> {
         })
     }
 
-    fn number_of(&mut self, id: &str) -> usize {
-        if let Some(number) = self.cluster_ids.iter().position(|known| known == id) {
-            return number;
-        }
-        let number = self.cluster_ids.len();
-        self.cluster_ids.push(id.to_owned());
-        number
+    fn number_of(&mut self, id: &str, server: Endpoint) -> usize {
+        let split = self.splits.get(&(id.to_owned(), server));
+        let cluster = (id.to_owned(), split.copied().unwrap_or(0));
+        self.clusters.iter().position(|known| *known == cluster).unwrap_or_else(|| {
+            self.clusters.push(cluster);
+            self.clusters.len() - 1
+        })
     }
 
     fn body(&mut self, cluster: usize, response: &Fields) -> Body {
@@ -238,6 +250,11 @@ impl Reader<'_> {
 impl MetadataSnapshot {
     pub(crate) fn cluster(&self) -> usize {
         self.body.cluster
+    }
+
+    /// Equal for the responses with the same content.
+    pub(super) fn body_id(&self) -> usize {
+        Arc::as_ptr(&self.body).addr()
     }
 
     pub(crate) fn listeners(&self) -> &[Listener] {

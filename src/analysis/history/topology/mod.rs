@@ -9,6 +9,7 @@ mod brokers;
 mod metadata;
 mod node_ids;
 mod served_partitions;
+mod shared_cluster_ids;
 mod topics;
 
 use std::{net::IpAddr, sync::Arc};

@@ -46,6 +46,9 @@ pub(crate) struct PartitionState {
     pub(crate) last_n: u32,
     pub(crate) last_time: i64,
     pub(crate) row: PartitionRow,
+    /// Whether it names another leader without an election, as where each client is sent to a broker
+    /// in its own zone.
+    pub(crate) is_stand_in: bool,
     /// The indexes of the topic and the partition in the first response.
     place: (usize, usize),
 }
@@ -161,10 +164,11 @@ pub(super) fn partitions(
             for (partition_idx, row) in topic_row.partitions.iter().enumerate() {
                 let partition = TopicPartition { topic: topic.clone(), index: row.index };
                 let states = partitions.entry(partition.clone()).or_default();
-                let mut row = row.clone();
+                let (mut row, mut is_stand_in) = (row.clone(), false);
                 if let Some(last) = states.last_mut() {
                     // Old versions of Metadata have no leader epoch. A response with a lower epoch
                     // comes from a broker that lags behind, and is ignored.
+                    let is_same_epoch = row.epoch.is_some() && row.epoch == last.row.epoch;
                     row.epoch = row.epoch.or(last.row.epoch);
                     if row.epoch < last.row.epoch {
                         continue;
@@ -175,7 +179,12 @@ pub(super) fn partitions(
                         continue;
                     }
                     let [from, to] = [last.row.leader, row.leader].map(|id| Node { cluster, id });
-                    if from != to {
+                    // An election raises the epoch, and so does the loss of a leader.
+                    is_stand_in = is_same_epoch
+                        && from != to
+                        && to.id >= 0
+                        && snapshot.listener(from).is_some();
+                    if from != to && !is_stand_in {
                         moves.push(LeaderMove { n, time, partition, from, to });
                     }
                 }
@@ -185,6 +194,7 @@ pub(super) fn partitions(
                     last_n: n,
                     last_time: time,
                     row,
+                    is_stand_in,
                     place: (topic_idx, partition_idx),
                 });
             }

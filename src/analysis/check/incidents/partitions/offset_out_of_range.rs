@@ -44,6 +44,8 @@ struct Topic {
     jumps: Vec<(Partition, Jump)>,
     groups: BTreeSet<String>,
     has_stopped: bool,
+    /// Whether a reset led to the start of a log that has records.
+    has_restarted: bool,
 }
 
 /// Reports one incident per topic.
@@ -85,6 +87,10 @@ impl Topic {
                 _ => continue,
             }
             self.jumps.push((partition, jump));
+            let run = progress.fetch_runs.iter().find(|run| run.start.n == jump.to.n);
+            self.has_restarted |= run
+                .and_then(|run| run.bounds)
+                .is_some_and(|(start, high)| jump.to.offset <= start && start < high);
         }
     }
 }
@@ -166,7 +172,9 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
         incident.advice = deletion.advice.to_owned();
         incident.evidence.extend(deletion.evidence);
     }
-    incident.records = RecordHarm::of_jumps(skipped, rewound);
+    // A reset from beyond the log to its end goes back, but reads nothing again.
+    let repeated = if topic.has_restarted { rewound } else { 0 };
+    incident.records = RecordHarm::of_jumps(skipped, repeated);
     // Without an error code, a commit that the capture missed could explain the consumer's jump.
     let jump = topic.jumps.first().filter(|_| n_failed == 0);
     incident.absences =

@@ -142,10 +142,13 @@ fn report(
         .filter_map(|failure| Some(failure.exchange(traffic)?.connection))
         .collect();
     let handshake = connections.iter().find_map(|n| handshakes.get(n));
-    let request = handshake.and_then(|handshake| traffic.request(handshake));
-    let mechanism = match request.as_ref().and_then(|request| request.text("Mechanism")) {
-        Some(mechanism) => format!("SASL {mechanism}"),
-        None => "SASL".to_owned(),
+    let requests = connections.iter().filter_map(|n| traffic.request(handshakes.get(n)?));
+    let mechanisms: BTreeSet<_> =
+        requests.filter_map(|request| request.text("Mechanism").map(str::to_owned)).collect();
+    let mechanism = if mechanisms.is_empty() {
+        "SASL".to_owned()
+    } else {
+        format!("SASL {}", list(mechanisms))
     };
     let n_failed = incident.evidence.len();
     let attempts = times(n_failed);

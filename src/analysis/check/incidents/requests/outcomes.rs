@@ -99,9 +99,7 @@ pub(super) fn outcomes(
     cluster: &Cluster,
     exchange: &Exchange,
 ) -> Vec<Outcome> {
-    let Some(response) = traffic.response(exchange) else {
-        return Vec::new();
-    };
+    let response = traffic.response(exchange);
     let message = |fields: &Fields| {
         // The message of a rejected record is more specific than that of its batch.
         let record_message =
@@ -120,8 +118,11 @@ pub(super) fn outcomes(
                 partition: None,
             },
             code,
-            message: message(&response),
+            message: response.as_ref().and_then(message),
         }];
+    };
+    let Some(response) = response else {
+        return Vec::new();
     };
     layout
         .rows(cluster, &response)
