@@ -14,6 +14,7 @@ mod incidents_requests;
 mod members;
 mod namesakes;
 mod no_progress;
+mod outages;
 mod partial;
 mod proxied;
 mod reach;

@@ -123,6 +123,7 @@ impl Incident {
             // only repeat them.
             let failed = effect.evidence.iter().filter_map(|piece| piece.n);
             self.explained_exchanges.extend(failed);
+            self.latest_end = self.latest_end.max(effect.period().map(|period| period.end));
             return None;
         }
         if effect.figure("allowed_ms").is_some() {
@@ -252,7 +253,11 @@ fn is_cause(cause: &Incident, periods: &Periods, effect: &Incident, overlap: &Ov
     {
         return false;
     }
-    let is_active = |from: i64, to: i64| periods.within(Period::new(from, to)).next().is_some();
+    // No client's fault stops a broker, but its failed connections can look like an outage.
+    if kind == IncidentKind::BrokerUnavailable {
+        return is_cited;
+    }
+    let is_active = |from: i64, to: i64| periods.overlaps(Period::new(from, to));
     let mut times = evidence.iter().filter_map(|piece| piece.time);
     if kind.has(Property::Discontinuity) {
         let is_noticed =

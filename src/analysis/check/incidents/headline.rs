@@ -84,6 +84,9 @@ fn client_harm(incident: &Incident) -> Option<Text> {
             several => format!("requests of {} clients failed", several.len()).into(),
         },
         NoProgress if incident.figure("replaced").is_some() => subject + " had to connect again",
+        NoProgress if incident.figure("before_service").is_some() => {
+            subject + " had to wait for a broker"
+        }
         NoProgress if incident.impact == Impact::Waste => subject + " may have got nothing done",
         NoProgress if incident.figure("timeout_ms").is_some() => {
             "requests of " + subject + " kept timing out"

@@ -1,9 +1,9 @@
-//! Decides which outages are proven and unplanned, and what became of the broker's partitions.
+//! Decides which outages are proven and harmful, and what became of the broker's partitions.
 //!
 //! An outage counts if two connection attempts fail. After a lost connection, one failed
 //! attempt or three unserved connections are enough, as is a broker that loses its partitions and
-//! leaves Metadata. An outage does not count if it ends within `reconnect.backoff.max.ms`, or if a
-//! controlled shutdown began in the `request.timeout.ms` before it.
+//! leaves Metadata. An outage does not count if it ends within `reconnect.backoff.max.ms`. Nor does it
+//! if a controlled shutdown began in the `request.timeout.ms` before it, while another broker may serve.
 
 use std::{collections::BTreeMap, net::IpAddr};
 
@@ -30,7 +30,7 @@ const MIN_UNSERVED_ATTEMPTS: usize = 3;
 /// If no client tried a broker for longer than this, the time of its return has only bounds.
 const MAX_UNTRIED: i64 = 3 * RECONNECT_BACKOFF_MAX;
 
-pub(super) fn unplanned<'a>(
+pub(super) fn harmful<'a>(
     history: &History<'a>,
     outages: Vec<Outage<'a>>,
 ) -> Vec<(Outage<'a>, Failover)> {
@@ -39,19 +39,45 @@ pub(super) fn unplanned<'a>(
     }
     let topology = &history.topology;
     let (final_leaders, shutdowns) = (final_leaders(topology), shutdown_requests(history));
-    let unplanned = outages.into_iter().filter_map(|mut outage| {
+    let mut proven = Vec::new();
+    for mut outage in outages {
         outage.end_at_new_address(&history.reach().served);
         let mut failover = Failover::of(&outage, topology, &final_leaders);
-        let is_planned = has_left_cluster(&outage, &failover, topology)
+        failover.is_planned = has_left_cluster(&outage, &failover, topology)
             || has_handed_over(&outage)
             || has_requested_shutdown(&shutdowns, &outage);
-        if is_planned || !is_proven(&outage, &failover, topology) {
-            return None;
+        if is_proven(&outage, &failover, topology) {
+            failover.was_leading |= !failover.is_planned && has_served_to_the_end(history, &outage);
+            proven.push((outage, failover));
         }
-        failover.was_leading |= has_served_to_the_end(history, &outage);
-        Some((outage, failover))
-    });
-    unplanned.collect()
+    }
+    let mut absences = Absences::new();
+    for (outage, _) in proven.iter().filter(|(it, _)| !it.is_of_controller()) {
+        let absence = Period::new(outage.start, outage.recovered.unwrap_or(i64::MAX));
+        absences.entry(outage.node).or_default().push(absence);
+    }
+    proven.retain(|(outage, it)| !it.is_planned || leaves_no_broker(outage, &absences, topology));
+    proven
+}
+
+/// When each broker was out of service.
+type Absences = BTreeMap<Option<Node>, Vec<Period>>;
+
+/// Whether attempts failed while every broker of the cluster was out of service.
+fn leaves_no_broker(outage: &Outage<'_>, absences: &Absences, topology: &Topology) -> bool {
+    let Some(own) = outage.node.filter(|&node| topology.brokers.addresses.contains_key(&node))
+    else {
+        return false;
+    };
+    let is_cluster_down = |time: i64| {
+        let mut nodes = topology.brokers.addresses.keys().filter(|it| it.cluster == own.cluster);
+        nodes.all(|&node| {
+            absences.get(&Some(node)).into_iter().flatten().any(|it| it.contains(time))
+        })
+    };
+    let in_vain = outage.attempts.iter().filter(|it| is_cluster_down(it.tcp.start));
+    let period = in_vain.map(|it| Period::at(it.tcp.start)).reduce(Period::union);
+    period.is_some_and(|period| period.length() >= RECONNECT_BACKOFF_MAX)
 }
 
 /// The partitions that each broker leads.
@@ -80,6 +106,8 @@ pub(crate) struct Failover {
     pub(crate) stranded: BTreeMap<TopicPartition, Option<LeaderMove>>,
     /// Those of them for which Metadata during the outage named no other leader.
     pub(crate) n_unmoved: usize,
+    /// Whether it was shut down on purpose.
+    pub(crate) is_planned: bool,
     /// Whether it was seen to stop without handing over.
     pub(crate) was_leading: bool,
     pub(crate) down_until: i64,
@@ -199,17 +227,12 @@ fn has_requested_shutdown(shutdowns: &[(i64, Sender)], outage: &Outage<'_>) -> b
     })
 }
 
-/// Whether the broker did the work of a leader or coordinator shortly before it stopped, and sent no
-/// client elsewhere afterwards.
+/// Whether the broker did the work of a leader or coordinator until it stopped, and sent no client
+/// elsewhere afterwards.
 fn has_served_to_the_end(history: &History<'_>, outage: &Outage<'_>) -> bool {
-    let recent =
-        outage.interrupted.iter().filter(|it| !it.is_to_controller).flat_map(|connection| {
-            connection
-                .exchanges()
-                .rev()
-                .take_while(|it| it.time() >= outage.start - BROKER_SESSION_TIMEOUT)
-        });
-    Service::of(history.session, history.index, recent).is_serving(i64::MAX)
+    let connections = outage.interrupted.iter().copied().filter(|it| !it.is_to_controller);
+    let is_recent = |time| time >= outage.start - BROKER_SESSION_TIMEOUT;
+    Service::of(history.session, connections, is_recent).lasts_until(outage.start)
 }
 
 /// Until when the broker was certainly out of service.

@@ -38,7 +38,7 @@ type ByServer<'a> = BTreeMap<Endpoint, Vec<&'a TcpConnection<'a>>>;
 pub(crate) struct BrokerHistory<'a> {
     /// Every restart and outage, in time order.
     pub(crate) events: Vec<BrokerEvent>,
-    /// The unplanned outages that connections show.
+    /// The outages that connections show, except for shutdowns that left another broker to serve.
     pub(crate) outages: Vec<(Outage<'a>, Failover)>,
     pub(crate) blocked_paths: Vec<BlockedPath<'a>>,
     /// The brokers at the servers that failed, even if Metadata does not list those listeners.
@@ -75,7 +75,7 @@ impl<'a> BrokerHistory<'a> {
         let mut blocked_paths = blocked_paths::find(&by_server);
         let outages =
             outages::find(&by_server, &silences, &identities, &blocked_paths, &history.topology);
-        let mut outages = failovers::unplanned(history, outages);
+        let mut outages = failovers::harmful(history, outages);
         let of_controllers = outages.extract_if(.., |(it, _)| {
             it.is_of_controller()
                 && !controllers::has_broker_failed(it, &by_server, &identities, &history.topology)
@@ -157,7 +157,8 @@ impl<'a> BrokerHistory<'a> {
                 [(BrokerState::HandingOver, it.handed_over), (BrokerState::Stopped, it.stopped)];
             sign(&[it.server], &states, it.back)
         });
-        let outages = self.outages.iter().map(|(it, _)| {
+        let unplanned = self.outages.iter().filter(|(_, failover)| !failover.is_planned);
+        let outages = unplanned.map(|(it, _)| {
             sign(
                 &Vec::from_iter(it.servers.clone()),
                 &[(BrokerState::Silent, it.start)],
@@ -241,7 +242,7 @@ impl ClusterPeriods {
 
     fn overlap(&self, cluster: usize, period: Period) -> bool {
         let mut own = self.0.iter().filter(|(other, _)| may_be_same_cluster(cluster, *other));
-        own.any(|(_, periods)| periods.within(period).next().is_some())
+        own.any(|(_, periods)| periods.overlaps(period))
     }
 }
 

@@ -7,6 +7,7 @@ mod brokers;
 mod connection;
 mod declared;
 mod failure;
+mod fetch_session;
 mod mismatch;
 mod reasons;
 mod service;

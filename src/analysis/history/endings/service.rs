@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use super::{TcpConnection, fetch_session::FetchSession};
 use crate::analysis::history::is_redirect;
 use crate::protocol::event::SECOND;
-use crate::protocol::schema::{ApiKey, Direction, error_codes::NONE};
-use crate::source::session::{Exchange, Index, PartitionReader, PartitionRules, Session};
+use crate::protocol::schema::{ApiKey, ApiProperty};
+use crate::source::session::{Exchange, Session};
 
 /// A stopping broker hands over its partitions, and later closes its sockets, one after another.
 /// Each of the two steps is assumed to take at most this long.
@@ -19,23 +20,34 @@ pub(crate) struct Service {
 }
 
 impl Service {
-    /// Decodes each empty Fetch response among `exchanges`.
-    pub(crate) fn of(
+    /// The service in the responses whose times `is_recent` accepts. An empty Fetch response among them
+    /// costs the decoding of its connection's earlier fetches.
+    pub(crate) fn of<'c>(
         session: &Session,
-        index: &Index,
-        exchanges: impl Iterator<Item = Exchange>,
+        connections: impl Iterator<Item = &'c TcpConnection<'c>>,
+        is_recent: impl Fn(i64) -> bool,
     ) -> Service {
-        let mut reader = PartitionReader::new(session, PartitionRules::default());
         let mut service = Service::default();
-        for exchange in exchanges {
-            let Some(response) = exchange.response else { continue };
-            if index.sent_errors(&exchange).iter().copied().any(is_redirect) {
-                service.redirects.insert(response.time);
-            } else if is_work(&mut reader, &exchange) {
-                service.work.insert(response.time);
+        for connection in connections {
+            let mut fetches = FetchSession::new(session, connection.exchanges());
+            for exchange in connection.exchanges() {
+                let Some(response) = exchange.response.filter(|it| is_recent(it.time)) else {
+                    continue;
+                };
+                if connection.index.sent_errors(&exchange).iter().copied().any(is_redirect) {
+                    service.redirects.insert(response.time);
+                } else if is_work(&exchange) || fetches.serves_at(&exchange) {
+                    service.work.insert(response.time);
+                }
             }
         }
         service
+    }
+
+    /// Whether the broker still worked when it stopped at `time`. In a longer silence, it may have
+    /// handed over without a sign to the captured clients.
+    pub(crate) fn lasts_until(&self, time: i64) -> bool {
+        self.is_serving(i64::MAX) && self.work.last() >= Some(&time.saturating_sub(SPREAD))
     }
 
     /// Whether the broker still worked after its last redirect, as of `time`.
@@ -45,24 +57,9 @@ impl Service {
     }
 }
 
-fn is_work(reader: &mut PartitionReader<'_>, exchange: &Exchange) -> bool {
-    match exchange.api_key() {
-        _ if exchange.records > 0 => true,
-        ApiKey::PRODUCE
-        | ApiKey::HEARTBEAT
-        | ApiKey::CONSUMER_GROUP_HEARTBEAT
-        | ApiKey::OFFSET_COMMIT => exchange.is_accepted(),
-        ApiKey::FETCH => {
-            // A broker without partitions still accepts a Fetch that only forgets them.
-            let rows = &reader.read(exchange, Direction::Response).rows;
-            rows.iter().any(|row| row.error == Some(NONE)) && needs_leader(reader, exchange)
-        }
-        _ => false,
-    }
-}
-
-/// From version 11, a former leader goes on answering a consumer that states no leader epoch (KIP-392).
-fn needs_leader(reader: &mut PartitionReader<'_>, fetch: &Exchange) -> bool {
-    matches!(fetch.api, Some((_, ..11)))
-        || reader.read(fetch, Direction::Request).rows.iter().all(|row| row.leader_epoch >= Some(0))
+fn is_work(exchange: &Exchange) -> bool {
+    let api = exchange.api_key();
+    let needs_role =
+        matches!(api, ApiKey::PRODUCE | ApiKey::OFFSET_COMMIT) || api.is(ApiProperty::Heartbeat);
+    exchange.records > 0 || needs_role && exchange.is_accepted()
 }

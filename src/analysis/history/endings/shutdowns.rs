@@ -46,7 +46,7 @@ pub(super) fn explain<'t>(
     topology: impl Fn() -> &'t Topology,
 ) -> Vec<Shutdown> {
     let stops = stops(connections);
-    let Some(&TcpConnection { index, is_to_controller, .. }) =
+    let Some(&TcpConnection { is_to_controller, .. }) =
         connections.first().filter(|_| !stops.is_empty())
     else {
         return Vec::new();
@@ -54,9 +54,7 @@ pub(super) fn explain<'t>(
     let lead = if is_to_controller { MAX_RESIGNATION } else { MAX_HANDOVER };
     let before =
         Periods::from_iter(stops.iter().map(|it| Period::new(it.time - lead, it.time + SPREAD)));
-    let exchanges = connections.iter().flat_map(TcpConnection::exchanges);
-    let recent = exchanges.filter(|it| it.response.is_some_and(|it| before.contains(it.time)));
-    let service = Service::of(session, index, recent);
+    let service = Service::of(session, connections.iter(), |time| before.contains(time));
     // A stop is controlled if the broker sent a client elsewhere shortly before, and served no more.
     let is_controlled = |stop: &Stop| {
         let end = stop.time + SPREAD;

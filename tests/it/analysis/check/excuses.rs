@@ -124,7 +124,7 @@ fn a_stop_is_controlled_only_if_service_had_ended() {
     let mut random = Random(2);
     // Without an epoch, a former leader answers too.
     for (epoch, is_outage) in [(Some(2), true), (Some(-1), false), (None, false)].repeat(3) {
-        let (mut net, mut sockets) = cluster(1);
+        let (mut net, mut sockets) = cluster(2);
         fetch(&mut net, &mut sockets[0], 1, FENCED_LEADER_EPOCH);
         for _ in 0..2 + random.below(25) {
             net.wait(1_000);

@@ -57,8 +57,8 @@ fn what_else_the_host_reached_decides_between_a_warning_a_note_and_a_line() {
         (|net| serve_tls(net, 1, 2), "note [no-progress]"),
         (|net| serve_plaintext(net, 1, 2), "no known incident"),
         // A cold start.
-        (|net| serve_tls(net, 1, 1), "no known incident"),
-        (|net| serve_plaintext(net, 1, 1), "no known incident"),
+        (|net| serve_tls(net, 1, 1), "note [no-progress]"),
+        (|net| serve_plaintext(net, 1, 1), "note [no-progress]"),
     ];
     let mut random = Random(9);
     for (serve, verdict) in outcomes.into_iter().cycle().take(15) {

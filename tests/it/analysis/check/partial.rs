@@ -129,6 +129,12 @@ fn a_frozen_follower_is_not_blamed_on_its_leader() {
     assert_eq!(warnings_in("frozen-follower")[0]["kind"], "slow-replication");
 }
 
+#[test]
+fn a_stop_after_a_silence_has_no_known_cause() {
+    let advice = warnings_in("one-pod")[0]["advice"].to_string();
+    assert!(advice.contains("does not show how it stopped"), "{advice}");
+}
+
 fn snapped(name: &str, snap_length: usize) -> Vec<u8> {
     let mut recording = Recording::read(name);
     recording.packets.iter_mut().for_each(|packet| packet.frame.truncate(snap_length));

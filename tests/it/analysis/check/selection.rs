@@ -97,3 +97,70 @@ fn a_broker_that_leaves_later_is_another_outage() {
     let subjects = Vec::from_iter(net.findings().iter().map(|it| it["subject"].clone()));
     assert_eq!(subjects, ["topic a", "topic b"]);
 }
+
+#[test]
+fn or_and_and_combine_the_verdicts_of_names() {
+    let net = outage(&[[1, 1], [1, 2], [1, 1]]);
+    for (filter, status) in [
+        (r#""t1-1" in partitions || "t1-0" in partitions"#, 1),
+        (r#""t0" in topics || "t2" in topics"#, 0),
+        (r#""t1" in topics && "t1-0" in partitions"#, 0),
+        (r#""t0" in topics || ("t1" in topics && time > "12:00:10")"#, 1),
+        (r#""t0" in topics || ("t1" in topics && time > "12:01:00")"#, 0),
+    ] {
+        assert_eq!(
+            kafscope(&["check", "--filter", filter, "-"], &net.file).status,
+            status,
+            "{filter}"
+        );
+    }
+}
+
+/// Broker 2 fails at once, and is tried for 5 s. If it returns, that is after 25 s.
+fn failure(does_return: bool) -> Network {
+    let (mut net, mut sockets) = cluster(2);
+    net.exchange(&mut sockets[1], METADATA, &metadata(&[1, 2], 1));
+    net.close(&mut sockets[1], SERVER);
+    net.refuse(2, 9092, 50);
+    for turn in 0..10 {
+        net.wait(10_000);
+        net.exchange(&mut sockets[0], ("ApiVersions", 0), &json!({}));
+        if does_return && turn == 1 {
+            net.bootstrap(2, 9092);
+        }
+    }
+    net
+}
+
+#[test]
+fn an_outage_lasts_until_the_broker_is_seen_again() {
+    for (does_return, since, is_kept) in [
+        (true, "12:00:20", true),
+        (true, "12:00:30", false),
+        (false, "12:01:30", true),
+        (false, "12:02:00", false),
+    ] {
+        let run = kafscope(&["check", "--since", since, "-"], &failure(does_return).file);
+        assert_eq!(run.status == 1, is_kept, "{since}: {}", run.stdout);
+        assert_eq!(run.stdout.contains("cluster:"), is_kept, "{since}: {}", run.stdout);
+    }
+}
+
+#[test]
+fn an_html_page_selects_by_time_like_check() {
+    for flags in [&[][..], &["--redact"]] {
+        let args = [&["export", "--format", "html", "--since", "12:01:30", "-"], flags].concat();
+        assert!(kafscope(&args, &failure(false).file).stdout.contains("broker-unavailable"));
+    }
+}
+
+#[test]
+fn two_times_of_day_select_that_period_of_every_day() {
+    let mut net = failure(true);
+    net.wait(3 * 86_400_000);
+    net.bootstrap(1, 9092);
+    for (since, until, status) in [("11:59", "12:01", 1), ("12:05", "12:06", 0)] {
+        let run = kafscope(&["check", "--since", since, "--until", until, "-"], &net.file);
+        assert_eq!(run.status, status, "{since}");
+    }
+}

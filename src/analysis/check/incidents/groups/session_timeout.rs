@@ -20,7 +20,7 @@ use crate::analysis::history::{
     periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, Text, duration, times};
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiKey, ApiProperty};
 use crate::source::session::Entity;
 
 pub(super) struct Eviction<'g> {
@@ -89,8 +89,7 @@ fn may_have_other_coordinator(
     }
     let middle =
         Period::new(silence.start + silence.length() / 4, silence.end - silence.length() / 4);
-    let apis = [ApiKey::HEARTBEAT, ApiKey::CONSUMER_GROUP_HEARTBEAT];
-    let heartbeats = apis.into_iter().flat_map(|api| traffic.of_api(api));
+    let heartbeats = ApiKey::having(ApiProperty::Heartbeat).flat_map(|api| traffic.of_api(api));
     !heartbeats
         .filter(|it| middle.contains(it.time()) && it.is_accepted())
         .any(|it| traffic.session.entity_ids(&it, Entity::Group).iter().any(|id| id == group_id))

@@ -1,4 +1,4 @@
-//! `broker-unavailable`: a broker stops serving without handing over its partitions first.
+//! `broker-unavailable`: a broker stops serving, and has not handed its partitions over to another.
 
 use std::{collections::BTreeMap, net::IpAddr};
 
@@ -229,6 +229,7 @@ fn incident(
         scope,
         figures,
         end: Some(certain.end),
+        latest_end: Some(outage.recovered.unwrap_or(i64::MAX)),
         periods: vec![
             evidence.iter().filter_map(|it| it.time).map(Period::at).fold(certain, Period::union),
         ],
@@ -265,6 +266,10 @@ fn lost_earlier(
 
 /// A host that refuses connections is running, but the broker's process is not.
 fn advice(outage: &Outage<'_>, failover: &Failover) -> &'static str {
+    if failover.is_planned {
+        return "it was shut down while no other broker served, so start it again, and keep another \
+                broker running during a restart";
+    }
     if outage.silence.as_ref().is_some_and(|silence| silence.is_acknowledged) {
         return "its host acknowledged requests meanwhile, so look for a pause of the whole process: in its \
                 garbage collection log first, then on its host; check any proxy in front of it";

@@ -3,7 +3,7 @@
 //! A client that another server answers has only skipped a dead bootstrap address. If those answers
 //! are encrypted, it may equally be stuck after its bootstrap, which is a note. A port probe
 //! connects and closes by itself, which is not a failure. Attempts that served connections replace
-//! at once are a note too.
+//! at once are a note too, and so are refusals before a broker first serves.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -62,8 +62,15 @@ pub(super) fn detect<'a>(
             let mut incident = incident(traffic, failed, relayed, progress)?;
             if let Some(doubt) = doubt {
                 incident.impact = Impact::Waste;
-                if *doubt == Doubt::Replaced {
-                    incident.figures.push(("replaced", failed.len() as i64));
+                match doubt {
+                    Doubt::Replaced => incident.figures.push(("replaced", failed.len() as i64)),
+                    Doubt::Early => {
+                        incident.figures.push(("before_service", failed.len() as i64));
+                        incident.advice =
+                            "start the broker before its clients, or let them keep trying"
+                                .to_owned();
+                    }
+                    Doubt::Server | Doubt::Client => {}
                 }
                 incident.summary += match doubt {
                     Doubt::Server => {
@@ -74,6 +81,7 @@ pub(super) fn detect<'a>(
                          be a dead bootstrap address"
                     }
                     Doubt::Replaced => ". A connection that was served followed each at once",
+                    Doubt::Early => ". The broker began to serve afterwards",
                 };
             }
             Some(incident)
@@ -90,6 +98,8 @@ enum Doubt {
     Client,
     /// The client only had to try again.
     Replaced,
+    /// The broker had yet to serve its first captured connection.
+    Early,
 }
 
 /// The failed connections of the unserved clients on each host, if they last.
@@ -100,7 +110,11 @@ fn by_host<'a, 'c>(
 ) -> impl Iterator<Item = (Option<Doubt>, Failed<'c>)> {
     let brokers = Brokers::of(&traffic.history, connections);
     let mut by_path: BTreeMap<_, Failed<'c>> = BTreeMap::new();
+    let mut first_served = BTreeMap::new();
     for &connection in connections {
+        if connection.is_kafka && stage_of(connection) > Stage::Unanswered {
+            first_served.entry(connection.server()).or_insert(connection);
+        }
         // A port probe through a proxy has a PROXY header too, so that alone shows no client.
         let client = client_of(traffic, connection);
         let client = if client.id.is_empty() { source_of(connection) } else { client };
@@ -121,10 +135,22 @@ fn by_host<'a, 'c>(
             // A server that keeps closing connections does so whatever else the host gets done.
             let is_rejected =
                 is_closed_after_tls(connection) || keeps_dropping && connection.is_dropped();
+            if !is_rejected && !is_unserved {
+                let is_early = connection.ending.failure == Some(ConnectionFailure::Refused)
+                    && first_served.get(&server).is_some_and(|first| {
+                        first.info.from_start && first.tcp.start > connection.tcp.start
+                    });
+                if is_early {
+                    let key = (Some(Doubt::Early), connection.host());
+                    by_host.entry(key).or_default().push(connection);
+                }
+                continue;
+            }
             let doubt = match standing {
-                _ if !is_rejected && !is_unserved => continue,
                 Standing::Conventional => Some(Doubt::Server),
-                _ if !is_rejected && stage == Stage::Encrypted => Some(Doubt::Client),
+                Standing::Broker if !is_rejected && stage == Stage::Encrypted => {
+                    Some(Doubt::Client)
+                }
                 Standing::Broker => None,
             };
             by_host.entry((doubt, connection.host())).or_default().push(connection);
