@@ -26,7 +26,7 @@ pub(crate) enum Condition {
 pub(crate) enum Term {
     /// The bounds on `time` that one `&&` joins.
     During(Periods),
-    /// Any other expression. It has a name if it is like `"orders" in topics`.
+    /// An expression like `"orders" in topics`, which has a name, or all others that one `&&` joins.
     Test { idx: usize, name: Option<Name> },
 }
 

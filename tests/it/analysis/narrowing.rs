@@ -163,7 +163,7 @@ fn terms(name: &str) -> Vec<String> {
 
 #[test]
 #[ignore = "slow"]
-fn or_keeps_what_either_term_keeps_and_and_what_both_keep() {
+fn alternatives_add_incidents_and_further_conditions_add_none() {
     let mut random = Random(67);
     let mut n_distinct = 0;
     for name in recordings_of_every_kind(10) {

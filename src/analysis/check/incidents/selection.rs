@@ -1,5 +1,5 @@
 //! Decides which incidents a filter selects. Each of its terms is judged by itself, so `a || b` keeps
-//! whatever `a` or `b` keeps, and `a && b` what both keep.
+//! whatever `a` or `b` keeps, and `a && b` nothing that either rejects.
 //!
 //! Bounds on `time` keep an incident that lasts into their window. Any other term keeps an incident by
 //! one of its exchanges, or by what it affects. The latter matters because evidence is sparse: that of

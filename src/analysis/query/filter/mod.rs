@@ -172,9 +172,10 @@ impl Filter {
         let (condition, window) = splitter.conjunction((&self.written, &self.expr));
         let passes = move |idx: usize, n: u32| {
             let operands = splitter.tests.get(idx).zip(index.exchange(n as usize));
-            operands.is_some_and(|(test, exchange)| {
+            operands.is_some_and(|(tests, exchange)| {
                 let fields = ExchangeFields { session, index, exchange: &exchange };
-                with_evaluator_stack(self.depth, || self.test(test, fields, None)) == Ok(true)
+                let passes = |test: &&IdedExpr| self.test(test, fields, None) == Ok(true);
+                with_evaluator_stack(self.depth, || tests.iter().all(passes))
             })
         };
         Focus { window, condition, passes: Some(Box::new(passes)) }

@@ -17,8 +17,8 @@ type Part<'f> = (&'f IdedExpr, &'f IdedExpr);
 
 pub(super) struct Splitter<'f> {
     pub(super) capture: Period,
-    /// The compiled expression of each [`Term::Test`], by its index.
-    pub(super) tests: Vec<&'f IdedExpr>,
+    /// The compiled expressions that each [`Term::Test`] requires, by its index.
+    pub(super) tests: Vec<Vec<&'f IdedExpr>>,
 }
 
 impl<'f> Splitter<'f> {
@@ -28,19 +28,28 @@ impl<'f> Splitter<'f> {
         terms.retain(|(written, _)| !window.add(written));
         let window = window.periods(self.capture);
         let during = window.clone().map(|periods| Condition::Term(Term::During(periods)));
-        let others = terms.into_iter().map(|term| self.disjunction(term));
-        (Condition::All(during.into_iter().chain(others).collect()), window)
+        let (mut conditions, mut others) = (Vec::from_iter(during), Vec::new());
+        for term @ (written, compiled) in terms {
+            let alternatives = operands(op::LOGICAL_OR, term);
+            if alternatives.len() > 1 {
+                let each = alternatives.into_iter().map(|it| self.conjunction(it).0);
+                conditions.push(Condition::Any(each.collect()));
+            } else if let Some(name) = name(written) {
+                conditions.push(self.test(vec![compiled], Some(name)));
+            } else {
+                others.push(compiled);
+            }
+        }
+        // In `api == "Produce" && client_id == "a"`, both are about the same exchange.
+        if !others.is_empty() {
+            conditions.push(self.test(others, None));
+        }
+        (Condition::All(conditions), window)
     }
 
-    fn disjunction(&mut self, part: Part<'f>) -> Condition {
-        let alternatives = operands(op::LOGICAL_OR, part);
-        if alternatives.len() > 1 {
-            let conditions = alternatives.into_iter().map(|it| self.conjunction(it).0);
-            return Condition::Any(conditions.collect());
-        }
-        let ((written, compiled), idx) = (part, self.tests.len());
-        self.tests.push(compiled);
-        Condition::Term(Term::Test { idx, name: name(written) })
+    fn test(&mut self, required: Vec<&'f IdedExpr>, name: Option<Name>) -> Condition {
+        self.tests.push(required);
+        Condition::Term(Term::Test { idx: self.tests.len() - 1, name })
     }
 }
 

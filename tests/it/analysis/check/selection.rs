@@ -164,3 +164,11 @@ fn two_times_of_day_select_that_period_of_every_day() {
         assert_eq!(run.status, status, "{since}");
     }
 }
+
+#[test]
+fn conditions_on_fields_are_about_one_exchange() {
+    let path = "samples/slow-consumer.pcap.zst";
+    let status = |filter| kafscope(&["check", "--filter", filter, path], "").status;
+    assert_eq!([status("n == 36"), status("n == 52")], [1, 1]);
+    assert_eq!(status("n == 36 && n == 52"), 0);
+}
