@@ -81,6 +81,10 @@ impl Recording {
     pub(crate) fn read(name: &str) -> Recording {
         let file =
             zstd::decode_all(fs::File::open(format!("{DIRECTORY}/{name}")).unwrap()).unwrap();
+        Recording::of_pcap(&file)
+    }
+
+    pub(crate) fn of_pcap(file: &[u8]) -> Recording {
         let mut rest = file.strip_prefix(FILE_HEADER).unwrap();
         let mut packets = Vec::new();
         while let Some((header, data)) = rest.split_first_chunk::<16>() {

@@ -65,10 +65,14 @@ impl<'s, I: Iterator<Item = Exchange>> FetchSession<'s, I> {
                 self.partitions.remove(&row.partition);
             }
         }
+        // A consumer with a rack may be at a follower, which goes on answering after a handover.
+        let may_be_follower = request.has_rack;
         let response = self.reader.read(fetch, Direction::Response);
         // A cut message may hide errors and forgotten partitions, and an error without a partition
         // ends the session.
-        if !fetch.is_fully_captured() || response.rows.is_empty() && !fetch.is_accepted() {
+        let is_broken =
+            !fetch.is_fully_captured() || response.rows.is_empty() && !fetch.is_accepted();
+        if is_broken || may_be_follower {
             self.partitions.values_mut().for_each(|is_served| *is_served = false);
         }
         for row in &response.rows {

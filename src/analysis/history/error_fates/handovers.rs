@@ -31,10 +31,11 @@ pub(super) fn mark_routine(history: &History<'_>, runs: &mut [Run]) {
 }
 
 /// Whether the success between two runs was no recovery, as when a consumer gets a partition's first
-/// offset but never its last. The success of a write is proven by its records.
+/// offset but never its last. The success of a write is proven by its records, unless it was cut off.
 fn relapses(earlier: &Run, later: &Run) -> bool {
     earlier.failures.last().zip(later.failures.first()).is_some_and(|(last, next)| {
-        last.api != ApiKey::PRODUCE && next.sent.saturating_sub(last.sent) <= MAX_GAP
+        (last.api != ApiKey::PRODUCE || earlier.may_have_succeeded)
+            && next.sent.saturating_sub(last.sent) <= MAX_GAP
     })
 }
 

@@ -1,6 +1,7 @@
 //! Judges each error response by what follows it, not by its code. Every detector and front end reads
 //! the same [`Run`]s of failures.
 
+mod cut_rows;
 mod handovers;
 mod retried_writes;
 mod runs;

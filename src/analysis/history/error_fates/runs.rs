@@ -7,7 +7,10 @@ use std::{cell::LazyCell, sync::Arc};
 
 use foldhash::HashMap;
 
-use super::targets::{Owner, Target, awaits_coordinator, results};
+use super::{
+    cut_rows::CutRows,
+    targets::{Owner, Target, awaits_coordinator, results},
+};
 use crate::analysis::history::{
     ErrorClass, History,
     defaults::{AUTO_COMMIT_INTERVAL, RETRY_BACKOFF_MAX},
@@ -15,7 +18,7 @@ use crate::analysis::history::{
     retries::{Resolution, outlasts_retries},
 };
 use crate::protocol::schema::{ApiKey, error_codes::*};
-use crate::source::session::{Exchange, PartitionReader, PartitionRules};
+use crate::source::session::{Exchange, PartitionReader, PartitionRules, Session};
 
 /// A client that is silent for twice `auto.commit.interval.ms`, its slowest periodic request, may
 /// have succeeded at a broker that was not captured.
@@ -117,7 +120,7 @@ pub(crate) fn follow(history: &History<'_>, exchanges: impl Iterator<Item = Exch
                 }
             }
             if !exchange.is_fully_captured() {
-                runs.end_at_cut(&exchange, &results, &mut ended);
+                runs.end_at_cut(session, &exchange, &results, &mut ended);
             }
             if runs.by_topic.is_empty() {
                 open.remove(&key(operation));
@@ -233,13 +236,21 @@ impl OpenRuns {
 
     /// Ends the runs whose success `exchange` may hide: in the missing part of its response, or for an
     /// owner in the missing part of its request.
-    fn end_at_cut(&mut self, exchange: &Exchange, results: &[(Target, i16)], ended: &mut Vec<Run>) {
+    fn end_at_cut(
+        &mut self,
+        session: &Session,
+        exchange: &Exchange,
+        results: &[(Target, i16)],
+        ended: &mut Vec<Run>,
+    ) {
         let is_response_cut = exchange.response.is_some_and(|it| !it.is_fully_captured());
+        let missing = LazyCell::new(|| CutRows::of(session, exchange));
+        let last = results.iter().map(|(target, _)| target).rfind(|it| it.partition.is_some());
         let is_owner_cut = !matches!(exchange.api_key(), ApiKey::PRODUCE | ApiKey::FETCH);
         let may_have_succeeded =
             |run: &Run| match results.iter().find(|(target, _)| *target == run.target) {
                 Some(&(_, code)) => code == NONE && is_owner_cut,
-                None => is_response_cut,
+                None => is_response_cut && missing.may_have(&run.target, last),
             };
         let hidden = self.extract_if(may_have_succeeded).into_iter();
         ended.extend(hidden.map(|run| Run {

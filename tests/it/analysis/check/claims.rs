@@ -42,7 +42,7 @@ fn two_servers(topic_ids: [u8; 2]) -> Network {
     }
     for offset in 0..10 {
         for (value, socket) in (0..).zip(&mut sockets) {
-            let records = json!([{"records": [{"value": format!("0{value}0{offset}")}]}]);
+            let records = json!([{"producer_id": 0, "producer_epoch": 0, "base_sequence": offset, "records": [{"value": format!("0{value}0{offset}")}]}]);
             let request = json!({"Acks": -1, "TopicData": [{"Name": "orders", "PartitionData": [{"Records": records}]}]});
             let response = json!({"Responses": [{"Name": "orders", "PartitionResponses": [{"BaseOffset": offset}]}]});
             net.call(socket, ("Produce", 9), &request, &response);

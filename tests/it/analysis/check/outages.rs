@@ -175,3 +175,12 @@ fn a_brokers_attempt_to_create_the_offsets_topic_is_a_symptom() {
     assert!(report.contains("set offsets.topic.replication.factor to 1"), "{report}");
     assert!(report.contains("symptom:  [error-response] CreateTopics"), "{report}");
 }
+
+#[test]
+fn an_idle_session_at_a_possible_follower_is_no_service() {
+    let net = stop_after(|net, consumer| {
+        consumer.update(net, 2, 0);
+        (0..10).for_each(|_| consumer.poll(net, json!({"RackId": "eu-1a"}), &json!({})));
+    });
+    net.assert_healthy();
+}

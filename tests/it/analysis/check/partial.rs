@@ -169,3 +169,22 @@ fn no_snap_length_accuses_a_healthy_client() {
         }
     }
 }
+
+#[test]
+fn a_cut_response_hides_only_the_partitions_that_it_may_have() {
+    for (other_topics, is_reported) in [(&["events"][..], true), (&["events", "orders"], false)] {
+        let mut net = Network::new();
+        let mut socket = net.bootstrap(1, 9092);
+        for _ in 0..40 {
+            write(&mut net, &mut socket, 19);
+            let rows = Vec::from_iter((0..8).map(|index| json!({"Index": index})));
+            let topics =
+                other_topics.iter().map(|it| json!({"Name": it, "PartitionResponses": rows}));
+            let response = json!({"Responses": Vec::from_iter(topics)});
+            net.call(&mut socket, ("Produce", 9), &json!({"Acks": 1}), &response);
+        }
+        let mut recording = Recording::of_pcap(&net.file);
+        recording.packets.iter_mut().for_each(|packet| packet.frame.truncate(200));
+        assert_eq!(!warnings(&["-"], &recording.to_pcap()).is_empty(), is_reported);
+    }
+}

@@ -24,6 +24,7 @@ use crate::analysis::check::incidents::{
 use crate::analysis::history::{
     Absence, PartitionOwners, Subject,
     defaults::AUTO_COMMIT_INTERVAL,
+    endings::TcpConnection,
     groups::{Group, GroupAnalysis, LogEnds, Member},
     offsets::{ClientKey, Offsets, latest},
     periods::Period,
@@ -51,6 +52,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                 && !has_unseen_ending(traffic, &owners, wait)
                 && !has_cut_fetch(traffic, &owners, wait)
                 && !may_hold_records(traffic, &owners, wait)
+                && !is_led_out_of_view(traffic, wait)
         };
         let search = UnreadSearch::new(traffic.index, offsets, attribution, &owners, &log_ends);
         for wait in search.waits(is_reported) {
@@ -107,6 +109,20 @@ fn may_hold_records(traffic: &Traffic<'_>, owners: &PartitionOwners<'_>, wait: &
     });
     let last = positions.max_by_key(|at| at.time).and_then(|at| exchange(traffic, at.n)?.response);
     wait.obstacle == Obstacle::NotFetched && last.is_some_and(|response| response.hides_fields)
+}
+
+/// Whether only replication shows the log, at a leader whose clients are not captured.
+fn is_led_out_of_view(traffic: &Traffic<'_>, wait: &Wait) -> bool {
+    let [_, last] = wait.observed_ends;
+    let shown = exchange(traffic, last.n).and_then(|it| traffic.endings.connection(it.connection));
+    let is_of_broker = |it: &TcpConnection<'_>| it.is_between_brokers(&traffic.history);
+    wait.obstacle == Obstacle::NotFetched
+        && shown.filter(|it| is_of_broker(it)).is_some_and(|replication| {
+            let others = traffic.endings.connections.iter();
+            let mut others = others.filter(|it| it.server().addr == replication.server().addr);
+            let is_work = |it: Exchange| matches!(it.api_key(), ApiKey::PRODUCE | ApiKey::FETCH);
+            others.all(|it| is_of_broker(it) || !it.exchanges().any(is_work))
+        })
 }
 
 fn incident(
