@@ -5,6 +5,7 @@ use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Role, Shape, Value};
 use crate::protocol::payload::{METRICS, Token, group_type_of};
 use crate::protocol::schema::{
+    Catalogue,
     error_codes::*,
     secrets::{Sensitivity, is_credential_config, is_public_config, secret_fields},
 };
@@ -136,6 +137,9 @@ fn is_control_record(tree: &Tree, id: NodeId) -> bool {
 }
 
 fn is_public_string(tree: &Tree, id: NodeId, node: &Node) -> bool {
+    if is_added_field(tree, id, node) {
+        return false;
+    }
     match node.name {
         "Value" | "value" => {
             tree.config_name(id).is_some_and(is_public_config)
@@ -146,6 +150,22 @@ fn is_public_string(tree: &Tree, id: NodeId, node: &Node) -> bool {
         "ErrorMessage" | "BatchIndexErrorMessage" => !may_quote_private_data(tree, id),
         _ => true,
     }
+}
+
+/// Whether a string belongs to a field that only a loaded definition has.
+fn is_added_field(tree: &Tree, id: NodeId, node: &Node) -> bool {
+    let owners = || tree.ancestors(id).filter_map(|owner| tree.node(owner));
+    let array = owners().find(|owner| matches!(owner.shape, Shape::Array { .. }));
+    let field = if node.index.is_some() { array.unwrap_or(node) } else { node };
+    owners().any(|owner| match owner.shape {
+        Shape::Message { .. } | Shape::Body { .. } => {
+            Catalogue::current().is_added_field(owner.name, field.name)
+        }
+        Shape::Content { ty, .. } | Shape::Struct { ty, .. } => {
+            Catalogue::current().is_added_field(ty, field.name)
+        }
+        _ => false,
+    })
 }
 
 /// Whether a config value has the form `user:password@host`, or assigns to a name like `password`.

@@ -8,9 +8,15 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use serde_json::json;
 use zip::{ZipWriter, write::SimpleFileOptions};
 
-use crate::support::program::{Run, kafscope};
+use crate::support::{
+    export::capture,
+    planted_secrets::{DOCUMENT_FORMATS, MARKER, export, leaks},
+    program::{Run, kafscope},
+    vectors::unhex,
+};
 
 /// DeleteGroups in a fictitious release that supports versions 2 and 3.
 const DELETE_GROUPS: &str = r#"// Licensed to nobody.
@@ -200,4 +206,35 @@ fn invalid_schemas_are_rejected_with_their_location() {
     truncated.truncate(truncated.len() / 2);
     fs::write(&twice, truncated).unwrap();
     assert_contains(error_for(&twice), &["neither a directory nor a jar"]);
+}
+
+#[test]
+fn redaction_removes_the_strings_of_fields_that_only_loaded_definitions_have() {
+    let login = r#"{
+      "apiKey": 121, "type": "request", "name": "LoginRequest", "validVersions": "0", "flexibleVersions": "0+",
+      "fields": [
+        { "name": "Phrase", "type": "string", "versions": "0+" },
+        { "name": "Words", "type": "[]string", "versions": "0+" },
+        { "name": "Users", "type": "[]User", "versions": "0+",
+          "fields": [ { "name": "Name", "type": "string", "versions": "0+" } ] }
+      ]
+    }"#;
+    let dir = tempfile::tempdir().unwrap();
+    fs::write(dir.path().join("LoginRequest.json"), login).unwrap();
+    fs::write(dir.path().join("DeleteGroupsRequest.json"), DELETE_GROUPS).unwrap();
+    let messages = [
+        ("DeleteGroups", json!({"GroupsNames": ["potters"], "Why": MARKER})),
+        ("121", json!({"Phrase": MARKER, "Words": [MARKER], "Users": [{"Name": MARKER}]})),
+    ];
+    let frames = messages.map(|(api, values)| {
+        unhex(run_ok(dir.path(), &["encode", api, "--hex"], &values.to_string()).trim())
+    });
+    let (file, schemas) = (capture(&frames), dir.path().to_str().unwrap());
+    assert!(leaks(export(&file, "json", &["--schemas", schemas]).0));
+    for format in DOCUMENT_FORMATS.into_iter().chain(["pcap"]) {
+        let (copy, _) = export(&file, format, &["--schemas", schemas, "--redact"]);
+        assert!(!leaks(&copy), "{format}");
+        let has_group = String::from_utf8_lossy(&copy).contains("potters");
+        assert!(has_group || format == "parquet", "{format}");
+    }
 }

@@ -1,10 +1,11 @@
 //! All known definitions, indexed by name and API key. They are parsed and compiled on first use.
 
+mod added_fields;
 mod api_names;
 mod first_release;
 mod response_shapes;
 
-use std::{borrow::Cow, sync::OnceLock};
+use std::{borrow::Cow, collections::BTreeSet, sync::OnceLock};
 
 use super::{
     ApiKey, Definition, Kind, LoadError, Plan, ReleaseDefinition, Versions, embedded, load,
@@ -75,11 +76,20 @@ struct Entry {
     /// The embedded definition that this one replaced. It supplies the versions that the loaded
     /// release does not support.
     embedded: Option<Box<Entry>>,
+    /// The names of the fields that only a loaded definition has.
+    added_fields: BTreeSet<String>,
 }
 
 impl Entry {
     fn new(name: Cow<'static, str>, text: Cow<'static, str>) -> Entry {
-        Entry { name, text, definition: OnceLock::new(), plans: OnceLock::new(), embedded: None }
+        Entry {
+            name,
+            text,
+            definition: OnceLock::new(),
+            plans: OnceLock::new(),
+            embedded: None,
+            added_fields: BTreeSet::new(),
+        }
     }
 
     /// Replaces `self` with a definition from a release, keeping `self` as the fallback.
@@ -99,6 +109,7 @@ impl Entry {
             definition: Ok(definition).into(),
             plans: OnceLock::new(),
             embedded: Some(Box::new(self)),
+            added_fields: BTreeSet::new(),
         }
     }
 
@@ -182,7 +193,18 @@ impl Catalogue {
                 (None, Ok(_)) => {}
             }
         }
+        for entry in entries.iter_mut().filter(|entry| matches!(entry.text, Cow::Owned(_))) {
+            entry.added_fields = added_fields::of(entry);
+        }
         Catalogue::from_entries(entries)
+    }
+
+    /// Whether the definition named `message` was loaded, and has a `field` that no embedded one has.
+    pub(crate) fn is_added_field(&self, message: &str, field: &str) -> bool {
+        let idx = self.entries.binary_search_by(|entry| entry.name.as_ref().cmp(message));
+        idx.ok()
+            .and_then(|idx| self.entries.get(idx))
+            .is_some_and(|it| it.added_fields.contains(field))
     }
 
     /// Builds the API key index. `entries` must be sorted by name.
