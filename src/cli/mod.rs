@@ -130,5 +130,7 @@ fn apply_global_args(args: &Args) -> anyhow::Result<()> {
 }
 
 fn is_closed_pipe(error: &anyhow::Error) -> bool {
-    error.downcast_ref::<io::Error>().is_some_and(|error| error.kind() == io::ErrorKind::BrokenPipe)
+    let of_json = || error.downcast_ref::<serde_json::Error>()?.io_error_kind();
+    let kind = error.downcast_ref::<io::Error>().map(io::Error::kind).or_else(of_json);
+    kind == Some(io::ErrorKind::BrokenPipe)
 }

@@ -145,6 +145,16 @@ impl App {
         has_changed || has_ended
     }
 
+    /// Records that a capture which is not live was cut short. Returns whether that is news.
+    pub(in crate::tui) fn note_incomplete_input(&mut self, session: &Session) -> bool {
+        let message = session.capture().limit_report().message();
+        let is_news = self.live.premature_end.as_deref() != message;
+        if is_news {
+            self.live.premature_end = message.map(str::to_owned);
+        }
+        is_news
+    }
+
     /// Whether the process may be suspended. If not, says why.
     pub(in crate::tui) fn allows_suspending(&mut self, launch: &Launch) -> bool {
         let is_proxy = launch.any_live().is_some_and(|live| live.status().is_proxy());

@@ -308,10 +308,15 @@ fn event_loop(
     }
 }
 
-/// Records how far a live input has come. Returns whether the screen has changed.
+/// Records how far a live input has come, or that a file was cut short. Returns whether the screen has changed.
 fn follow_live_input(app: &mut App, exchanges: &dyn Exchanges, launch: &Launch) -> bool {
-    let session = exchanges.session().filter(|session| session.capture().is_live());
-    let has_lost_traffic = session.is_some_and(|session| app.follow_live_input(session));
+    let has_lost_traffic = exchanges.session().is_some_and(|session| {
+        if session.capture().is_live() {
+            app.follow_live_input(session)
+        } else {
+            app.note_incomplete_input(session)
+        }
+    });
     app.set_live_status(launch.live.as_ref().map(LiveMonitor::status)) || has_lost_traffic
 }
 

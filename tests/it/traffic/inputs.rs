@@ -1,5 +1,7 @@
 //! Input selection: directories, glob patterns, rotated files and files that are still growing.
 
+#[cfg(unix)]
+mod interruptions;
 mod limits;
 mod transit;
 

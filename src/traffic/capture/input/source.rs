@@ -49,6 +49,9 @@ const MAX_SETTLED_LEN: u64 = 64 << 20;
 // The size has to settle before a reader requests more.
 const _: () = assert!(MAX_SETTLED_LEN <= READ_AHEAD);
 
+/// The bytes that tell one capture from another: more than its headers.
+const HEAD_LEN: usize = 1024;
+
 const FULL_WINDOW_POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 /// One opened input.
@@ -66,6 +69,8 @@ pub(crate) struct Source {
     is_spooled: bool,
     /// The mapped file, if another process may truncate it.
     file: Option<File>,
+    /// A copy of the first bytes of that file.
+    head: Vec<u8>,
     /// The file being followed, if any.
     followed: Option<Arc<FollowedFile>>,
     /// Time of the first packet, if it has been determined.
@@ -96,7 +101,9 @@ impl Source {
         if let Some(spool) = content.map.spool().filter(|_| content.is_live) {
             spool.make_ring();
         }
+        let head = content.file.iter().flat_map(|_| content.available()).take(HEAD_LEN);
         Ok(Source {
+            head: head.copied().collect(),
             resync,
             limit_report: scheduler.limit_report.clone(),
             name: content.name,
@@ -297,17 +304,22 @@ impl Source {
         usize::try_from(offset).ok().and_then(|offset| available.get(offset..)).unwrap_or_default()
     }
 
-    /// Detects that another process has truncated the file, since pages past the new end must not
-    /// be accessed. Call it periodically before reading. A truncation between the check and the
-    /// access still terminates the program.
+    /// Detects that another process has truncated or overwritten the file, since pages past the new
+    /// end must not be accessed. Call it periodically before reading. A truncation between the check and
+    /// the access still terminates the program.
     pub(crate) fn check_length(&self) {
         let Some(Ok(metadata)) = self.file.as_ref().map(File::metadata) else {
             return;
         };
-        if metadata.len() < self.progress.filled() {
-            let error = io::Error::other("the file was truncated while being read");
-            self.progress.shrink(metadata.len(), error);
-        }
+        let (len, cause) = if metadata.len() < self.progress.filled() {
+            (metadata.len(), "the file was truncated while being read")
+        } else if self.bytes_from(0).iter().zip(&self.head).any(|(now, before)| now != before) {
+            (0, "the file was overwritten while being read")
+        } else {
+            return;
+        };
+        self.report_limit(&cause);
+        self.progress.shrink(len, io::Error::other(cause));
     }
 
     /// Removes the input from the resident set. It stays readable.

@@ -1,0 +1,70 @@
+//! Another process changes an open capture, or stops reading the output.
+
+use std::{
+    fs,
+    io::{Read, Write},
+    path::Path,
+    process::{Child, Command, Stdio},
+};
+
+use serde_json::json;
+
+use crate::support::{batch_builder::Batch, capture_builder::Traffic, payload::hex, pty::Terminal};
+
+/// A capture with more records than a pipe holds.
+fn capture() -> tempfile::NamedTempFile {
+    let mut traffic = Traffic::new();
+    let batch = Batch::new(0, 1_700_000_000_000).record(0, None, Some(&[b'x'; 1000]), &[]).bytes();
+    let topic = json!({"Name": "orders", "PartitionData": [{"Records": hex(&batch)}]});
+    let request = json!({"Acks": 1, "TopicData": [topic]});
+    for _ in 0..3000 {
+        traffic.exchange(1, "shop", ("Produce", 7), &request, &json!({}));
+    }
+    let mut file = tempfile::NamedTempFile::with_suffix(".pcap").unwrap();
+    file.write_all(&traffic.file()).unwrap();
+    file
+}
+
+/// Starts a command, and waits for its first byte.
+fn start(args: &[&str], capture: &Path) -> Child {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_kafscope"));
+    command.args(args).arg(capture).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut child = command.spawn().unwrap();
+    child.stdout.as_mut().unwrap().read_exact(&mut [0]).unwrap();
+    child
+}
+
+#[test]
+fn a_capture_that_is_truncated_while_it_is_open_is_an_error() {
+    let file = capture();
+    let child = start(&["records", "--json"], file.path());
+    file.as_file().set_len(24).unwrap();
+    let output = child.wait_with_output().unwrap();
+    let stderr = String::from_utf8(output.stderr).unwrap();
+    assert_eq!(output.status.code(), Some(2), "{stderr}");
+    assert!(stderr.contains("truncated while being read"), "{stderr}");
+}
+
+#[test]
+fn the_tui_says_that_its_capture_was_overwritten() {
+    let file = capture();
+    let mut terminal = Terminal::start(&[file.path().to_str().unwrap()], 120, 40);
+    terminal.wait_for("of 3000");
+    // A new recording starts with another timestamp.
+    let mut head = fs::read(file.path()).unwrap();
+    head[24] ^= 1;
+    fs::OpenOptions::new().write(true).open(file.path()).unwrap().write_all(&head[..32]).unwrap();
+    terminal.send("j");
+    terminal.wait_for("overwritten while being read");
+    terminal.send("q");
+    assert_eq!(terminal.end().exit_code(), 2);
+}
+
+#[test]
+fn a_closed_pipe_ends_a_json_export_quietly() {
+    let file = capture();
+    let mut child = start(&["export", "--format", "json"], file.path());
+    drop(child.stdout.take());
+    let output = child.wait_with_output().unwrap();
+    assert_eq!((output.status.code(), &output.stderr[..]), (Some(0), &b""[..]));
+}
