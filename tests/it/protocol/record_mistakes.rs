@@ -223,3 +223,24 @@ fn a_message_with_the_wrong_magic_or_size_is_named_and_repaired() {
         assert_repaired(&broken, "message_size is", &valid);
     }
 }
+
+#[test]
+fn an_unset_last_offset_delta_is_no_missing_field_of_the_records() {
+    let mut batch = Batch::new(0, TIME).record(0, None, Some(b"order"), &[]);
+    // The only record has the offset delta 1.
+    batch.records[3] = 2;
+    let decoded: Json = serde_json::from_str(&decode("--json", &batch.bytes())).unwrap();
+    assert!(decoded["problems"].to_string().contains("offset_delta"), "{decoded}");
+    assert!(!decoded["problems"].to_string().contains("missing"), "{decoded}");
+}
+
+#[test]
+fn a_cut_batch_is_encoded_as_it_was_or_refused() {
+    let batch = |offset| Batch::new(offset, TIME).record(0, None, Some(b"order"), &[]).bytes();
+    for len in [0, 1, 7, 8, 9, 11, 12, 13, 17, 60, 61, 65] {
+        let records = [&batch(0), &batch(1)[..len]].concat();
+        let run = kafscope(&["encode", "--hex"], decode("--json", &records));
+        let is_same = run.stdout.trim() == fetch(&records);
+        assert!(is_same || len > 0 && !run.stderr.is_empty(), "{len}: {}", run.stdout);
+    }
+}

@@ -144,15 +144,12 @@ impl HeaderFields {
 
 /// Rejects the JSON of a batch that was truncated inside its header, since its length is unknown.
 fn reject_truncated(path: &JsonPath, object: &Map<String, Json>) -> Result<(), EncodeError> {
-    let is_truncated = object.contains_key("batch_length")
+    let has_only_offset = object.len() == 1 && object.contains_key("base_offset");
+    let is_truncated = (has_only_offset || object.contains_key("batch_length"))
         && !object.contains_key("records_count")
         && !object.contains_key("records");
     if is_truncated {
-        Err(path.wrong_member(
-            "records",
-            "an array of records (or no batch_length)",
-            &"a truncated batch".into(),
-        ))
+        Err(path.wrong_member("records", "an array of records", &"a truncated batch".into()))
     } else {
         Ok(())
     }

@@ -190,7 +190,10 @@ pub(super) fn diagnose(
         return None;
     }
     let least = Agreement { offsets: as_written.is_some(), timestamps: false };
-    let singles = deviations();
+    let mut singles = deviations();
+    if as_written.is_some() {
+        singles.retain(|it| it.fields.contains(&OffsetDelta) && it.encoding != Encoding::Missing);
+    }
     let found = best_fit(header, bytes, &mut singles.iter().map(|&single| vec![single]), least);
     if found.is_some() || evidence == Evidence::None || as_written.is_some() {
         return found;
