@@ -243,6 +243,9 @@ fn leaf_value(
                 None => format!("null{note}"),
             };
         }
+        Value::String(digits, _) if node.shape == Shape::JSON_NUMBER => {
+            return String::from_utf8_lossy(digits).into_owned();
+        }
         Value::String(text, prefix) => {
             let is_short = text.len() <= MAX_WHOLE_STRING_BYTES;
             let text = string(text, prefix, if is_short { Truncation::Wide } else { truncation });

@@ -4,7 +4,7 @@
 //! order. If elements have changed places in an array whose order has a meaning, all are paired by
 //! their order. Sizes and counts are derived from other fields and not compared.
 
-use std::collections::BTreeMap;
+use std::{cmp::Ordering, collections::BTreeMap};
 
 use super::{
     align::{Side, align, pair_leftovers},
@@ -12,6 +12,7 @@ use super::{
 };
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Role, Shape, Value};
+use crate::protocol::value_format::Number;
 
 /// A field whose value differs, or that only one of the messages has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -178,6 +179,7 @@ impl Comparison<'_> {
             }
             (Some(was), Some(is)) => {
                 !are_equal(was, is) && carries_data(self.to, to)
+                    || is_number(self.from, from) != is_number(self.to, to)
                     || is_wrong_checksum(self.from, from) != is_wrong_checksum(self.to, to)
             }
             (None, None) if has_other_type => true,
@@ -207,6 +209,11 @@ fn is_wrong_checksum(tree: &Tree, id: NodeId) -> bool {
     }
 }
 
+/// Whether a node is a number of JSON. One that no integer or double can hold has a string as its value.
+fn is_number(tree: &Tree, id: NodeId) -> bool {
+    tree.node(id).is_some_and(|node| node.shape == Shape::JSON_NUMBER)
+}
+
 fn is_null(node: &Node) -> bool {
     matches!(node.shape, Shape::Array { len: None, .. } | Shape::Struct { present: false, .. })
 }
@@ -225,12 +232,15 @@ fn carries_data(tree: &Tree, id: NodeId) -> bool {
     )
 }
 
-/// Compares values regardless of integer width and length encoding.
+/// Compares values regardless of the type of a number, and of length encoding.
 fn are_equal(was: Value<'_>, is: Value<'_>) -> bool {
     match (was, is) {
         (Value::String(was, _), Value::String(is, _))
         | (Value::Bytes(was, _), Value::Bytes(is, _)) => was == is,
         (Value::Null(_), Value::Null(_)) => true,
+        (Value::Int64(int), Value::Float64(float)) | (Value::Float64(float), Value::Int64(int)) => {
+            Number::Int(int.into()).compare(Number::Float(float)).is_some_and(Ordering::is_eq)
+        }
         _ => match (integer(was), integer(is)) {
             (Some(was), Some(is)) => was == is,
             _ => was == is,

@@ -62,6 +62,11 @@ pub enum Shape {
     Leaf { ty: &'static str },
 }
 
+impl Shape {
+    /// A number in a JSON key or value.
+    pub(crate) const JSON_NUMBER: Shape = Shape::Leaf { ty: "number" };
+}
+
 /// The purpose of a value, beyond its type. Sinks that handle any message select fields by role
 /// rather than by name.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

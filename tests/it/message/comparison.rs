@@ -9,7 +9,11 @@ use kafscope::{
 };
 use serde_json::{Value as Json, json};
 
-use crate::support::{program::kafscope, random::Random};
+use crate::support::{
+    payload::{encoded, hex},
+    program::kafscope,
+    random::Random,
+};
 
 fn tree(api: &str, version: i16, fields: &Json) -> Tree {
     let (catalogue, api) = (Catalogue::current(), ApiKey::parse(api).unwrap());
@@ -159,4 +163,24 @@ fn a_line_names_the_keys_around_its_field() {
     assert!(shown.contains(&format!("  for {key}  [")), "{shown}");
     let shown = diff(&["18", "43", "--json"]);
     assert!(shown.contains(&format!(r#""key":{}"#, json!(key))), "{shown}");
+}
+
+#[test]
+fn json_numbers_differ_from_strings_but_not_from_equal_numbers() {
+    let diff = |values: [&str; 2]| {
+        let [from, to] = values.map(|value| {
+            let batch =
+                json!({"records": [{"value": hex(format!(r#"{{"x":{value}}}"#).as_bytes())}]});
+            let topic = json!({"Name": "orders", "PartitionData": [{"Records": [batch]}]});
+            let body = encoded("ProduceRequest", 9, &json!({"Acks": 1, "TopicData": [topic]}));
+            hex(&request_frame(Catalogue::current(), ApiKey::PRODUCE, 9, 1, Some("shop"), &body))
+        });
+        kafscope(&["diff", &from, &to, "--wide"], "").stdout
+    };
+    for number in ["1".to_owned(), "1".repeat(23)] {
+        let shown = diff([&format!("\"{number}\""), &number]);
+        assert!(shown.contains(&format!("\"{number}\" -> {number}")), "{shown}");
+    }
+    let shown = diff(["1", "1.0"]);
+    assert!(shown.contains("1.0") && !shown.contains("1 -> 1"), "{shown}");
 }
