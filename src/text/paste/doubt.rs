@@ -10,6 +10,8 @@ pub(crate) enum TextDoubt {
     Skipped(LineColumn),
     /// These words are read because they complete the last string.
     CompletesString(LineColumn),
+    /// gdb may have omitted a final zero here.
+    OmittedZero(LineColumn),
     /// Another notation keeps or drops more of the text, and decodes as well.
     RivalNotation,
 }
@@ -17,7 +19,9 @@ pub(crate) enum TextDoubt {
 impl TextDoubt {
     pub(super) fn place(self) -> Option<LineColumn> {
         match self {
-            TextDoubt::Skipped(place) | TextDoubt::CompletesString(place) => Some(place),
+            TextDoubt::Skipped(place)
+            | TextDoubt::CompletesString(place)
+            | TextDoubt::OmittedZero(place) => Some(place),
             TextDoubt::RivalNotation => None,
         }
     }
@@ -28,6 +32,9 @@ impl TextDoubt {
             TextDoubt::Skipped(_) => "this text may be data too, but is not read as such",
             TextDoubt::CompletesString(_) => {
                 "this text completes the last field, but may not be data"
+            }
+            TextDoubt::OmittedZero(_) => {
+                "gdb may have omitted a final zero, which the size prefix counts"
             }
             TextDoubt::RivalNotation => return None,
         };

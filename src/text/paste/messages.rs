@@ -181,6 +181,15 @@ impl MessageDecoder<'_> {
             proposal = IdentifiedMessage { claim, framing, known, ..proposal };
             request = self.previous_request;
         }
+        if request.is_none()
+            && self.claim.is_none()
+            && let Some(previous) = self.previous_request.and_then(|idx| requests.get(idx))
+            && let Some(claim) = pairing::bare_response_to_zero(self.catalogue, previous, bytes)
+        {
+            let (framing, known) = (Framing::Bare, Identification::Paired);
+            proposal = IdentifiedMessage { claim, framing, known, ..proposal };
+            request = self.previous_request;
+        }
         let ends_at_gap = chunk.holes.iter().any(|gap| gap.at == proposal.range.end);
         let earlier_response = request.and_then(|idx| requests.get(idx)?.response.clone());
         Frame {

@@ -65,6 +65,7 @@ pub fn extract_payloads(parts: &[Part]) -> Option<PacketPayloads> {
         } else if let Some(packet) = parse_packet(part) {
             packets.push(PastedSegment { idx, ..packet });
         } else if !is_other_traffic(part)
+            && !DECOMPRESSED.iter().any(|start| label.starts_with(start))
             && (idx == 0 || !is_truncated(part) || part.bytes.len() >= MAX_HEADER_BYTES)
         {
             // Only a later packet that is truncated within its headers may be skipped.
@@ -111,6 +112,9 @@ fn concat_directions(parts: &[Part]) -> Vec<Vec<u8>> {
 
 /// tshark's label for a reassembled message.
 const REASSEMBLED: &str = "Reassembled TCP";
+
+/// How tshark's labels start for the decompressed content of a packet, which is not traffic.
+const DECOMPRESSED: [&str; 2] = ["Decompressed ", "Uncompressed "];
 
 /// Whether the part ends in a gap.
 fn is_truncated(part: &Part) -> bool {

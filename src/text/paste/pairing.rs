@@ -11,7 +11,9 @@ use super::{
     item::PasteItem,
 };
 use crate::message::tree::{NodeId, Tree};
-use crate::protocol::decode::{Endpoints, Framing, RequestState, Requests, SeenRequest};
+use crate::protocol::decode::{
+    DecodeAs, Endpoints, Framing, Repair, RequestState, Requests, SeenRequest, Subject, diagnose,
+};
 use crate::protocol::event::{Code, FieldRef, Problem, Severity, Value};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 
@@ -65,6 +67,22 @@ pub(super) fn answer(
     if let Some((_, request)) = orphans.min_by_key(|(_, seen)| seen.api != api) {
         warn_of_mismatch(&mut item.tree, id, request);
     }
+}
+
+/// The response to `request`, if `bytes` have no size and start with its correlation id 0. Many other
+/// bytes start with zeros, so it takes a confident diagnosis.
+pub(super) fn bare_response_to_zero(
+    catalogue: &'static Catalogue,
+    request: &SeenRequest,
+    bytes: &[u8],
+) -> Option<DecodeAs> {
+    let claim = DecodeAs::Responses { api: request.api, version: request.version };
+    let is_diagnosed = || {
+        let repairs = diagnose(catalogue, Subject::Message(claim, Framing::Bare), bytes);
+        repairs.first().is_some_and(Repair::is_confident)
+    };
+    let has_id = request.correlation_id == 0 && int32(bytes, 0) == Some(0);
+    (has_id && request.is_pending() && is_diagnosed()).then_some(claim)
 }
 
 /// Whether `item` is a malformed request of a new client. A response with a wrong header can read

@@ -5,6 +5,7 @@
 
 use super::{
     error::PasteError,
+    identify::raw_evidence::int32,
     interpret::{Interpretations, interpret, parse_outcome},
     leftovers::{MAX_ID_BYTES, add_leftovers, is_conversation, line_list, line_range},
     log_numbers,
@@ -12,7 +13,7 @@ use super::{
     rank::{ParsedBytes, RankedInterpretation},
     trial::{Fit, Trial, try_parts},
 };
-use crate::protocol::schema::Catalogue;
+use crate::protocol::{decode::is_ambiguous_id, schema::Catalogue};
 use crate::text::hextext::{self, Family, Likeness, Lines, ParseWarning, Part};
 
 /// Larger input is parsed only as a whole, because every excerpt is decoded on trial.
@@ -65,6 +66,15 @@ fn ignore_surroundings(
     let trials = try_parts(catalogue, options, parts);
     for (part, trial) in parts.iter().zip(&trials) {
         mark_message(lines, part, parsed, *trial);
+    }
+    for (request, response) in parts.iter().zip(parts.iter().skip(1)) {
+        if let (true, Some(&first), Some(&last)) = (
+            answers_with_size_zero(request, response),
+            response.places.first(),
+            response.places.last(),
+        ) {
+            lines.mark_as_bytes(first, last);
+        }
     }
     // Comments count only if there are no other bytes. A message in one is found as a leftover.
     let written = parts.iter().filter(|part| likeness(lines, part) == Likeness::Bytes);
@@ -143,6 +153,16 @@ fn mark_message(lines: &mut Lines, part: &Part, parsed: Option<&ParsedBytes>, tr
             lines.mark_further_offsets(last);
         }
     }
+}
+
+/// Whether `response` has the size 0 and the correlation id of `request`. Its zeros are then not the
+/// padding of an id.
+fn answers_with_size_zero(request: &Part, response: &Part) -> bool {
+    /// The bytes of a 64-bit id, a segment's name, a UUID, and a SHA-1 or SHA-256 hash.
+    const ID_LENS: [usize; 5] = [8, 10, 16, 20, 32];
+    let may_be_id = |id| is_ambiguous_id(id) && ID_LENS.contains(&response.bytes.len());
+    let id = int32(&response.bytes, 4).filter(|&id| !may_be_id(id));
+    int32(&response.bytes, 0) == Some(0) && id.is_some() && id == int32(&request.bytes, 8)
 }
 
 /// The greatest likeness among the lines of `part`.

@@ -2,7 +2,8 @@
 //! the dots that end it. Any text of the right length satisfies a size prefix, so that is no proof.
 //!
 //! Invariant: such text is data only within the last string of a message that has no problem.
-//! Likewise, the final zero that gdb omits is restored only if the message then has no problem.
+//! Likewise, the final zero that gdb omits is restored only if the message then has no problem, and is a
+//! doubt otherwise.
 
 use super::{
     doubt::TextDoubt,
@@ -64,6 +65,8 @@ fn merge(
                 let text = "restored a final zero, which gdb omits from a char array and the size prefix counts";
                 shorter.warnings.push(ParseWarning { place, text: text.to_owned() });
                 short.clone_from(long);
+            } else {
+                shorter.doubts.push(TextDoubt::OmittedZero(place));
             }
             continue;
         }
@@ -96,7 +99,8 @@ enum TextRole {
 struct Judge<'a> {
     text: &'a [LineColumn],
     role: TextRole,
-    /// Whether the last message has no problem, and does not end in a value that the zero would change.
+    /// Whether the last message has no problem, and does not end in a value that the zero would change
+    /// without a checksum to confirm it.
     allows_zero: bool,
 }
 
@@ -116,7 +120,10 @@ impl PasteVisitor for Judge<'_> {
         let is_flawless = item_fit(&item).0 == Fit::Sound
             && tree.span(NodeId::ROOT).end() == places.len()
             && tree.problems().iter().all(|found| found.problem.severity == Severity::Note);
-        self.allows_zero = is_flawless && tree.text_or_bytes(leaf).is_none_or(|it| it.is_empty());
+        let mut owners = tree.ancestors(leaf).filter_map(|id| tree.node(id));
+        let is_confirmed = tree.text_or_bytes(leaf).is_none_or(|it| it.is_empty())
+            || owners.any(|node| matches!(node.role, Role::Batch | Role::Message));
+        self.allows_zero = is_flawless && is_confirmed;
         if is_in_string && is_flawless && tree.span(leaf).end() == places.len() {
             self.role = TextRole::LastString;
         } else if is_in_string || is_flawless {

@@ -12,6 +12,7 @@ mod paste_pairing;
 mod paste_round_trip;
 mod paste_surroundings;
 mod settled_types;
+mod terminal_output;
 mod text_beside_bytes;
 // The options are those of the GNU tools.
 #[cfg(target_os = "linux")]

@@ -7,6 +7,9 @@ use crate::protocol::decode::{DecodeAs, framing::size};
 /// After one request and its response, further bytes are rather a fault of those.
 const MIN_FRAMES: usize = 3;
 
+/// The most stray bytes after a frame that also follows some.
+const MAX_STRAY_BYTES: usize = 8;
+
 /// Bytes between two runs of valid frames, or at either end of a stream.
 pub(super) struct Interruption {
     pub(super) range: Range<usize>,
@@ -42,10 +45,12 @@ pub(super) fn interruptions(
         if at == bytes.len() {
             break;
         }
-        // A frame within a field would not be followed by another.
+        // A frame within a field would not be followed by another, also after a few stray bytes.
         let resumes = |&at: &usize| {
-            frame_end(at)
-                .is_some_and(|end| is_valid_at(at) && (end == bytes.len() || is_valid_at(end)))
+            frame_end(at).is_some_and(|end| {
+                is_valid_at(at)
+                    && (end == bytes.len() || (end..=end + MAX_STRAY_BYTES).any(&mut is_valid_at))
+            })
         };
         start = (last.end + 1..bytes.len()).find(resumes).unwrap_or(bytes.len());
         found.push(Interruption { range: last.end..start, previous: last.start });

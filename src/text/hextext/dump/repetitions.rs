@@ -3,10 +3,10 @@
 
 use std::{borrow::Cow, ops::Range};
 
-use super::cells::{self, ROW_LEN};
+use super::cells::{self, CELL_FORMATS, ROW_LEN};
 use crate::text::hextext::lex::bytes::{hex_value, line_end, slice};
 
-/// `code` with spaces in place of that text.
+/// Replaces the repetitions in `code` with spaces, so that offsets are preserved.
 pub(in crate::text::hextext) fn blank(code: &[u8]) -> Cow<'_, [u8]> {
     let mut blanked = Cow::Borrowed(code);
     for range in find(code) {
@@ -15,7 +15,7 @@ pub(in crate::text::hextext) fn blank(code: &[u8]) -> Cow<'_, [u8]> {
     blanked
 }
 
-pub(in crate::text::hextext) fn find(code: &[u8]) -> Vec<Range<usize>> {
+fn find(code: &[u8]) -> Vec<Range<usize>> {
     let mut ranges = Vec::new();
     let (mut at, mut row, mut column) = (0, &[][..], None);
     while at < code.len() {
@@ -62,7 +62,41 @@ fn continues_od_row(row: &[u8], line: &[u8]) -> bool {
     matches!(width, 6 | 7)
         && has_cells
         && line.get(..=start).is_some_and(|margin| margin.trim_ascii().is_empty())
-        && (line.len() == row.len() || cells::characters(line, start..line.len()).is_some())
+        && (cells::characters(line, start..line.len()).is_some()
+            || line.len() == row.len() && !may_continue(row, line, start))
+}
+
+/// Whether `line` may be the next bytes of a wrapped `row`: it starts with hex, and is not the same
+/// bytes in another format. Their cells begin at `start`.
+fn may_continue(row: &[u8], line: &[u8], start: usize) -> bool {
+    let first = line.trim_ascii_start().split(u8::is_ascii_whitespace).next().unwrap_or_default();
+    let is_hex = first.len().is_multiple_of(2) && first.iter().all(u8::is_ascii_hexdigit);
+    is_hex && !first.is_empty() && {
+        // A word is padded with zeros, and the trailing spaces of `od -c` cannot be seen.
+        let is_padded = |long: &[u8], short: &[u8]| {
+            long.strip_prefix(short)
+                .is_some_and(|rest| rest.iter().all(|it| matches!(it, 0 | b' ')))
+        };
+        let (above, own) = (readings(row, start), readings(line, start));
+        let is_repeat = |a: &Vec<u8>| own.iter().any(|b| is_padded(a, b) || is_padded(b, a));
+        row.get(start..) == line.get(start..) || !above.iter().any(is_repeat)
+    }
+}
+
+/// The bytes of a line from `start`, in each format that fits all its cells.
+fn readings(line: &[u8], start: usize) -> Vec<Vec<u8>> {
+    let mut at = start;
+    let words = slice(line, start..line.len()).split(u8::is_ascii_whitespace).map(|word| {
+        at += word.len() + 1;
+        at - word.len() - 1..at - 1
+    });
+    let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
+    let numbers = CELL_FORMATS.into_iter().map(|format| cells::decode(format, line, &words));
+    numbers
+        .filter(|row| row.ends.len() == words.len())
+        .chain(cells::characters_up_to(line, start..line.len(), 0))
+        .map(|row| row.bytes.iter().map(|&(byte, _)| byte).collect())
+        .collect()
 }
 
 /// Whether every cell of `line` is the number of a space, as a byte or in a hex word.

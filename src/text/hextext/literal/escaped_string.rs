@@ -58,15 +58,13 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
         }
     };
     let decimal = || EscapeRules::detect_decimal(scan, &values) != Decimal::No;
-    let others = [
-        EscapeRules::Common,
-        EscapeRules::Latin1,
-        EscapeRules::Rust,
-        EscapeRules::Echo,
-        EscapeRules::C,
-    ]
-    .into_iter();
-    let others = others.chain(decimal().then_some(EscapeRules::Decimal));
+    // C has no `b'…'`. In Python and Rust, `\x` takes exactly two digits.
+    let may_be_c = first
+        .is_none_or(|string| !slice(&scan.code, string.prefix.clone()).eq_ignore_ascii_case(b"b"));
+    let others = [EscapeRules::Common, EscapeRules::Latin1, EscapeRules::Rust, EscapeRules::Echo]
+        .into_iter()
+        .chain(may_be_c.then_some(EscapeRules::C))
+        .chain(decimal().then_some(EscapeRules::Decimal));
     // Haskell's named escapes are unambiguous, so no alternatives apply.
     let is_named = rules == EscapeRules::Haskell;
     for other in others.filter(|&other| other != rules && !is_named) {

@@ -161,7 +161,7 @@ fn framed_pairs(
     (2 * part.bytes.len() >= MIN_DIGITS).then_some(part)
 }
 
-/// Returns the byte counts stated on a line: `len=121`, `121 bytes`, `121B`.
+/// Returns the byte counts stated on a line: `len=121`, `121 bytes`, `121B`, or a number before its only other word.
 fn stated_lengths(code: &[u8], line: &Range<usize>, words: &[Range<usize>]) -> BTreeSet<usize> {
     let is_name = |word: Option<&Range<usize>>| {
         word.is_some_and(|word| {
@@ -176,7 +176,10 @@ fn stated_lengths(code: &[u8], line: &Range<usize>, words: &[Range<usize>]) -> B
         let text = std::str::from_utf8(slice(code, word.clone())).ok()?;
         let digits = text.trim_end_matches('B');
         let has_unit = digits.len() + 1 == text.len();
-        let is_count = has_unit || is_name(idx_before) || is_name(words.get(idx + 1));
+        let is_count = has_unit
+            || (idx, words.len()) == (0, 2)
+            || is_name(idx_before)
+            || is_name(words.get(idx + 1));
         digits.parse().ok().filter(|_| is_delimited && is_count)
     };
     words.iter().enumerate().filter_map(count).collect()

@@ -1,10 +1,12 @@
-//! Removes the text that surrounds pasted data: log prefixes, line numbers, quote markers and
-//! enclosing JSON strings.
+//! Removes the text that surrounds pasted data: log prefixes, prompts, line numbers, quote markers
+//! and enclosing JSON strings.
 
 mod gutter;
 mod log_prefix;
 mod log_rows;
 pub(super) mod nested_strings;
+mod printed_length;
+mod prompts;
 
 use std::borrow::Cow;
 
@@ -13,6 +15,8 @@ use super::dump::repetitions;
 /// Replaces log prefixes, gutters and repeated bytes with spaces, so that offsets are preserved.
 pub(super) fn blank_decoration(code: &[u8]) -> Cow<'_, [u8]> {
     let mut rows = repetitions::blank(code);
+    prompts::blank(&mut rows);
+    printed_length::blank(&mut rows);
     log_rows::blank(&mut rows);
     gutter::blank(match rows {
         Cow::Borrowed(code) => log_prefix::blank(code),

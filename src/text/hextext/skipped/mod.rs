@@ -2,9 +2,10 @@
 //! with the paste, so it holds for every notation and trusts no parser.
 //!
 //! It looks within the lines of a part, between them, and on the line before and after. Text is
-//! explained only if it is a marked comment, an ASCII column, or numbers that count: offsets, a ruler,
-//! line numbers, or the value or length of their row. Whether `29` is a total or a byte is not decided.
+//! explained only if it is a marked comment, a row's bytes in another format, or numbers that count:
+//! offsets, a ruler, line numbers, or the value or length of their row. Whether `29` is a total or a byte is not decided.
 
+mod repeats;
 mod run;
 mod style;
 mod words;
@@ -176,6 +177,11 @@ impl<'a, 't> PartText<'a, 't> {
     fn is_skipped_cell(&self, run: &Run<'_, '_>, around: Neighbours<'_, '_>) -> bool {
         let style = &self.style;
         let is_prefix = !run.before.iter().any(Word::is_read);
+        // The wider gap in the middle of a row does not make data of its offset.
+        let is_set_off = matches!(run.after, [first, second, ..] if first.gap != second.gap);
+        if is_prefix && is_set_off && self.is_own_offset(run) {
+            return false;
+        }
         let is_joined = run.previous().is_some_and(|it| it.is_read() && style.joins(run.first.gap))
             || run.next().is_some_and(|next| next.is_read() && style.joins(next.gap));
         let are_numbers = run.words.iter().all(|word| is_decimal(word.text));

@@ -1,9 +1,9 @@
 //! Splits a paste into words, and records which bytes of a reading each word yields.
 
-use std::ops::Range;
+use std::{collections::BTreeSet, ops::Range};
 
+use super::repeats::is_repeat;
 use crate::text::hextext::{
-    dump::repetitions,
     excerpt::SEPARATORS,
     lex::{
         bytes::slice,
@@ -55,12 +55,11 @@ pub(super) fn placed_bytes(parts: &[Part]) -> Vec<PlacedByte> {
     all
 }
 
-/// The words of `text`, without those in marked comments and ASCII columns that were not read.
+/// The words of `text`, without those in marked comments and repeated rows that were not read.
 pub(super) fn words<'t>(text: &'t NormalisedText, bytes: &[PlacedByte]) -> Vec<Word<'t>> {
     let code = text.bytes();
     let comments =
         scan::scan(&blank_decoration(code), text.substitutions(), ScanMode::Strict).comments;
-    let repeated = repetitions::find(code);
     let mut locator = text.locator();
     let mut words: Vec<Word<'t>> = Vec::new();
     let (mut n_before, mut previous_end) = (0, 0);
@@ -75,9 +74,7 @@ pub(super) fn words<'t>(text: &'t NormalisedText, bytes: &[PlacedByte]) -> Vec<W
         let first = count_before(n_before, quote);
         n_before = count_before(first, end);
         let own = bytes.get(first..n_before).unwrap_or_default();
-        if own.is_empty()
-            && (is_within(&comments, range.start) || is_within(&repeated, range.start))
-        {
+        if own.is_empty() && is_within(&comments, range.start) {
             continue;
         }
         let previous = words.last().filter(|previous| previous.place.line == place.line);
@@ -96,6 +93,22 @@ pub(super) fn words<'t>(text: &'t NormalisedText, bytes: &[PlacedByte]) -> Vec<W
             bytes: first..n_before,
         });
     }
+    without_repeats(words, bytes)
+}
+
+/// Drops the unread lines that repeat the bytes of the nearest row above.
+fn without_repeats<'t>(mut words: Vec<Word<'t>>, bytes: &[PlacedByte]) -> Vec<Word<'t>> {
+    let (mut row, mut repeats) = (Vec::new(), BTreeSet::new());
+    for line in words.chunk_by(|word, next| word.place.line == next.place.line) {
+        let Some((first, last)) = line.first().zip(line.last()) else { continue };
+        let own = bytes.get(first.bytes.start..last.bytes.end).unwrap_or_default();
+        if !own.is_empty() {
+            row = own.iter().map(|byte| byte.value).collect();
+        } else if is_repeat(line, &row) {
+            repeats.insert(first.place.line);
+        }
+    }
+    words.retain(|word| !repeats.contains(&word.place.line));
     words
 }
 

@@ -5,8 +5,11 @@ use memchr::memmem;
 
 use crate::text::hextext::findings::{Findings, RawError};
 
-/// What a summary has in tcpdump (also with `-v` or `-q`), tshark and DeepFlow.
-const MARKS: [[&str; 2]; 5] = [
+/// What a summary has in tcpdump (also with `-v` or `-q`), tshark and DeepFlow, and what
+/// tcpdump's banner has.
+const MARKS: [[&str; 2]; 7] = [
+    ["link-type ", "snapshot length "],
+    ["link-type ", "capture size "],
     ["Flags [", ", length "],
     ["proto TCP", ", length "],
     [" > ", ": tcp "],
