@@ -445,15 +445,15 @@ fn check_api_known(exchange: &Exchange, diagnoser: &mut Diagnoser<'_>, findings:
     let mut explain = |detail| diagnoser.explain(detail, exchange, Direction::Request);
     let definition = Catalogue::current().api(ApiKey(key), Direction::Request);
     let Some(definition) = definition else {
-        let kind = Kind::UnknownApi;
-        let subject = ApiKey(key).to_string();
-        findings.add(
-            Severity::Warning,
-            kind,
-            subject,
-            Evidence::field(exchange, FieldRef::identity(exchange), String::new()),
-            || explain("no known Kafka release has this API key".to_owned()),
-        );
+        let evidence = Evidence::field(exchange, FieldRef::identity(exchange), String::new());
+        let (kind, subject) = (Kind::UnknownApi, ApiKey(key).to_string());
+        let detail = "no known Kafka release has this API key";
+        if exchange.has_private_api() {
+            let detail = || format!("{detail}, but the broker answered it");
+            findings.add(Severity::Note, kind, subject, evidence, detail);
+        } else {
+            findings.add(Severity::Warning, kind, subject, evidence, || explain(detail.to_owned()));
+        }
         return;
     };
     if !definition.ever.contains(version) {

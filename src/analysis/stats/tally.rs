@@ -73,7 +73,7 @@ impl Tally {
         self.fetched += records.fetched;
         self.unanswered += u64::from(is_unanswered(exchange));
         self.errors += u64::from(has_error);
-        self.malformed += u64::from(exchange.problems > 0);
+        self.malformed += u64::from(exchange.problems > 0 && !exchange.has_private_api());
         self.latency.add_exchange(exchange, is_intended_wait);
     }
 

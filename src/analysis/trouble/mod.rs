@@ -79,6 +79,7 @@ impl Standing {
         let is_harmless =
             codes.iter().all(|&code| ErrorClass::of(exchange.api_key(), code).is_protocol_step())
                 && (exchange.has_only_error_codes()
+                    || exchange.has_private_api()
                     || lacks_side()
                     || ignored_trailing_bytes(session, index, exchange).is_some());
         if is_harmless { Standing::Harmless } else { Standing::Failed }

@@ -5,8 +5,8 @@ use std::fmt::Write;
 use serde_json::Value as Json;
 use uuid::Uuid;
 
-use super::limits;
-use crate::protocol::event::n_bytes;
+use super::{ContentFormat, limits, value};
+use crate::protocol::event::{Topic, n_bytes};
 use crate::protocol::value_format::{Framing, SchemaId, is_plausible_protobuf};
 
 /// Describes `bytes` to complete the phrase "looks like"; `None` if no format is recognised. Quoted
@@ -17,6 +17,12 @@ pub fn guess(bytes: &[u8]) -> Option<String> {
     }
     if let Some(text) = text(bytes) {
         return Some(describe_text(text));
+    }
+    // Such a record starts with 1, as a schema's GUID does.
+    if bytes.starts_with(&[1])
+        && let ContentFormat::Structure(record) = value(Topic::ClusterMetadata, None, bytes)
+    {
+        return Some(format!("{} (try --topic __cluster_metadata)", record.plan.name));
     }
     match (integer(bytes), schema(bytes)) {
         // Many 64-bit integers also have the form of a schema id prefix.

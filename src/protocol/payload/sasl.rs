@@ -29,7 +29,22 @@ pub enum Token {
     GssapiWrap,
 }
 
+/// The object id of Kerberos 5.
+pub(super) const KERBEROS: &[u8] = &[0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02, 0x02];
+
 impl Token {
+    /// The tag and length of a GSSAPI token, and those of its mechanism with the object id.
+    pub(crate) const MAX_KERBEROS_PREFIX_LEN: usize = 1 + 5 + 2 + KERBEROS.len();
+
+    /// Whether a token of `len` bytes that starts with `prefix` is the first of a Kerberos login.
+    pub(crate) fn starts_kerberos(prefix: &[u8], len: usize) -> bool {
+        let [0x60, rest @ ..] = prefix else { return false };
+        der_length(rest).is_some_and(|(content_len, at)| {
+            len == 1 + at + content_len
+                && matches!(rest.get(at..), Some([6, 9, id @ ..]) if id.starts_with(KERBEROS))
+        })
+    }
+
     /// Identifies the kind of token, if any.
     pub fn of(bytes: &[u8]) -> Option<Token> {
         if bytes.starts_with(&[0x60]) {

@@ -3,7 +3,7 @@
 //! Credentials (passwords, proofs, bearer tokens and Kerberos tickets) get [`Role::Secret`], which
 //! outputs hide.
 
-use super::sasl::{Token, der_length, gs2_header};
+use super::sasl::{KERBEROS, Token, der_length, gs2_header};
 use crate::protocol::event::{
     Code, FieldRef, Meaning, Node, Prefix, Role, Section, Severity, Shape, Sink, Value, Walker,
 };
@@ -193,7 +193,6 @@ fn extension<S: Sink>(
 
 /// Decodes `0x60`, a length, the mechanism OID and the mechanism's token (RFC 2743 section 3.1).
 fn gssapi<S: Sink>(walker: &mut Walker<'_, S>, cursor: &mut Cursor<'_>) {
-    const KERBEROS: &[u8] = &[0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02, 0x02];
     const SPNEGO: &[u8] = &[0x2b, 0x06, 0x01, 0x05, 0x05, 0x02];
     delimiter(walker, "tag", 1, cursor);
     let length = der_length(cursor.rest()).map_or(0, |(_, taken)| taken);

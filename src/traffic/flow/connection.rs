@@ -163,6 +163,10 @@ impl Connection {
         from: End,
         to: &mut Outlet<'_, impl Receiver>,
     ) -> isize {
+        if self.is_of_earlier_connection(segment, from) {
+            self.halves.of_mut(from).counts.packets += 1;
+            return 0;
+        }
         let (half, peer) = (self.halves.of(from), self.halves.of(from.other()));
         if half.is_ahead(segment.seq)
             || peer.seen && segment.flags.has(Flags::ACK) && peer.is_ahead(segment.ack)
@@ -260,6 +264,20 @@ impl Connection {
         }
         self.pump(segment.payload.time, to);
         self.n_pending() as isize - before as isize
+    }
+
+    /// Whether a server answers a SYN with an ACK of an earlier connection on the same ports, or the
+    /// client resets that connection. The attempt goes on (RFC 9293 section 3.5.1).
+    fn is_of_earlier_connection(&self, segment: &Segment, from: End) -> bool {
+        let Some(client) = self.initiator else { return false };
+        let number = match (segment.flags, from == client) {
+            (Flags::RST, true) => segment.seq,
+            (Flags::ACK, false) if segment.payload.len == 0 => segment.ack,
+            _ => return false,
+        };
+        self.halves.of(client.other()).syn.is_none()
+            && self.recorder.is_in_handshake()
+            && self.halves.of(client).syn.is_some_and(|syn| syn.seq.wrapping_add(1) != number)
     }
 
     /// Whether a client answers a SYN-ACK with a bare RST, because it has no such connection. That

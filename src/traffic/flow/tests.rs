@@ -310,6 +310,22 @@ fn a_new_syn_on_the_same_ports_opens_a_new_connection() {
 }
 
 #[test]
+fn an_ack_of_an_earlier_connection_does_not_end_the_attempt() {
+    for stale in [ISN - 900_000_000, ISN - 40, 40] {
+        let mut sim = Simulation::new();
+        sim.send(End::A, ISN, None, Flags::SYN, b"");
+        sim.send(End::B, 7, Some(stale), Flags::ACK, b"");
+        sim.send(End::A, stale, None, Flags::RST, b"");
+        sim.handshake();
+        sim.data(End::A, 0, Some(0), b"ask");
+        sim.data(End::B, 0, Some(3), b"tell");
+        let log = sim.end();
+        assert_eq!(log.flows.len(), 1);
+        assert_eq!([&log.flows[0].a, &log.flows[0].b].map(text), ["ask", "tell"]);
+    }
+}
+
+#[test]
 fn ignores_a_duplicate_of_an_entire_connection() {
     let mut sim = Simulation::new();
     for _ in 0..2 {

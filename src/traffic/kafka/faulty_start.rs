@@ -140,7 +140,7 @@ impl FaultyRequest {
         let bytes = captured_prefix(window, at, n_available as usize);
         let (header, fit) = RequestHeader::read(catalogue, bytes, u32::MAX)?;
         if fit == HeaderFit::Invalid
-            || header.api_key >= limits::MAX_API_KEY
+            || ApiKey(header.api_key).name().is_none() && header.version >= limits::MAX_API_VERSION
             || bytes.len() < header.body_at.max(FIXED_HEADER_LEN + 2) as usize
         {
             return None;

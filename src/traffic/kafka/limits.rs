@@ -22,9 +22,8 @@ pub(super) const MAX_FAULTY_START_LEN: u64 = 1 << 20;
 /// A size that omits or adds a field or two still shows that a segment was meant as one frame.
 pub(super) const MAX_SIZE_ERROR: u64 = 8;
 
-/// Exclusive bounds for unknown APIs, which rule out text and noise. New API keys are close to the
-/// known ones, vendor extensions are far above them, and both have few versions.
-pub(super) const MAX_API_KEY: i16 = 20_000;
+/// Exclusive bound for the versions of unknown APIs, which rules out text and noise. Vendors use keys up
+/// to the highest, but few versions.
 pub(super) const MAX_API_VERSION: i16 = 200;
 
 /// Longest plausible client id.

@@ -8,9 +8,9 @@ use super::detect::{OtherProtocol, SIGNATURE_LEN};
 use super::header::{HeaderFit, MAX_HEADER_LEN, RequestHeader, ResponsePrefix};
 use super::resync::{self, Assessment, ChainContext, ChainOutcome};
 use super::state::ConnectionState;
-use super::window::{read_i32, read_u32};
+use super::window::{captured_prefix, read_i32, read_u32};
 use super::{Protocol, ProxyProtocolHeader, Side, StreamEvent, Window, framing, limits, validate};
-use crate::protocol::schema::ApiKey;
+use crate::protocol::{payload::Token, schema::ApiKey};
 
 /// Whether the first bytes of a stream are a request.
 enum FirstRequest {
@@ -66,6 +66,10 @@ impl StartDetector {
             _ => {}
         }
         let may_be_client = state.classification.may_be_client(side);
+        if may_be_client && state.tolerates_mistakes() && starts_with_kerberos(at, window) {
+            state.correlator.begin_raw_sasl();
+            return Some(state.accept_as_kafka(side, 60));
+        }
         if may_be_client && let Break(event) = self.try_request(state, side, at, window, other) {
             return event;
         }
@@ -171,6 +175,15 @@ impl StartDetector {
     }
 }
 
+/// Whether the frame at `at` is the first token of Kerberos, which a broker accepts without a
+/// SaslHandshake (KIP-43).
+fn starts_with_kerberos(at: u64, window: &mut impl Window) -> bool {
+    let bytes = captured_prefix(window, at, 4 + Token::MAX_KERBEROS_PREFIX_LEN);
+    bytes.split_first_chunk().is_some_and(|(size, prefix)| {
+        Token::starts_kerberos(prefix, u32::from_be_bytes(*size) as usize)
+    })
+}
+
 /// Rejects the connection if the bytes at `at` have the signature of another protocol.
 fn try_other_protocol(
     state: &mut ConnectionState,
@@ -263,12 +276,16 @@ fn assess_first_request(
     let all_zeros = is_complete && validate::is_all_zeros(window.bytes(at, frame_len as usize));
     let prefix_mismatches = !is_complete
         && !validate::request_prefix_fits(catalogue, window.bytes(at, len), frame_len, header);
+    // After the eight zeros with which many protocols begin, a length without its text is no name.
+    let is_zeros = (header.api_key, header.version, header.correlation_id) == (0, 0, 0);
+    let is_named =
+        header.has_client_id() && (!is_zeros || header.client_id(window.bytes(at, len)).is_some());
     let possible = FirstRequest::Possible(PossibleRequest {
         header,
         // Other protocols also echo a numeric id, but few put a name next to it.
-        id_match_suffices: header.has_client_id() || fit == HeaderFit::Invalid && !all_zeros,
+        id_match_suffices: is_named || fit == HeaderFit::Invalid && !all_zeros,
         all_zeros,
-        is_weak: prefix_mismatches || header.has_generic_prefix() && !header.has_client_id(),
+        is_weak: prefix_mismatches || header.has_generic_prefix() && !is_named,
     });
     match fit {
         // A client that writes invalid headers does so from its first request on.
@@ -293,7 +310,9 @@ fn assess_first_request(
         HeaderFit::Known if prefix_mismatches => possible,
         // The frame is truncated, which leaves a readable client id as the only evidence.
         HeaderFit::Known => match header.client_id {
-            Some((_, len)) if len > 1 && captured_end > at + u64::from(header.body_at) => {
+            Some((_, len))
+                if is_named && len > 1 && captured_end > at + u64::from(header.body_at) =>
+            {
                 FirstRequest::Certain
             }
             _ if state.classification.is_initiator(side)

@@ -360,3 +360,19 @@ fn check_lists_ten_clients_with_the_unusual_first() {
     assert!(listed[0].contains("10.9.9.112 wrote nothing"), "{listed:#?}");
     assert_eq!(listed[10..], ["and 4 more clients (stats --by client --all)"]);
 }
+
+#[test]
+fn records_without_acks_are_counted_beside_the_written_ones() {
+    let mut traffic = Traffic::new();
+    let request = |topic, acks| {
+        let records = json!([{"records": [{"value": "00"}]}]);
+        json!({"Acks": acks, "TopicData": [{"Name": topic, "PartitionData": [{"Records": records}]}]})
+    };
+    let response = json!({"Responses": [{"Name": "orders", "PartitionResponses": [{}]}]});
+    traffic.ask(1, "shop", ("Produce", 7), &request("clicks", 0));
+    for _ in 0..2 {
+        traffic.exchange(1, "shop", ("Produce", 7), &request("orders", 1), &response);
+    }
+    let summary = section(&traffic.file(), &[]).join(" ");
+    assert!(summary.contains("wrote 2 records and sent 1 with acks=0 to "), "{summary}");
+}

@@ -16,3 +16,4 @@ mod proxy;
 mod recovery;
 mod sidecars;
 mod unrelated_connections;
+mod vendors;

@@ -344,6 +344,9 @@ impl Draft {
         produced.add(history.index, exchange, Direction::Request);
         self.ledger.add(history, exchange);
         activity.expects_acks |= exchange.answered;
+        if !exchange.answered {
+            activity.n_without_acks += u64::from(exchange.records);
+        }
         if !exchange.is_accepted() {
             produced.add_topics(history.index, exchange);
         }

@@ -53,6 +53,8 @@ pub(crate) struct Activity {
     pub(crate) fates: Fates,
     /// Whether any Produce request had `acks` other than 0.
     pub(crate) expects_acks: bool,
+    /// The records that it sent with `acks=0`.
+    pub(crate) n_without_acks: u64,
     /// The most nanoseconds from the first byte of a Produce request to its response.
     pub(crate) slowest_produce: Option<i64>,
     pub(crate) fetched: Option<Transfer>,

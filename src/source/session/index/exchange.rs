@@ -139,6 +139,11 @@ impl Exchange {
             && self.problems == 0
     }
 
+    /// Whether the broker answered an API that has no definition, such as a vendor's own.
+    pub(crate) fn has_private_api(&self) -> bool {
+        self.api.is_some() && self.status == Status::Answered && self.api_key().name().is_none()
+    }
+
     /// Its API, or [`ApiKey::UNKNOWN`] if it has none.
     pub(crate) fn api_key(&self) -> ApiKey {
         self.api.map_or(ApiKey::UNKNOWN, |(key, _)| ApiKey(key))

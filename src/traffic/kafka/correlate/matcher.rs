@@ -59,11 +59,15 @@ impl Correlator {
         self.recent_response_ids.repeats()
     }
 
-    /// Whether the last request was SaslHandshake v0, after which frames that are not requests are
-    /// raw SASL tokens.
+    /// Whether frames that are not requests are raw SASL tokens: after SaslHandshake v0, or after a
+    /// Kerberos token without a handshake.
     #[inline]
     pub(in crate::traffic::kafka) fn in_raw_sasl(&self) -> bool {
         self.raw_sasl
+    }
+
+    pub(in crate::traffic::kafka) fn begin_raw_sasl(&mut self) {
+        self.raw_sasl = true;
     }
 
     pub(in crate::traffic::kafka) fn end_raw_sasl(&mut self) {

@@ -16,9 +16,7 @@ use crate::traffic::kafka::{
 pub(super) fn is_acceptable(header: RequestHeader, fit: HeaderFit) -> bool {
     match fit {
         HeaderFit::Known => true,
-        HeaderFit::UnknownApi => {
-            header.api_key < limits::MAX_API_KEY && header.version < limits::MAX_API_VERSION
-        }
+        HeaderFit::UnknownApi => header.version < limits::MAX_API_VERSION,
         HeaderFit::Invalid => false,
     }
 }

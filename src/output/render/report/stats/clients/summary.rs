@@ -130,6 +130,10 @@ fn writes(activity: &Activity, produced: &Transfer, length: Length) -> Fact {
     let destination = topics(" to ", "", produced, length);
     let sent = records(activity, produced, produced.n_records);
     let n_failed = fates.n_refused + fates.n_lost;
+    let others = match activity.n_without_acks {
+        0 => String::new(),
+        n => format!(" and sent {n} with acks=0"),
+    };
     let (rank, mut text) = match fates.n_written {
         0 if !activity.expects_acks => {
             (Rank::Steady, format!("sent {sent}{destination} with acks=0"))
@@ -146,11 +150,11 @@ fn writes(activity: &Activity, produced: &Transfer, length: Length) -> Fact {
         }
         n if n_failed == 0 => {
             let destination = topics(" to ", &share(activity, produced, length), produced, length);
-            (Rank::Steady, format!("wrote {}{destination}", records(activity, produced, n)))
+            (Rank::Steady, format!("wrote {}{others}{destination}", records(activity, produced, n)))
         }
         n => {
             let settled = records(activity, produced, n + n_failed);
-            (Rank::Setback, format!("wrote {n} of {settled}{destination}"))
+            (Rank::Setback, format!("wrote {n} of {settled}{others}{destination}"))
         }
     };
     if fates.n_lost > 0 {
