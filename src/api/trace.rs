@@ -22,7 +22,7 @@ use crate::text::paste::ItemKind;
 #[non_exhaustive]
 pub struct OpenOptions {
     ports: Vec<u16>,
-    keylog: Option<PathBuf>,
+    keylogs: Vec<PathBuf>,
     show_secrets: bool,
 }
 
@@ -39,10 +39,10 @@ impl OpenOptions {
         self
     }
 
-    /// Decrypts TLS with the secrets in an NSS key log file.
+    /// Decrypts TLS with the secrets in an NSS key log file. Each call adds a file.
     #[must_use]
     pub fn keylog(mut self, path: impl Into<PathBuf>) -> OpenOptions {
-        self.keylog = Some(path.into());
+        self.keylogs.push(path.into());
         self
     }
 
@@ -84,10 +84,13 @@ impl Trace {
         paths: impl IntoIterator<Item = impl AsRef<Path>>,
         options: &OpenOptions,
     ) -> Result<Trace, Error> {
-        let keylog = options.keylog.as_deref().map(KeyLogFile::open).transpose();
+        let keylogs = options.keylogs.iter().map(|path| KeyLogFile::open(path));
+        let keylogs: Vec<_> = keylogs
+            .collect::<Result<_, _>>()
+            .map_err(|error| Error::new(ErrorKind::KeyLog, error))?;
         let session_options = Options {
             ports: options.ports.clone(),
-            keylog: keylog.map_err(|error| Error::new(ErrorKind::KeyLog, error))?,
+            keylog: keylogs.into_iter().reduce(KeyLogFile::and),
             ..Options::default()
         };
         let paths = Vec::from_iter(paths.into_iter().map(|path| path.as_ref().to_owned()));

@@ -4,7 +4,10 @@ use kafscope::{DecodeOptions, ErrorKind, Filter, OpenOptions, Trace, Value};
 use kafscope::{decode_bytes, decode_text};
 use serde_json::Value as Json;
 
-use crate::support::program::kafscope;
+use crate::support::{
+    program::kafscope,
+    tls_fixtures::{fixture, fixture_path, stored},
+};
 
 const CLUSTER: &str = "samples/cluster.pcap.zst";
 
@@ -89,4 +92,14 @@ fn errors_identify_their_input() {
     assert_eq!(Filter::parse("apy == 1").unwrap_err().kind(), ErrorKind::Filter);
     let unknown = decode_bytes(&[0; 8], &DecodeOptions::new().response("Nope", 0));
     assert_eq!(unknown.unwrap_err().kind(), ErrorKind::Decode);
+}
+
+#[test]
+fn several_key_logs_are_combined() {
+    let dir = tempfile::tempdir().unwrap();
+    let keys =
+        ["tls13.keylog", "tls12.keylog"].map(|name| stored(dir.path(), name, &fixture(name)));
+    let options = OpenOptions::new().keylog(&keys[0]).keylog(&keys[1]);
+    let trace = Trace::open([fixture_path("tls13_kafka.pcap")], &options).unwrap();
+    assert_eq!(trace.exchanges().count(), 114);
 }
