@@ -2,8 +2,9 @@
 //! text, and gives the offset, size and value of every field.
 //!
 //! - [`Trace`] opens captures and iterates over their [`Exchange`]s.
-//! - [`decode_text`] and [`decode_bytes`] decode messages from any other source.
-//! - Both produce [`Message`]s, with [`Field`]s and [`Problem`]s.
+//! - [`decode_text`] and [`decode_bytes`] decode messages from any other source, and guess their type.
+//! - [`decode_request`] and [`decode_response`] read one frame strictly, for the tests of a client.
+//! - All produce [`Message`]s, with [`Field`]s and [`Problem`]s.
 //!
 //! ```
 //! use kafscope::{Filter, OpenOptions, Trace, Value};
@@ -20,7 +21,8 @@
 //! # Ok::<(), kafscope::Error>(())
 //! ```
 //!
-//! Malformed traffic never causes an [`Error`] or a panic; it is reported as [`Problem`]s.
+//! Malformed traffic never causes an [`Error`] or a panic; it is reported as [`Problem`]s. Encoding and
+//! findings are not part of this API; the commands `encode` and `check --json` provide them.
 //!
 //! The other modules at the crate root are the program's layers (see `docs/ARCHITECTURE.md`). They
 //! are hidden from this documentation, and stay public for code written against earlier releases.
@@ -29,7 +31,8 @@
 pub use api::fuzzing;
 pub use api::{
     Confidence, DecodeOptions, Error, ErrorKind, Exchange, Field, Filter, Message, OpenOptions,
-    Paste, Problem, Reading, Severity, Trace, Value, decode_bytes, decode_text,
+    Paste, Problem, Reading, Severity, Trace, Value, decode_bytes, decode_request, decode_response,
+    decode_text,
 };
 
 mod analysis;

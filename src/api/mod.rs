@@ -3,6 +3,7 @@
 mod decode;
 mod error;
 mod field;
+mod frame;
 pub mod fuzzing;
 mod message;
 mod trace;
@@ -10,5 +11,6 @@ mod trace;
 pub use decode::{DecodeOptions, Paste, decode_bytes, decode_text};
 pub use error::{Error, ErrorKind};
 pub use field::{Field, Value};
+pub use frame::{decode_request, decode_response};
 pub use message::{Confidence, Message, Problem, Reading, Severity};
 pub use trace::{Exchange, Filter, OpenOptions, Trace};

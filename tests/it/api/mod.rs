@@ -1,3 +1,5 @@
 //! The documented library API.
 
+mod guide;
 mod library;
+mod single_frames;
