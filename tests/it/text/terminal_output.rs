@@ -133,7 +133,8 @@ fn a_printed_length_is_no_byte() {
 fn a_prompt_is_no_data() {
     let mut random = Random(8);
     let prompts = ["[ec2-user@ip-192-0-2-10 ~]$", "root@broker:~#", "ada@cafe:/tmp/1234$"];
-    for prompt in prompts.into_iter().cycle().take(18) {
+    let in_containers = ["root@3f4e5a6b7c8d:/#", "[appuser@3f4e5a6b7c8d ~]$"];
+    for prompt in prompts.into_iter().chain(in_containers).cycle().take(30) {
         let topic = topic(&mut random);
         let (request, response) = (metadata(7, &topic), metadata_response(7, &topic));
         let [first, second] =

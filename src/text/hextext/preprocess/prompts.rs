@@ -1,5 +1,5 @@
-//! Blanks out the parts of a shell's prompts that could pass for data: the user name, such as
-//! `ec2-user`, and a whole prompt that follows output without a final line feed.
+//! Blanks out the parts of a shell's prompts that could pass for data: the user and the host, such as
+//! `ec2-user` or a container's id, and a whole prompt that follows output without a final line feed.
 
 use std::borrow::Cow;
 
@@ -19,7 +19,8 @@ pub(super) fn blank(code: &mut Cow<'_, [u8]>) {
             Some((_, Some(output))) if !output.is_empty() => start + output.len()..end,
             Some((name @ [b'a'..=b'z', ..], _)) if name.iter().all(is_in_name) => {
                 user = name.to_vec();
-                start..start + user.len()
+                let is_end = |byte: &u8| b": $#".contains(byte);
+                start..start + slice(code, start..end).iter().position(is_end).unwrap_or_default()
             }
             _ => at..at,
         };
