@@ -112,7 +112,7 @@ fn a_problem_inside_the_frame_has_the_severity_that_it_has_in_a_capture() {
     for frame in [produce(&valid, &[0]), produce(&corrupt, &[]), produce(&valid[..40], &[])] {
         let mut traffic = Traffic::new();
         traffic.send(1, Direction::Request, &frame);
-        let shown = traffic.json(&["show", "1"]).swap_remove(0);
+        let shown = traffic.json(&["show", "--filter", "true"]).swap_remove(0);
         let mut expected = shown["problems"].as_array().unwrap().clone();
         expected.retain(|problem| problem["code"] != "diagnosis");
         let of = |problems: &[serde_json::Value]| {

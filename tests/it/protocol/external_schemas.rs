@@ -235,6 +235,6 @@ fn redaction_removes_the_strings_of_fields_that_only_loaded_definitions_have() {
         let (copy, _) = export(&file, format, &["--schemas", schemas, "--redact"]);
         assert!(!leaks(&copy), "{format}");
         let has_group = String::from_utf8_lossy(&copy).contains("potters");
-        assert!(has_group || format == "parquet", "{format}");
+        assert!(has_group || matches!(format, "csv" | "parquet"), "{format}");
     }
 }

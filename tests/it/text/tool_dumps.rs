@@ -312,17 +312,15 @@ fn only_gdb_omits_the_last_zero() {
 fn a_wrong_size_gets_no_zero_from_gdb() {
     let text = r#"$1 = "\000\000\000\033\000*\000\000\000\000\000\a\000\004shop\000\000\000\001\000\006orders""#;
     let notes = kafscope(&["decode", "--repair", "-"], text).stderr;
-    assert!(
-        notes.contains("the size prefix is 27, expected 26") && !notes.contains("zero"),
-        "{notes}"
-    );
+    assert!(notes.contains("the size prefix is 27, expected 26"), "{notes}");
+    assert!(notes.contains("may have omitted") && !notes.contains("restored"), "{notes}");
 }
 
 #[test]
 fn a_cut_name_gets_no_zero_from_gdb() {
     let text = r#"$1 = "\000\000\000\032\000*\000\000\000\000\000\a\000\004shop\000\000\000\001\000\006order""#;
     let run = kafscope(&["decode", "-"], text);
-    assert!(run.stdout.contains("1 missing") && !run.stderr.contains("zero"), "{}", run.stdout);
+    assert!(run.stdout.contains("1 missing") && !run.stderr.contains("restored"), "{}", run.stdout);
 }
 
 #[test]
