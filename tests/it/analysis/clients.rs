@@ -375,4 +375,9 @@ fn records_without_acks_are_counted_beside_the_written_ones() {
     }
     let summary = section(&traffic.file(), &[]).join(" ");
     assert!(summary.contains("wrote 2 records and sent 1 with acks=0 to "), "{summary}");
+
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, "shop", ("Produce", 7), &request("orders", 0), &response);
+    let summary = section(&traffic.file(), &[]).join(" ");
+    assert!(summary.contains("wrote 1 record to "), "{summary}");
 }

@@ -344,7 +344,8 @@ impl Draft {
         produced.add(history.index, exchange, Direction::Request);
         self.ledger.add(history, exchange);
         activity.expects_acks |= exchange.answered;
-        if !exchange.answered {
+        // Some brokers answer all the same, and those records count as written.
+        if !exchange.answered && exchange.response.is_none() {
             activity.n_without_acks += u64::from(exchange.records);
         }
         if !exchange.is_accepted() {

@@ -53,7 +53,7 @@ pub(crate) struct Activity {
     pub(crate) fates: Fates,
     /// Whether any Produce request had `acks` other than 0.
     pub(crate) expects_acks: bool,
-    /// The records that it sent with `acks=0`.
+    /// The records that it sent with `acks=0`, and that got no response.
     pub(crate) n_without_acks: u64,
     /// The most nanoseconds from the first byte of a Produce request to its response.
     pub(crate) slowest_produce: Option<i64>,
