@@ -31,7 +31,7 @@ impl<'f> Splitter<'f> {
         let (mut conditions, mut others) = (Vec::from_iter(during), Vec::new());
         for term @ (written, compiled) in terms {
             let alternatives = operands(op::LOGICAL_OR, term);
-            if alternatives.len() > 1 {
+            if alternatives.len() > 1 && has_time_or_name(term) {
                 let each = alternatives.into_iter().map(|it| self.conjunction(it).0);
                 conditions.push(Condition::Any(each.collect()));
             } else if let Some(name) = name(written) {
@@ -50,6 +50,15 @@ impl<'f> Splitter<'f> {
     fn test(&mut self, required: Vec<&'f IdedExpr>, name: Option<Name>) -> Condition {
         self.tests.push(required);
         Condition::Term(Term::Test { idx: self.tests.len() - 1, name })
+    }
+}
+
+/// Whether a bound of the time or a name is among the terms of `part`.
+fn has_time_or_name(part: Part<'_>) -> bool {
+    let mut chains = [op::LOGICAL_AND, op::LOGICAL_OR].into_iter().map(|it| operands(it, part));
+    match chains.find(|terms| terms.len() > 1) {
+        Some(terms) => terms.into_iter().any(has_time_or_name),
+        None => Window::default().add(part.0) || name(part.0).is_some(),
     }
 }
 

@@ -171,4 +171,5 @@ fn conditions_on_fields_are_about_one_exchange() {
     let status = |filter| kafscope(&["check", "--filter", filter, path], "").status;
     assert_eq!([status("n == 36"), status("n == 52")], [1, 1]);
     assert_eq!(status("n == 36 && n == 52"), 0);
+    assert_eq!(status("n == 36 && (n == 52 || n == 68)"), 0);
 }
