@@ -148,6 +148,19 @@ fn a_prompt_is_no_data() {
 }
 
 #[test]
+fn a_prompt_hides_no_data() {
+    let [first, second] = [7, 8].map(|id| metadata(id, "orders"));
+    let echo = |user, bytes| format!("{user}@box:~$ echo {} | xxd -r -p\n", hex(bytes));
+    for [before, user] in [["root", "nonroot"], ["user", "ec2-user"], ["user", "dbuser"]] {
+        assert_reads(&(echo(before, &first) + &echo(user, &second)), &[&first, &second]);
+    }
+    for output in [hex(&first), pairs(&first)] {
+        let text = format!("dave@box:~$ cat request.hex\n{output}dave@box:~$ ");
+        assert_reads(&text, &[&first]);
+    }
+}
+
+#[test]
 fn a_response_whose_size_is_zero_is_no_id() {
     for id in [0, 1, 3, 700] {
         let [request, response] = heartbeat(id);
@@ -223,4 +236,22 @@ fn stray_bytes_after_consecutive_messages_hide_none() {
         let ids = Vec::from_iter(found.iter().filter_map(Message::correlation_id));
         assert_eq!(ids, [1, 2, 3, 4, 5, 6], "{n_stray}");
     }
+}
+
+#[test]
+fn a_line_ending_after_every_message_hides_none() {
+    let frames = (1..=3).map(|id| [metadata(id, "orders"), b"\r\n".to_vec()].concat());
+    let found = messages(&hex(&Vec::from_iter(frames).concat()));
+    assert_eq!(Vec::from_iter(found.iter().filter_map(Message::correlation_id)), [1, 2, 3]);
+}
+
+#[test]
+fn frames_in_the_records_of_a_truncated_request_are_no_messages() {
+    let records = (1..=6).map(|id| json!({"value": hex(&metadata(id, "orders"))}));
+    let batch = json!({"records": Vec::from_iter(records)});
+    let topic = json!({"Name": "traffic", "PartitionData": [{"Records": [batch]}]});
+    let body = encoded("ProduceRequest", 7, &json!({"Acks": 1, "TopicData": [topic]}));
+    let frame = request_frame(Catalogue::current(), ApiKey::PRODUCE, 7, 9, Some("shop"), &body);
+    let cut = &frame[..frame.len() - 10];
+    assert_reads(&hex(cut), &[cut]);
 }

@@ -116,6 +116,9 @@ fn capture(request: &[u8]) -> Vec<u8> {
 #[ignore = "slow"]
 fn dumps_of_a_message_are_read_exactly() {
     let od = [
+        "-tx1 -td4",
+        "-tx1 -td4 --endian=big",
+        "-tx1z -tu1z",
         "",
         "-b",
         "-c",

@@ -45,11 +45,12 @@ pub(super) fn interruptions(
         if at == bytes.len() {
             break;
         }
-        // A frame within a field would not be followed by another, also after a few stray bytes.
+        // A frame within a field would not be followed by another.
         let resumes = |&at: &usize| {
+            let n_stray = if at - last.end <= MAX_STRAY_BYTES { MAX_STRAY_BYTES } else { 0 };
             frame_end(at).is_some_and(|end| {
                 is_valid_at(at)
-                    && (end == bytes.len() || (end..=end + MAX_STRAY_BYTES).any(&mut is_valid_at))
+                    && (end..=end + n_stray).any(|next| next == bytes.len() || is_valid_at(next))
             })
         };
         start = (last.end + 1..bytes.len()).find(resumes).unwrap_or(bytes.len());

@@ -16,7 +16,7 @@ pub fn sasl_token<S: Sink>(framing: Framing<'_>, bytes: &[u8], sink: &mut S) {
         role: Role::Plain,
         meaning: Meaning::Plain,
         section: Section::Request,
-        about: "raw SASL token without a Kafka header, sent after SaslHandshake version 0",
+        about: "raw SASL token without a Kafka header, as after SaslHandshake version 0",
     };
     // A truncated frame has already been reported; the remaining bytes are emitted here.
     let _ = walker.compound(&root, &mut cursor, |walker, cursor| {

@@ -66,35 +66,38 @@ fn continues_od_row(row: &[u8], line: &[u8]) -> bool {
             || line.len() == row.len() && !may_continue(row, line, start))
 }
 
-/// Whether `line` may be the next bytes of a wrapped `row`: it starts with hex, and is not the same
-/// bytes in another format. Their cells begin at `start`.
+/// Whether `line` may be the next bytes of a wrapped `row`: it has hex in the same columns from `start`,
+/// and is not the same bytes in another format.
 fn may_continue(row: &[u8], line: &[u8], start: usize) -> bool {
-    let first = line.trim_ascii_start().split(u8::is_ascii_whitespace).next().unwrap_or_default();
-    let is_hex = first.len().is_multiple_of(2) && first.iter().all(u8::is_ascii_hexdigit);
-    is_hex && !first.is_empty() && {
-        // A word is padded with zeros, and the trailing spaces of `od -c` cannot be seen.
-        let is_padded = |long: &[u8], short: &[u8]| {
-            long.strip_prefix(short)
-                .is_some_and(|rest| rest.iter().all(|it| matches!(it, 0 | b' ')))
-        };
-        let (above, own) = (readings(row, start), readings(line, start));
-        let is_repeat = |a: &Vec<u8>| own.iter().any(|b| is_padded(a, b) || is_padded(b, a));
-        row.get(start..) == line.get(start..) || !above.iter().any(is_repeat)
+    let cells = hex_cells(row, start);
+    if cells.is_empty() || !hex_cells(line, start).starts_with(&cells) {
+        return false;
     }
+    let (above, own) = (readings(row, &cells), readings(line, &cells));
+    above == own || !above.iter().any(|bytes| own.contains(bytes))
 }
 
-/// The bytes of a line from `start`, in each format that fits all its cells.
-fn readings(line: &[u8], start: usize) -> Vec<Vec<u8>> {
-    let mut at = start;
-    let words = slice(line, start..line.len()).split(u8::is_ascii_whitespace).map(|word| {
+/// The equally wide groups of hex digits with which `line` continues from `start`.
+fn hex_cells(line: &[u8], start: usize) -> Vec<Range<usize>> {
+    let (mut cells, mut at) = (Vec::<Range<usize>>::new(), start);
+    for word in slice(line, start..line.len()).split(u8::is_ascii_whitespace) {
+        if !word.is_empty() {
+            let has_width = cells.first().is_none_or(|first| first.len() == word.len());
+            if !has_width || !word.iter().all(u8::is_ascii_hexdigit) {
+                break;
+            }
+            cells.push(at..at + word.len());
+        }
         at += word.len() + 1;
-        at - word.len() - 1..at - 1
-    });
-    let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
-    let numbers = CELL_FORMATS.into_iter().map(|format| cells::decode(format, line, &words));
+    }
+    cells
+}
+
+/// The bytes of the cells of a line, in each format that fits them all.
+fn readings(line: &[u8], words: &[Range<usize>]) -> Vec<Vec<u8>> {
+    let numbers = CELL_FORMATS.into_iter().map(|format| cells::decode(format, line, words));
     numbers
         .filter(|row| row.ends.len() == words.len())
-        .chain(cells::characters_up_to(line, start..line.len(), 0))
         .map(|row| row.bytes.iter().map(|&(byte, _)| byte).collect())
         .collect()
 }

@@ -1,5 +1,5 @@
 //! Blanks out the parts of a shell's prompts that could pass for data: the user and the host, such as
-//! `ec2-user` or a container's id, and a whole prompt that follows output without a final line feed.
+//! `ec2-user` or a container's id. A prompt that follows output without a final line feed gets its own line.
 
 use std::borrow::Cow;
 
@@ -13,34 +13,43 @@ pub(super) fn blank(code: &mut Cow<'_, [u8]>) {
     let (mut user, mut at) = (b"root".to_vec(), 0);
     while at < code.len() {
         let end = line_end(code, at);
-        let start = at + usize::from(code.get(at) == Some(&b'['));
-        let word = word_before_host(slice(code, start..end));
-        let blanked = match word.map(|word| (word, word.strip_suffix(user.as_slice()))) {
-            Some((_, Some(output))) if !output.is_empty() => start + output.len()..end,
-            Some((name @ [b'a'..=b'z', ..], _)) if name.iter().all(is_in_name) => {
-                user = name.to_vec();
-                let is_end = |byte: &u8| b": $#".contains(byte);
-                start..start + slice(code, start..end).iter().position(is_end).unwrap_or_default()
+        if let Some((before, host_len)) = split_prompt(slice(code, at..end)) {
+            let host_end = at + before.len() + 1 + host_len;
+            let output = before.strip_suffix(user.as_slice()).filter(|output| !output.is_empty());
+            // `nonroot` and `dbroot` are users, but `ab12root` is hex before `root`.
+            let is_hex =
+                |output: &[u8]| output.len() > 2 && output.iter().all(u8::is_ascii_hexdigit);
+            if is_user(before) && !output.is_some_and(is_hex) {
+                user = before.to_vec();
+                let start = at + usize::from(user.starts_with(b"["));
+                code.to_mut().get_mut(start..host_end).unwrap_or_default().fill(b' ');
+            } else if let Some(start) = output.map(|output| at + output.len())
+                && let Some([first, rest @ ..]) = code.to_mut().get_mut(start..host_end)
+            {
+                *first = b'\n';
+                rest.fill(b' ');
             }
-            _ => at..at,
-        };
-        if !blanked.is_empty() {
-            code.to_mut().get_mut(blanked).unwrap_or_default().fill(b' ');
         }
         at = end + 1;
     }
 }
 
-/// The word with which `line` starts, if `@host:~$` or `@host ~]#` follows it.
-fn word_before_host(line: &[u8]) -> Option<&[u8]> {
-    let (word, place) = line.split_at(memchr::memchr(b'@', line)?);
-    let is_word = word.iter().all(|byte| byte.is_ascii_alphanumeric() || b"+/=-_.".contains(byte));
+/// The text before `@host:~$` or `@host ~]#`, and the length of the host.
+fn split_prompt(line: &[u8]) -> Option<(&[u8], usize)> {
+    let (before, place) = line.split_at(memchr::memchr(b'@', line)?);
     let mark = place.iter().take(MAX_PLACE_LEN).position(|byte| b"$#".contains(byte))?;
     let is_place = matches!(slice(place, 0..mark).split(|&byte| byte == b' ').count(), 1 | 2)
         && place.get(mark + 1).is_none_or(u8::is_ascii_whitespace);
-    (is_word && is_place).then_some(word)
+    let host = place.iter().skip(1).take_while(|byte| is_in_name(byte.to_ascii_lowercase()));
+    is_place.then_some((before, host.count()))
 }
 
-fn is_in_name(byte: &u8) -> bool {
-    byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-_.".contains(byte)
+/// Whether `text` is a user name, with the bracket that may open a prompt.
+fn is_user(text: &[u8]) -> bool {
+    let name = text.strip_prefix(b"[").unwrap_or(text);
+    name.first().is_some_and(u8::is_ascii_lowercase) && name.iter().copied().all(is_in_name)
+}
+
+fn is_in_name(byte: u8) -> bool {
+    byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-_.".contains(&byte)
 }
