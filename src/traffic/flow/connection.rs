@@ -164,6 +164,7 @@ impl Connection {
         to: &mut Outlet<'_, impl Receiver>,
     ) -> isize {
         if self.is_of_earlier_connection(segment, from) {
+            self.recorder.record_stale_ack();
             self.halves.of_mut(from).counts.packets += 1;
             return 0;
         }

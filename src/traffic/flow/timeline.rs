@@ -120,6 +120,8 @@ pub(super) struct TimelineRecorder {
     origin: Origin,
     /// From the first SYN-ACK to the last sign that the client was still trying to connect.
     answered_syns: Option<RangeInclusive<i64>>,
+    /// A SYN got the ACK of an earlier connection, so its retransmission shows no loss.
+    has_stale_ack: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -163,6 +165,10 @@ impl TimelineRecorder {
         self.timeline.acks.a.finish();
         self.timeline.acks.b.finish();
         std::mem::take(&mut self.timeline)
+    }
+
+    pub(super) fn record_stale_ack(&mut self) {
+        self.has_stale_ack = true;
     }
 
     /// Whether every segment so far had SYN or RST.
@@ -307,7 +313,7 @@ impl TimelineRecorder {
         if segment.flags.has(Flags::ACK) {
             self.senders.of_mut(from.other()).acked.get_or_insert(segment.ack);
             self.timeline.lacks_syn |= before == Handshake::NotCaptured;
-            if before == Handshake::TimedOut {
+            if before == Handshake::TimedOut && !self.has_stale_ack {
                 self.add_stall(StallCause::Retransmission, from.other(), start, time);
             } else if before == Handshake::Sent {
                 self.timeline.acks.of_mut(from.other()).handshake(time.saturating_sub(start));

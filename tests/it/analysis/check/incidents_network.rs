@@ -329,3 +329,19 @@ fn a_close_on_api_versions_suggests_an_old_broker_only_if_all_requests_are_old()
         assert_eq!(net.only("unanswered").to_string().contains("before 0.10"), version == 0);
     }
 }
+
+#[test]
+fn a_syn_that_got_an_ack_of_an_earlier_connection_was_not_lost() {
+    let mut net = Network::new();
+    let mut socket = net.socket(1, 9092);
+    let mut earlier = Socket { next: [40, 7], ..socket };
+    net.packet(&mut { socket }, CLIENT, "S", &[]);
+    net.packet(&mut earlier, SERVER, ".", &[]);
+    net.packet(&mut earlier, CLIENT, "R", &[]);
+    net.wait(1_000);
+    for (from, flags) in [(CLIENT, "S"), (SERVER, "S."), (CLIENT, ".")] {
+        net.packet(&mut socket, from, flags, &[]);
+    }
+    net.exchange(&mut socket, METADATA, &metadata(&[1], 1));
+    net.assert_healthy();
+}
