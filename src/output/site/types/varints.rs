@@ -38,8 +38,8 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
     paragraph(
         out,
         "Varints in records are signed and zigzag-encoded: n becomes 2n, or -2n-1 if negative, \
-         so values near zero stay short. A length of -1 (null) is the single byte 01. Record \
-         offsets and timestamps take up to ten bytes.",
+         so values near zero stay short. A length of -1 (null) is the single byte 01. A record's \
+         timestamp delta takes up to ten bytes, and its other varints up to five.",
     )?;
     open_table(out, "Signed varints", &["Number", "Zigzag", "varint"])?;
     for number in SIGNED {
