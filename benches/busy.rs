@@ -4,6 +4,10 @@
 //! Run `cargo bench --bench busy [-- MEGABYTES]`. DuckDB is the `duckdb` program, or else the module
 //! of `$PYTHON` or `python3`. `list` is compared with the binary that `BASELINE` names, if it is set.
 //! The inputs are cached in `target/bench`, and take five times `MEGABYTES`.
+//!
+//! Each batch has its own Produce request. A time is the fastest of three or more interleaved runs, or one
+//! run if it exceeds 15 s. DuckDB is given the column types, and its start is not timed. Decompression is
+//! that of lz4_flex. Redaction decodes the capture twice, to compare its findings with those of the copy.
 
 #![allow(
     clippy::expect_used,

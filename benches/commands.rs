@@ -3,7 +3,11 @@
 //!
 //! Run `cargo bench --bench commands [-- MEGABYTES]`. `KAFKA_CLASSPATH` names Kafka's jars if
 //! `tests/interop` has not downloaded them. The inputs are cached in `target/bench`.
-//! `-- broken` measures only the broken messages.
+//! `-- broken` measures only the broken messages, also with the binary that `BASELINE` names.
+//!
+//! Each repetition of the recording has its own cluster id, addresses and times. A time is the fastest of
+//! five runs, with the output discarded. Like every benchmark that runs a command, it measures the binary
+//! that `KAFSCOPE` names, if it is set.
 
 #![allow(
     clippy::expect_used,

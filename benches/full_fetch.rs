@@ -2,6 +2,9 @@
 //! within twice the time of `check` plus 100 ms, and a batch within 200 ms. A search for the last key is
 //! to take at most twice the time of `records`, and memory at most 150 MiB plus six times the message.
 //!
+//! A time is the fastest of three runs. A search reads the records twice, for the outline and for the text.
+//! The first 200 bytes of sixty responses are read too, whose declared size must not affect the time.
+//!
 //! `cargo bench --bench full_fetch`. The captures are cached in `target/bench`.
 
 #![allow(

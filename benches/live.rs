@@ -5,7 +5,8 @@
 //! capture. The traffic stays on the loopback interface.
 //!
 //! `idle` instead measures the CPU time of the TUI while it watches an idle consumer, and compares it with
-//! that of the binary that `BASELINE` names, if it is set.
+//! that of the binary that `BASELINE` names, if it is set. It pipes 6,000 exchanges into a terminal of 120x40,
+//! and continues at their real pace for a minute.
 
 #![allow(
     clippy::expect_used,

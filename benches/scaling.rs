@@ -1,6 +1,7 @@
 //! Measures how the time and peak memory of `list` and `show` grow with captures from 10 MB to 10
 //! GB. A minimal packet walk is the control for the machine's own scaling.
-//! It first times captures with very many topics, clients or lost segments at two sizes.
+//! It first times captures with very many topics, clients or lost segments at two sizes, as the median of
+//! five interleaved runs.
 //!
 //! Run `cargo bench --bench scaling [-- MEGABYTES]`, giving the largest size, or `-- shapes [N]` for
 //! only the first part, optionally with size N for every shape.

@@ -3,6 +3,8 @@
 //! Run `cargo bench --bench versus_tshark [-- MEGABYTES [list]]`; `list` omits the slow comparisons
 //! of JSON output. `TSHARK` names the program, by default `tshark`. The captures are cached in
 //! `target/bench`.
+//!
+//! kafscope's time is the fastest of several runs. tshark runs once, and its time includes its start.
 
 #![allow(
     clippy::expect_used,
