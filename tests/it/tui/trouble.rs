@@ -36,7 +36,10 @@ fn rows(screen: &str) -> Vec<(char, u64)> {
 
 fn number_before(word: &str, tui: &Tui) -> usize {
     let count = Regex::new(&format!(r"(\d+) {word}")).unwrap();
-    count.captures(&tui.text()).unwrap()[1].parse().unwrap()
+    let screen = tui.text();
+    count.captures(&screen).unwrap_or_else(|| panic!("no count of {word}:\n{screen}"))[1]
+        .parse()
+        .unwrap()
 }
 
 #[test]
@@ -54,15 +57,19 @@ fn the_second_step_leaves_the_evidence_and_the_failures_of_a_start_in_mid_stream
 #[ignore = "slow"]
 fn evidence_is_marked_and_never_hidden_and_the_counts_are_those_of_the_list() {
     for name in recordings_of_every_kind(7) {
-        let mut tui = Tui::on(source(&format!("{DIRECTORY}/{name}")), 200, 20);
+        let path = format!("{DIRECTORY}/{name}");
+        let total = kafscope(&["list", "--json", &path], "").stdout.lines().count();
+        let mut tui = Tui::on(source(&path), 200, 20);
         let alarms = findings_of(&name).iter().filter(|it| it["severity"] != "note");
         let evidence = alarms.flat_map(|it| it["evidence"].as_array().unwrap());
         let cited = BTreeSet::from_iter(evidence.filter_map(|piece| piece["exchange"].as_u64()));
         tui.press("z H H");
         for n in cited {
             assert!(rows(&tui.run(&n.to_string()).text()).contains(&('!', n)), "{name}: {n}");
-            let [n_hidden, total] = ["hidden", "total"].map(|word| number_before(word, &tui));
-            tui.find(&format!(" of {} ({total} total)", total - n_hidden));
+            match number_before("hidden", &tui) {
+                0 => tui.find(&format!(" of {total}")),
+                n_hidden => tui.find(&format!(" of {} ({total} total)", total - n_hidden)),
+            };
         }
     }
 }
