@@ -2622,3 +2622,89 @@ implements!(k::Reading: std::marker::Send + std::marker::Sync + std::marker::Unp
 const _: fn(&k::Message) -> Vec<k::Reading> = k::Message::readings;
 const _: fn(k::Reading) -> (String, k::Message) = |reading| (reading.summary, reading.message);
 const _: fn(&k::Message) -> Vec<k::Field<'_>> = |message| message.recovered_fields().collect();
+const _: () = { fn f(v: &k::Confidence) { match v { k::Confidence::Low => {} k::Confidence::High => {} _ => {} } } };
+implements!(k::Confidence: std::marker::Send + std::marker::Sync + std::marker::Unpin + std::panic::UnwindSafe + std::panic::RefUnwindSafe + std::clone::Clone + std::marker::Copy + std::fmt::Debug + std::cmp::PartialEq + std::cmp::Eq + std::cmp::PartialOrd + std::cmp::Ord);
+const _: () = { fn f(a0: &k::Message) { yields::<k::Field<'_>>(<k::Message>::recovered_fields(a0)) } };
+const _: () = { fn f(a0: &k::Message) { std::mem::forget::<std::vec::Vec<k::Reading>>(<k::Message>::readings(a0)) } };
+const _: () = { fn f(v: &k::Problem) { match v { k::Problem { severity: f0, code: f1, path: f2, span: f3, message: f4, confidence: f5, .. } => { let _: &k::Severity = f0; let _: &&'static str = f1; let _: &std::string::String = f2; let _: &std::option::Option<std::ops::Range<usize>> = f3; let _: &std::string::String = f4; let _: &std::option::Option<k::Confidence> = f5; } } } };
+const _: () = { fn f(v: &k::Reading) { match v { k::Reading { summary: f0, message: f1, .. } => { let _: &std::string::String = f0; let _: &k::Message = f1; } } } };
+implements!(k::Reading: std::marker::Send + std::marker::Sync + std::marker::Unpin + std::panic::UnwindSafe + std::panic::RefUnwindSafe + std::fmt::Debug);
+const _: () = { fn f(a0: &[u8]) { std::mem::forget::<k::Message>(k::decode_request(a0)) } };
+const _: () = { fn f(a0: &[u8], a1: &str, a2: i16) { std::mem::forget::<k::Message>(k::decode_response(a0, a1, a2)) } };
+const _: () = { fn f(v: &k::event::RejectedAt) { match v { k::event::RejectedAt::Validation => {} k::event::RejectedAt::Content => {} _ => {} } } };
+implements!(k::event::RejectedAt: std::clone::Clone + std::marker::Copy + std::fmt::Debug + std::cmp::PartialEq + std::cmp::Eq);
+const _: () = { #[derive(Debug)] struct T; impl k::event::Sink<> for T {
+    fn enter(self: &mut Self, node: &k::event::Node, buffer: k::wire::BufferId, at: usize) -> k::event::Descend { loop {} }
+    fn value(self: &mut Self, node: &k::event::Node, value: k::event::Value<'_>, span: k::wire::Span) { loop {} }
+    fn leave(self: &mut Self, at: usize) { loop {} }
+    fn problem(self: &mut Self, problem: k::event::Problem) { loop {} }
+    fn rejection(self: &mut Self, stage: k::event::RejectedAt, problem: k::event::Problem) { loop {} }
+    fn buffer(self: &mut Self, buffer: k::wire::BufferId, source: k::wire::Span, bytes: &std::sync::Arc<std::vec::Vec<u8>>) { loop {} }
+    fn wants_content(self: &Self) -> bool { loop {} }
+    fn keeps_nodes(self: &Self) -> bool { loop {} }
+    fn topic_name(self: &Self, id: uuid::Uuid) -> std::option::Option<&str> { loop {} }
+} };
+const _: () = { fn f<S: k::event::Sink>(a0: &k::event::Walker<'_, S>) { std::mem::forget::<_>(<k::event::Walker<'_, S>>::decompression_usage(a0)) } };
+const _: () = { fn f<S: k::event::Sink>(a0: &mut k::event::Walker<'_, S>, a1: k::wire::Span, a2: &std::sync::Arc<std::vec::Vec<u8>>) { std::mem::forget::<std::option::Option<k::wire::BufferId>>(<k::event::Walker<'_, S>>::open_buffer(a0, a1, a2)) } };
+const _: () = { #[derive(Debug)] struct T; impl k::flow::Receiver<> for T {
+    fn opened(self: &mut Self, flow: k::flow::FlowId, ends: k::flow::Both<k::session::Endpoint>, initiator: std::option::Option<k::flow::End>) { loop {} }
+    fn started(self: &mut Self, flow: k::flow::FlowId, from: k::flow::End, whole: bool) { loop {} }
+    fn data(self: &mut Self, flow: k::flow::FlowId, from: k::flow::End, run: k::flow::Run) { loop {} }
+    fn gap(self: &mut Self, flow: k::flow::FlowId, from: k::flow::End, len: u64, lost: k::session::GapCause) { loop {} }
+    fn conflict(self: &mut Self, flow: k::flow::FlowId, from: k::flow::End, piece: k::capture::Piece) { loop {} }
+    fn closed(self: &mut Self, flow: k::flow::FlowId, from: k::flow::End, close: k::flow::Close) { loop {} }
+    fn finished(self: &mut Self, flow: k::flow::FlowId, counts: k::flow::Both<k::session::StreamStats>) { loop {} }
+    fn assigned(self: &mut Self, _flow: k::flow::FlowId, _from: k::flow::End, _segment: &k::net::Segment, _is_duplicate: bool) { loop {} }
+    fn skipped(self: &mut Self, _flow: k::flow::FlowId, _from: k::flow::End, _seq: u32, _len: u64) { loop {} }
+    fn undelivered(self: &mut Self, flow: k::flow::FlowId, from: k::flow::End, len: u64) { loop {} }
+    fn expect_data(self: &Self, _piece: &k::capture::Piece) { loop {} }
+    fn expect_flow(self: &mut Self, _flow: k::flow::FlowId) { loop {} }
+    fn window(self: &Self, _end: k::capture::FileOffset, _ack: u32) -> std::option::Option<u16> { loop {} }
+    fn capture(self: &Self) -> std::option::Option<&k::session::Capture> { loop {} }
+    fn bytes(self: &Self, place: k::capture::FileOffset, len: u32) -> &[u8] { loop {} }
+} };
+const _: () = { fn f(a0: k::decode::Subject, a1: &[u8], a2: &[u8]) { std::mem::forget::<std::vec::Vec<(f64,std::string::String,)>>(k::fuzzing::readings(a0, a1, a2)) } };
+const _: () = { fn f(a0: &k::session::Session, a1: &str) { std::mem::forget::<std::result::Result<std::vec::Vec<bool>, k::query::QueryError>>(k::fuzzing::record_matches(a0, a1)) } };
+const _: () = { fn f(a0: &k::session::Session) { std::mem::forget::<std::io::Result<std::vec::Vec<u8>>>(k::fuzzing::redacted_capture(a0)) } };
+const _: () = { fn f(a0: &str) { std::mem::forget::<_>(k::fuzzing::value_decoder(a0)) } };
+const _: () = { #[derive(Debug)] struct T; impl k::schema::Surveyor<> for T {
+    fn boundary(self: &mut Self) { loop {} }
+    fn topic(self: &mut Self, name: &[u8]) -> std::option::Option<()> { loop {} }
+    fn topic_id(self: &mut Self, id: uuid::Uuid) { loop {} }
+    fn node(self: &mut Self, node: i32) { loop {} }
+    fn host(self: &mut Self, host: &str) { loop {} }
+    fn port(self: &mut Self, port: i64) { loop {} }
+    fn error(self: &mut Self, code: i16) { loop {} }
+    fn throttle(self: &mut Self, ms: i32) { loop {} }
+    fn records(self: &mut Self, bytes: &[u8]) { loop {} }
+    fn records_in_pieces(self: &mut Self, pieces: k::wire::Pieces<'_>) -> std::option::Option<()> { loop {} }
+    fn cut_records(self: &mut Self, _prefix: &[u8], _len: usize) { loop {} }
+    fn string(self: &mut Self, _bytes: &[u8]) { loop {} }
+    fn unknown_tag(self: &mut Self, _len: usize) { loop {} }
+    fn accepts_unknown_tag(self: &Self, _tag: u32) -> bool { loop {} }
+    fn accepts_content(self: &Self, _inside: k::schema::FieldContent, _bytes: &[u8]) -> bool { loop {} }
+} };
+const _: () = { #[derive(Debug)] struct T; impl k::tui::Exchanges<> for T {
+    fn status(self: &Self) -> k::tui::Status { loop {} }
+    fn session(self: &Self) -> std::option::Option<&k::session::Session> { loop {} }
+    fn n_log_partitions(self: &Self) -> usize { loop {} }
+    fn n_unresolved_topic_ids(self: &Self) -> usize { loop {} }
+    fn topics_revision(self: &Self) -> usize { loop {} }
+    fn row(self: &Self, idx: usize) -> std::option::Option<k::tui::Row> { loop {} }
+    fn rows(self: &Self, indices: &[usize]) -> std::vec::Vec<k::tui::Row> { loop {} }
+    fn message(self: &Self, _idx: usize, _side: k::tui::Side) -> std::option::Option<k::tui::DecodedMessage> { loop {} }
+    fn outline(self: &Self, idx: usize, side: k::tui::Side, _stop: &dyn std::ops::Fn() -> bool) -> std::option::Option<k::tui::DecodedMessage> { loop {} }
+    fn reread_outline(self: &Self, idx: std::option::Option<usize>, side: k::tui::Side, bytes: &[u8], interpretation: &k::session::Reading) -> std::option::Option<k::tui::DecodedMessage> { loop {} }
+    fn pasted_outlines(self: &Self, text: &str) -> std::result::Result<std::vec::Vec<k::tui::DecodedMessage>, std::string::String> { loop {} }
+    fn reread(self: &Self, idx: std::option::Option<usize>, side: k::tui::Side, bytes: &[u8], interpretation: &k::session::Reading) -> std::option::Option<k::tui::DecodedMessage> { loop {} }
+    fn title(self: &Self) -> std::string::String { loop {} }
+    fn seek(self: &Self, _from: &k::tui::SeekOrigin, _target: k::tui::Target, _step: k::tui::Step, _stop: &dyn std::ops::Fn() -> bool) -> std::option::Option<(usize,k::tui::Side,)> { loop {} }
+    fn absence(self: &Self, target: k::tui::Target, _stop: &dyn std::ops::Fn() -> bool) -> std::string::String { loop {} }
+    fn search(self: &Self, _from: &k::tui::SeekOrigin, _pattern: &k::tui::Pattern, _step: k::tui::Step, _stop: &dyn std::ops::Fn() -> bool, _progress: &mut dyn std::ops::FnMut(usize)) -> std::option::Option<k::tui::Hit> { loop {} }
+    fn places(self: &Self, _idx: usize, _side: k::tui::Side, _pattern: &k::tui::Pattern) -> std::vec::Vec<k::wire::Span> { loop {} }
+    fn choose(self: &Self, _query: &k::tui::Query, _so_far: k::tui::QueryResult, _stop: &dyn std::ops::Fn() -> bool, _found: &mut dyn std::ops::FnMut(k::tui::QueryResult)) -> std::result::Result<(), k::query::QueryError> { loop {} }
+    fn occurring(self: &Self, _stop: &dyn std::ops::Fn() -> bool) -> std::option::Option<k::query::ObservedValues> { loop {} }
+    fn cells(self: &Self, _names: &[std::string::String], _exchanges: &[usize], _stop: &dyn std::ops::Fn() -> bool, _found: &mut dyn std::ops::FnMut(usize, std::vec::Vec<std::string::String>)) { loop {} }
+    fn view(self: &Self, view: &k::tui::View, members: std::option::Option<&std::vec::Vec<u32>>, width: usize, stop: &dyn std::ops::Fn() -> bool, progress: &mut dyn std::ops::FnMut(usize)) -> k::tui::ViewText { loop {} }
+    fn pasted(self: &Self, text: &str) -> std::result::Result<std::vec::Vec<k::tui::DecodedMessage>, std::string::String> { loop {} }
+} };

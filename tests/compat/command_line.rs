@@ -123,7 +123,8 @@ fn released_output_is_unchanged_apart_from_prose() {
         include_str!("fixtures/a4ff0680/output.txt"),
         include_str!("fixtures/e04f99c9/output.txt"),
         include_str!("fixtures/c66f60f3/output.txt"),
-        include_str!("fixtures/d74afac1/output.txt")
+        include_str!("fixtures/d74afac1/output.txt"),
+        include_str!("fixtures/315fb368/output.txt")
     );
     for case in transcript.split("\n$ ").skip(1) {
         let [command, status, released @ ..] = &case.lines().collect::<Vec<_>>()[..] else {
