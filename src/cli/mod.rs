@@ -62,27 +62,34 @@ fn run_words(words: &[OsString]) -> ExitCode {
     let result = args
         .split_api_versions()
         .and_then(|()| apply_global_args(&args))
-        .and_then(|()| commands::run(&args, &mut output))
-        .and_then(|outcome| {
-            output.outlive_reader();
-            output.flush()?;
+        .and_then(|()| commands::run(&args, &mut output));
+    ExitCode::from(conclude(result, &mut output))
+}
+
+/// Reports what a command has left unsaid, such as an incomplete input, and returns the exit status.
+fn conclude(result: anyhow::Result<Outcome>, output: &mut Output) -> u8 {
+    let result = result.and_then(|outcome| {
+        output.outlive_reader();
+        output.flush()?;
+        if !matches!(outcome, Outcome::Signal(_)) {
             output.inputs.ensure_complete()?;
-            Ok(outcome)
-        });
-    value_schemas::report_deferred_warnings(&mut output);
+        }
+        Ok(outcome)
+    });
+    value_schemas::report_deferred_warnings(output);
     match result {
-        Ok(Outcome::Success) => ExitCode::SUCCESS,
-        Ok(Outcome::Failure) => ExitCode::from(1),
+        Ok(Outcome::Success) => 0,
+        Ok(Outcome::Failure) => 1,
         // The status that a shell reports for a process killed by the signal.
-        Ok(Outcome::Signal(number)) => ExitCode::from(128 + u8::try_from(number).unwrap_or(0)),
+        Ok(Outcome::Signal(number)) => 128 + u8::try_from(number).unwrap_or(0),
         // A reader such as `head` has closed the pipe.
-        Err(error) if is_closed_pipe(&error) => ExitCode::SUCCESS,
+        Err(error) if is_closed_pipe(&error) => 0,
         Err(error) => {
             output.report(&format!("{error:#}"));
             if let Some(query_error) = error.chain().find_map(|e| e.downcast_ref::<QueryError>()) {
                 output.underline(query_error);
             }
-            ExitCode::from(2)
+            2
         }
     }
 }

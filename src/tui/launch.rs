@@ -49,6 +49,8 @@ pub(crate) struct Launch {
     pub(crate) live_below: Option<LiveMonitor>,
     /// Serves `:open`; `None` if the caller offers no other input.
     pub(crate) opener: Option<Opener>,
+    /// `None` if the caller has nothing to report after the TUI.
+    pub(crate) conclusion: Option<Conclusion>,
 }
 
 impl Launch {
@@ -67,6 +69,36 @@ type OpenFn = dyn Fn(&[PathBuf]) -> Result<Opened, String> + Send + Sync;
 impl fmt::Debug for Opener {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Opener")
+    }
+}
+
+/// Prints the caller's final messages and returns the exit status. The TUI calls it if it ends the
+/// process instead of returning.
+#[derive(Clone)]
+pub(crate) struct Conclusion(pub(crate) Arc<dyn Fn(Ended) -> u8 + Send + Sync>);
+
+impl fmt::Debug for Conclusion {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Conclusion")
+    }
+}
+
+/// Why the TUI exited.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ended {
+    /// The user quit.
+    Quit,
+    /// The process received the signal with this number.
+    Signal(i32),
+}
+
+impl Ended {
+    /// The conventional exit status.
+    pub(super) fn code(self) -> i32 {
+        match self {
+            Ended::Quit => 0,
+            Ended::Signal(number) => 128 + number,
+        }
     }
 }
 

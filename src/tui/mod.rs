@@ -52,12 +52,13 @@ pub use config::Config;
 pub use effect::{Effect, Msg, Work};
 pub use export::{Existing, SaveRequest};
 pub use history::History;
-pub(crate) use launch::{Launch, ListedContent, ListedInput, Opened, Opener};
+pub use launch::Ended;
+pub(crate) use launch::{Conclusion, Launch, ListedContent, ListedInput, Opened, Opener};
 pub use layout::Pane;
 pub use list::Bookmarks;
 pub use pastes::{PastedHit, PastedSearch};
 pub(crate) use runtime::run_with;
-pub use runtime::{Colours, Ended, Setup, perform, run};
+pub use runtime::{Colours, Setup, perform, run};
 pub(crate) use source::messages_within;
 pub use source::{
     DecodedMessage, EmptySource, Exchanges, Hit, Link, MatchCount, Pattern, Query, QueryResult,

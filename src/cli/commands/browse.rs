@@ -6,6 +6,7 @@ use std::{
     ops::RangeInclusive,
     path::{Path, PathBuf},
     slice,
+    sync::Arc,
 };
 
 use anyhow::{Context, anyhow};
@@ -17,9 +18,10 @@ use crate::analysis::query::conjunction;
 use crate::cli::{
     Outcome,
     args::{
-        Args, Command, DecodeArgs, ExchangeOptions, ListArgs,
+        Args, ColorWhen, Command, DecodeArgs, ExchangeOptions, ListArgs,
         exchange_numbers::{self, NumberPolicy},
     },
+    conclude,
     support::{
         filter::parse_filter,
         input_kind::{Input, Sniffed},
@@ -33,8 +35,8 @@ use crate::output::render::Palette;
 use crate::platform;
 use crate::source::log_segment::{Logs, index::IndexFile};
 use crate::tui::{
-    self, Colours, Config, EmptySource, Ended, Exchanges, History, Launch, ListedContent,
-    ListedInput, Opened, Setup, View,
+    self, Colours, Conclusion, Config, EmptySource, Ended, Exchanges, History, Launch,
+    ListedContent, ListedInput, Opened, Setup, View,
 };
 
 /// Exchange numbers and ranges.
@@ -70,7 +72,7 @@ fn browse_reference(args: &Args, output: &Output) -> anyhow::Result<Outcome> {
         return Err(anyhow!("expected a capture or a command; see kafscope --help"));
     }
     let setup = Setup { view: Some(View::Apis), ..setup(output) };
-    browse(args, &EmptySource, &setup, &TuiInputs::new(args).launch(&[]))
+    browse(args, &EmptySource, &setup, &TuiInputs::new(args).launch(&[]), output)
 }
 
 fn run_on_index(
@@ -156,7 +158,7 @@ fn browse_file(
         return decode_file(args, path, output);
     };
     let setup = Setup { pasted: messages, file: Some(escape_user_input(&name)), ..setup(output) };
-    browse(args, &EmptySource, &setup, &TuiInputs::new(args).launch(&[path.to_owned()]))
+    browse(args, &EmptySource, &setup, &TuiInputs::new(args).launch(&[path.to_owned()]), output)
 }
 
 fn run_on_captures(
@@ -233,7 +235,7 @@ fn browse_input(
         return Err(anyhow!("the TUI opens one batch at a time; show prints several"));
     }
     let setup = Setup { bookmarks: input.bookmarks.clone(), ..setup(output) };
-    input.while_indexing(|exchanges, launch| browse(args, exchanges, &setup, launch))
+    input.while_indexing(|exchanges, launch| browse(args, exchanges, &setup, launch, output))
 }
 
 /// The filter and the exchange to start with: one number opens that exchange, and several become
@@ -262,10 +264,25 @@ fn browse(
     exchanges: &dyn Exchanges,
     setup: &Setup,
     launch: &Launch,
+    output: &Output,
 ) -> anyhow::Result<Outcome> {
-    let launch = Launch { opener: Some(TuiInputs::new(args).into_opener()), ..launch.clone() };
+    let launch = Launch {
+        opener: Some(TuiInputs::new(args).into_opener()),
+        conclusion: Some(conclusion(output)),
+        ..launch.clone()
+    };
     let ended = platform::with_terminal_restore(|| tui::run_with(exchanges, setup, &launch));
     ended.map(outcome).context(NEEDS_TERMINAL)
+}
+
+/// Gives a TUI that exits by itself the messages and the status that it would get by returning.
+fn conclusion(output: &Output) -> Conclusion {
+    let inputs = output.inputs.clone();
+    Conclusion(Arc::new(move |ended| {
+        let mut output = Output::new(ColorWhen::Never);
+        output.inputs = inputs.clone();
+        conclude(Ok(outcome(ended)), &mut output)
+    }))
 }
 
 /// The TUI settings common to all kinds of input.

@@ -25,8 +25,8 @@ use super::{
 use crate::platform::{self, signals};
 use crate::traffic::capture::LiveMonitor;
 use crate::tui::{
-    App, Config, DecodedMessage, Effect, Exchanges, History, Launch, ListedInput, Msg, Theme, View,
-    Work, app::Stacked, draw, source::PastedInput, tab::Tab,
+    App, Config, DecodedMessage, Effect, Ended, Exchanges, History, Launch, ListedInput, Msg,
+    Theme, View, Work, app::Stacked, draw, source::PastedInput, tab::Tab,
 };
 
 /// How long to wait for input before checking the index again.
@@ -42,25 +42,6 @@ const SIGNAL_GRACE_PERIOD: Duration = Duration::from_millis(300);
 /// How long background work has to stop, for example to delete a partial file, before the process
 /// exits anyway.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_millis(200);
-
-/// Why the TUI exited.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ended {
-    /// The user quit.
-    Quit,
-    /// The process received the signal with this number.
-    Signal(i32),
-}
-
-impl Ended {
-    /// The conventional exit status.
-    fn code(self) -> i32 {
-        match self {
-            Ended::Quit => 0,
-            Ended::Signal(number) => 128 + number,
-        }
-    }
-}
 
 /// Whether colour is allowed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -135,12 +116,18 @@ pub(crate) fn run_with(
         // interrupted, so exit rather than wait for a result that is no longer needed. A live
         // capture still has to complete its file and report its drops.
         if !worker.stop_all_within(SHUTDOWN_TIMEOUT) && launch.live.is_none() {
-            signals::exit(ended.code());
+            exit(ended, launch);
         }
         Ok(ended)
     });
     done.store(true, Ordering::Relaxed);
     ended
+}
+
+/// Ends the process without waiting for the workers. The terminal must have been restored.
+fn exit(ended: Ended, launch: &Launch) -> ! {
+    let status = launch.conclusion.as_ref().map(|conclusion| conclusion.0(ended));
+    signals::exit(status.map_or(ended.code(), i32::from))
 }
 
 /// Exits the process if the event loop does not react to a signal in time. After the terminal has
@@ -387,7 +374,7 @@ impl Below<'_> {
             let can_exit = !self.app.is_stacked() && launch.any_live().is_none();
             if can_exit && !worker.stop_all_within(SHUTDOWN_TIMEOUT) {
                 restore();
-                signals::exit(ended.code());
+                exit(ended, self.launch);
             }
             Ok(ControlFlow::Break(ended))
         })

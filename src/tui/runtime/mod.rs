@@ -11,5 +11,5 @@ mod typed_paths;
 mod worker;
 
 pub(crate) use event_loop::run_with;
-pub use event_loop::{Colours, Ended, Setup, run};
+pub use event_loop::{Colours, Setup, run};
 pub use job::perform;

@@ -3,8 +3,12 @@
 use std::{
     fs,
     io::{Read, Write},
+    net::{TcpListener, TcpStream},
     path::Path,
     process::{Child, Command, Stdio},
+    sync::mpsc,
+    thread,
+    time::Duration,
 };
 
 use serde_json::json;
@@ -50,14 +54,74 @@ fn the_tui_says_that_its_capture_was_overwritten() {
     let file = capture();
     let mut terminal = Terminal::start(&[file.path().to_str().unwrap()], 120, 40);
     terminal.wait_for("of 3000");
-    // A new recording starts with another timestamp.
-    let mut head = fs::read(file.path()).unwrap();
-    head[24] ^= 1;
-    fs::OpenOptions::new().write(true).open(file.path()).unwrap().write_all(&head[..32]).unwrap();
+    overwrite(file.path());
     terminal.send("j");
     terminal.wait_for("overwritten while being read");
     terminal.send("q");
     assert_eq!(terminal.end().exit_code(), 2);
+}
+
+/// A new recording starts with another timestamp.
+fn overwrite(capture: &Path) {
+    let mut head = fs::read(capture).unwrap();
+    head[24] ^= 1;
+    fs::OpenOptions::new().write(true).open(capture).unwrap().write_all(&head[..32]).unwrap();
+}
+
+/// The worker waits for a Schema Registry that never answers.
+#[test]
+fn a_busy_worker_changes_neither_the_message_nor_the_status_of_the_tui() {
+    let write = |value: &[u8]| {
+        let batch = Batch::new(0, 1_700_000_000_000).record(0, None, Some(value), &[]).bytes();
+        let topic = json!({"Name": "orders", "PartitionData": [{"Records": hex(&batch)}]});
+        let mut traffic = Traffic::new();
+        let request = json!({"Acks": 1, "TopicData": [topic]});
+        for _ in 0..2 {
+            traffic.exchange(1, "shop", ("Produce", 7), &request, &json!({}));
+        }
+        let mut file = tempfile::NamedTempFile::with_suffix(".pcap").unwrap();
+        file.write_all(&traffic.file()).unwrap();
+        file
+    };
+    for (is_stacked, is_signalled) in [(false, false), (true, false), (false, true)] {
+        let (plain, with_schema) = (write(b"plain"), write(b"\0\0\0\0\x07\x02a"));
+        let first = if is_stacked { &plain } else { &with_schema };
+        let registry = TcpListener::bind("127.0.0.1:0").unwrap();
+        let line = format!(
+            "KAFSCOPE_SCHEMA_REGISTRY_TIMEOUT=3600 exec kafscope {} --schema-registry http://{}",
+            first.path().display(),
+            registry.local_addr().unwrap()
+        );
+        let mut terminal = Terminal::shell(&line, 200, 40);
+        terminal.wait_for("of 2");
+        let mut requests = Vec::new();
+        if !is_stacked {
+            requests.push(accept(&registry));
+        }
+        overwrite(first.path());
+        terminal.send("2");
+        terminal.wait_for("overwritten while being read");
+        if is_stacked {
+            terminal.send(&format!(":open {}\r", with_schema.path().display()));
+            requests.push(accept(&registry));
+        }
+        if is_signalled {
+            Command::new("kill").arg(terminal.pid().to_string()).status().unwrap();
+            assert_eq!(terminal.end().exit_code(), 143);
+        } else {
+            terminal.send("\x03");
+            terminal.wait("the message", |screen| {
+                !screen.alternate_screen() && screen.contents().contains("not read completely")
+            });
+            assert_eq!(terminal.end().exit_code(), 2, "{is_stacked}");
+        }
+    }
+}
+
+fn accept(listener: &TcpListener) -> TcpStream {
+    let (listener, (sender, receiver)) = (listener.try_clone().unwrap(), mpsc::channel());
+    thread::spawn(move || sender.send(listener.accept().unwrap().0));
+    receiver.recv_timeout(Duration::from_secs(60)).unwrap()
 }
 
 #[test]
