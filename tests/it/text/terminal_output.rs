@@ -161,6 +161,25 @@ fn a_prompt_hides_no_data() {
 }
 
 #[test]
+fn a_string_keeps_text_that_looks_like_decoration() {
+    let starts = ["", "root", "ada", "[root", "ab12root", "12:05:14 root", "> root", "# ", "1 | "];
+    let ends = ["@web-1", "@web-1:~# ls -l", "@3f4e5a6b7c8d ~]$ ", "@box:/tmp$", " // x", "\n# 1"];
+    let mut random = Random(151);
+    for _ in 0..60 {
+        let text = [starts[random.below(starts.len())], ends[random.below(ends.len())]].concat();
+        let request = metadata(7, &text);
+        let escaped = request.escape_ascii().to_string();
+        let head = request[..request.len() - text.len()].escape_ascii().to_string();
+        let literal = match random.below(3) {
+            0 => format!("req = b'{escaped}' # Metadata"),
+            1 => format!("req = (b\"{head}\"\n       b\"{}\")", text.as_bytes().escape_ascii()),
+            _ => format!("ada@box:~$ python3 print.py\nb'{escaped}'\nada@box:~$ "),
+        };
+        assert_reads(&literal, &[&request]);
+    }
+}
+
+#[test]
 fn a_response_whose_size_is_zero_is_no_id() {
     for id in [0, 1, 3, 700] {
         let [request, response] = heartbeat(id);

@@ -1,37 +1,64 @@
 //! Blanks out the parts of a shell's prompts that could pass for data: the user and the host, such as
 //! `ec2-user` or a container's id. A prompt that follows output without a final line feed gets its own line.
+//!
+//! Invariant: text within quotes or after an escape is never changed. A record can hold a prompt.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, cell::LazyCell, ops::Range};
 
-use crate::text::hextext::lex::bytes::{line_end, slice};
+use crate::text::hextext::lex::{
+    bytes::{line_end, slice},
+    scan::{ScanMode, has_byte_escape, scan},
+};
 
 /// The longest host and directory of a prompt.
 const MAX_PLACE_LEN: usize = 160;
 
+struct Prompt {
+    user_and_host: Range<usize>,
+    follows_output: bool,
+}
+
 pub(super) fn blank(code: &mut Cow<'_, [u8]>) {
+    for prompt in find(code) {
+        if let Some([first, rest @ ..]) = code.to_mut().get_mut(prompt.user_and_host) {
+            *first = if prompt.follows_output { b'\n' } else { b' ' };
+            rest.fill(b' ');
+        }
+    }
+}
+
+fn find(code: &[u8]) -> Vec<Prompt> {
+    let strings = LazyCell::new(|| scan(code, &[], ScanMode::CommentsAsText).strings);
+    let is_quoted = |at: usize| {
+        let n_before = strings.partition_point(|string| string.body.end <= at);
+        strings.get(n_before).is_some_and(|string| string.body.contains(&at))
+    };
     // Where output ends and a user name begins is known only from an earlier prompt.
-    let (mut user, mut at) = (b"root".to_vec(), 0);
+    let (mut user, mut at) = (&b"root"[..], 0);
+    let mut prompts = Vec::new();
     while at < code.len() {
         let end = line_end(code, at);
-        if let Some((before, host_len)) = split_prompt(slice(code, at..end)) {
+        if let Some((before, host_len)) = split_prompt(slice(code, at..end))
+            && !has_byte_escape(before)
+            && !is_quoted(at + before.len())
+        {
             let host_end = at + before.len() + 1 + host_len;
-            let output = before.strip_suffix(user.as_slice()).filter(|output| !output.is_empty());
+            let output = before.strip_suffix(user).filter(|output| !output.is_empty());
             // `nonroot` and `dbroot` are users, but `ab12root` is hex before `root`.
             let is_hex =
                 |output: &[u8]| output.len() > 2 && output.iter().all(u8::is_ascii_hexdigit);
             if is_user(before) && !output.is_some_and(is_hex) {
-                user = before.to_vec();
+                user = before;
                 let start = at + usize::from(user.starts_with(b"["));
-                code.to_mut().get_mut(start..host_end).unwrap_or_default().fill(b' ');
-            } else if let Some(start) = output.map(|output| at + output.len())
-                && let Some([first, rest @ ..]) = code.to_mut().get_mut(start..host_end)
-            {
-                *first = b'\n';
-                rest.fill(b' ');
+                prompts.push(Prompt { user_and_host: start..host_end, follows_output: false });
+            } else if let Some(output) = output {
+                let start = at + output.len();
+                prompts.push(Prompt { user_and_host: start..host_end, follows_output: true });
             }
         }
         at = end + 1;
     }
+    prompts
 }
 
 /// The text before `@host:~$` or `@host ~]#`, and the length of the host.
