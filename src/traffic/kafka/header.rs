@@ -148,7 +148,8 @@ impl RequestHeader {
     }
 }
 
-/// Whether `text` is short and printable enough to be a client id.
+/// Whether `text` is short and printable enough to be a client id. One that was read from a file may
+/// end in a line feed.
 #[inline(always)]
 pub(super) fn is_printable(text: &[u8]) -> bool {
     let is_ascii = all_bytes(text, |byte| matches!(byte, b' '..=b'~'));
@@ -157,7 +158,8 @@ pub(super) fn is_printable(text: &[u8]) -> bool {
 
 #[cold]
 fn is_printable_utf8(text: &[u8]) -> bool {
-    std::str::from_utf8(text).is_ok_and(|text| !text.contains(char::is_control))
+    let is_unprintable = |c: char| c.is_control() && !matches!(c, '\t' | '\n' | '\r');
+    std::str::from_utf8(text).is_ok_and(|text| !text.contains(is_unprintable))
 }
 
 /// Advances past the tagged fields of a header.

@@ -175,8 +175,8 @@ impl StartDetector {
     }
 }
 
-/// Whether the frame at `at` is the first token of Kerberos, which a broker accepts without a
-/// SaslHandshake (KIP-43).
+/// Whether the frame at `at` is the first token of Kerberos. Clients from before KIP-43 send it without
+/// a SaslHandshake, which older brokers accept and Kafka 4 refuses.
 fn starts_with_kerberos(at: u64, window: &mut impl Window) -> bool {
     let bytes = captured_prefix(window, at, 4 + Token::MAX_KERBEROS_PREFIX_LEN);
     bytes.split_first_chunk().is_some_and(|(size, prefix)| {

@@ -7,7 +7,13 @@ mod transit;
 
 use std::{fs, path::Path};
 
-use crate::support::program::kafscope;
+use kafscope::{
+    encode::request_frame,
+    schema::{ApiKey, Catalogue, Direction},
+};
+use serde_json::json;
+
+use crate::support::{capture_builder::Traffic, program::kafscope};
 
 fn topics() -> Vec<u8> {
     fs::read(concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap")).unwrap()
@@ -327,6 +333,21 @@ fn client_id_with_arbitrary_bytes_is_listed() {
         let named = plain.matches("\"client_id\":\"ck-admin\"").count();
         assert!(named > 5);
         assert_eq!(list.matches(listed).count(), named, "{list}");
+    }
+}
+
+#[test]
+fn no_client_id_loses_a_pipelined_request() {
+    for client_id in ["billing\n", "billing\r\n", "bill\ting", "billing\0", "\u{1b}[1mbilling"] {
+        let frame =
+            |id| request_frame(Catalogue::current(), ApiKey(18), 0, id, Some(client_id), &[]);
+        let mut traffic = Traffic::new();
+        traffic.exchange(1, client_id, ("ApiVersions", 0), &json!({}), &json!({}));
+        traffic.send(1, Direction::Request, &[frame(2), frame(3), frame(4)].concat());
+        let rows = traffic.json(&["list"]);
+        let ids = Vec::from_iter(rows.iter().map(|row| row["correlation_id"].clone()));
+        assert_eq!(ids, [1, 2, 3, 4], "{client_id:?}");
+        assert!(rows.iter().all(|row| row["client_id"] == client_id), "{rows:?}");
     }
 }
 

@@ -5,7 +5,7 @@ use std::ops::Range;
 use crate::protocol::schema::ApiKey;
 use crate::traffic::kafka::{
     Side, Window,
-    header::{FIXED_HEADER_LEN, HeaderFit, MAX_HEADER_LEN, RequestHeader},
+    header::{FIXED_HEADER_LEN, HeaderFit, MAX_HEADER_LEN, RequestHeader, is_printable},
     limits,
     state::ConnectionState,
     window::{captured_prefix, ends_segment, read_array, read_i32, read_u32},
@@ -42,8 +42,11 @@ pub(super) fn is_plausible_frame(
         return true;
     }
     let bytes = captured_prefix(window, at, (frame_len as usize).min(MAX_HEADER_LEN));
-    RequestHeader::read(state.catalogue, bytes, frame_len)
-        .is_none_or(|(header, fit)| is_acceptable(header, fit))
+    // A broker accepts any bytes as a client id, so an unprintable one fits if the previous request had it.
+    let is_known_id = |id: &[u8]| !is_printable(id) && state.classification.is_same_client_id(id);
+    RequestHeader::read(state.catalogue, bytes, frame_len).is_none_or(|(header, fit)| {
+        is_acceptable(header, fit) || header.client_id(bytes).is_some_and(is_known_id)
+    })
 }
 
 /// Whether the frame at `at` may be a request despite its invalid header, because its API key is
