@@ -161,11 +161,18 @@ fn terms(name: &str) -> Vec<String> {
     terms
 }
 
+/// Whether a conjunction judges two terms together: as one period, or on one exchange.
+fn are_judged_together(a: &str, b: &str) -> bool {
+    let is_time = |term: &str| term.starts_with("time");
+    let is_field = |term: &str| term.contains(" == ");
+    is_time(a) && is_time(b) || is_field(a) && is_field(b)
+}
+
 #[test]
 #[ignore = "slow"]
-fn alternatives_add_incidents_and_further_conditions_add_none() {
+fn alternatives_keep_the_union_and_conjunctions_the_intersection() {
     let mut random = Random(67);
-    let mut n_distinct = 0;
+    let (mut n_distinct, mut n_intersecting) = (0, 0);
     for name in recordings_of_every_kind(10) {
         let terms = terms(&name);
         for _ in 0..sweep::size(1, 4) {
@@ -174,30 +181,58 @@ fn alternatives_add_incidents_and_further_conditions_add_none() {
             let (of_a, of_b) = (kept(a), kept(b));
             n_distinct += usize::from(of_a != of_b);
             assert_eq!(kept(&format!("{a} || {b}")), &of_a | &of_b, "{name}: {a} || {b}");
-            assert!(kept(&format!("{a} && {b}")).is_subset(&(&of_a & &of_b)), "{name}: {a} && {b}");
+            let of_both = kept(&format!("{a} && {b}"));
+            if a != b && are_judged_together(a, b) {
+                assert!(of_both.is_subset(&(&of_a & &of_b)), "{name}: {a} && {b}");
+            } else {
+                assert_eq!(of_both, &of_a & &of_b, "{name}: {a} && {b}");
+                n_intersecting += usize::from(!of_both.is_empty());
+            }
         }
     }
-    assert!(n_distinct > 5, "{n_distinct}");
+    assert!(n_distinct > 5 && n_intersecting > 5, "{n_distinct} {n_intersecting}");
+}
+
+/// The kinds that last until the end of the capture, unless it shows that they ended.
+const OPEN_ENDED: [&str; 3] = ["broker-unavailable", "no-progress", "advertised-listener"];
+
+/// An incident and its symptoms.
+fn parts(incident: &Json) -> impl Iterator<Item = &Json> {
+    [incident].into_iter().chain(incident["symptoms"].as_array().into_iter().flatten())
+}
+
+/// The starts and ends of an incident and its symptoms.
+fn times(incident: &Json) -> impl Iterator<Item = Timestamp> {
+    let times = parts(incident).flat_map(|part| {
+        let periods = part["periods"].as_array().into_iter().flatten();
+        [&part["time"], &part["end_time"]]
+            .into_iter()
+            .chain(periods.flat_map(|it| [&it[0], &it[1]]))
+    });
+    times.filter_map(|time| time.as_str()?.parse().ok())
 }
 
 #[test]
 #[ignore = "slow"]
 fn a_window_keeps_nothing_that_begins_after_it_or_has_ended() {
     let mut random = Random(68);
+    let mut n_ended = 0;
     for name in recordings_of_every_kind(11) {
-        let parts = incidents_of(&name)
-            .flat_map(|it| [it].into_iter().chain(it["symptoms"].as_array().into_iter().flatten()));
-        let periods = parts.flat_map(|it| {
-            let periods = it["periods"].as_array().into_iter().flatten();
-            [&it["time"]].into_iter().chain(periods.map(|period| &period[0]))
-        });
-        let starts = periods.filter_map(|time| time.as_str()?.parse::<Timestamp>().ok());
-        let Some(start) = starts.min() else { continue };
+        let Some(start) = incidents_of(&name).flat_map(times).min() else { continue };
         let until = (start - Duration::from_millis(1_000 + random.below(5_000) as u64)).to_string();
         assert_eq!(kept(&name, &["--until", &until]), BTreeSet::new(), "{name}");
 
-        let end = Recording::read(&name).packets.last().unwrap().time + Duration::from_secs(1);
-        let since = Timestamp::from_second(end.as_secs() as i64 + 1).unwrap().to_string();
-        assert_eq!(kept(&name, &["--since", &since]), BTreeSet::new(), "{name}");
+        let last_packet = Recording::read(&name).packets.last().unwrap().time;
+        let capture_end = Timestamp::UNIX_EPOCH + last_packet;
+        let is_open = |part: &Json| OPEN_ENDED.iter().any(|&kind| part["kind"] == kind);
+        let end = if incidents_of(&name).flat_map(parts).any(is_open) {
+            capture_end
+        } else {
+            incidents_of(&name).flat_map(times).max().unwrap()
+        };
+        let since = end + Duration::from_millis(500);
+        assert_eq!(kept(&name, &["--since", &since.to_string()]), BTreeSet::new(), "{name}");
+        n_ended += usize::from(since < capture_end);
     }
+    assert!(n_ended > 10, "{n_ended}");
 }

@@ -41,6 +41,11 @@ impl TimeOfDay {
         is_clock.then_some(TimeOfDay { nanos, precision })
     }
 
+    /// The end of the period that it stands for: 09:06 for `9:05`.
+    pub(super) fn end(self) -> TimeOfDay {
+        TimeOfDay { nanos: self.nanos + self.precision, ..self }
+    }
+
     /// The occurrence within 12 hours of `time`. Both are in nanoseconds since the Unix epoch.
     pub(super) fn nearest_to(self, time: i64) -> i64 {
         let lead = (self.nanos - time.rem_euclid(DAY) + DAY / 2).rem_euclid(DAY) - DAY / 2;

@@ -10,13 +10,15 @@ use super::clock::TimeOfDay;
 use crate::analysis::history::periods::{Period, Periods};
 use crate::protocol::event::DAY;
 
-/// The bounds on `time` among the terms that a filter joins with `&&`.
+/// The bounds on the time of an exchange or of one of its messages, among the terms that a filter joins
+/// with `&&`.
 #[derive(Default)]
 pub(super) struct Window {
     since: Vec<Bound>,
     until: Vec<Bound>,
 }
 
+#[derive(Clone, Copy)]
 enum Bound {
     /// Nanoseconds since the Unix epoch.
     Instant(i64),
@@ -27,15 +29,23 @@ impl Window {
     /// Adds `term` if it is a bound, and returns whether it is.
     pub(super) fn add(&mut self, term: &IdedExpr) -> bool {
         let Expr::Call(call) = &term.expr else { return false };
-        let (small, large) = match (call.func_name.as_str(), call.args.as_slice()) {
-            (op::LESS | op::LESS_EQUALS, [a, b]) => (a, b),
-            (op::GREATER | op::GREATER_EQUALS, [a, b]) => (b, a),
+        let (is_time_first, bound) = match call.args.as_slice() {
+            [time, bound] if is_time(time) => (true, bound),
+            [bound, time] if is_time(time) => (false, bound),
             _ => return false,
         };
-        let is_time = |arg: &IdedExpr| matches!(&arg.expr, Expr::Ident(name) if name == "time");
-        match (Bound::of(small), Bound::of(large)) {
-            (Some(bound), None) if is_time(large) => self.since.push(bound),
-            (None, Some(bound)) if is_time(small) => self.until.push(bound),
+        let Some(bound) = Bound::of(bound) else { return false };
+        match (call.func_name.as_str(), is_time_first) {
+            (op::GREATER | op::GREATER_EQUALS, true) | (op::LESS | op::LESS_EQUALS, false) => {
+                self.since.push(bound);
+            }
+            (op::LESS | op::LESS_EQUALS, true) | (op::GREATER | op::GREATER_EQUALS, false) => {
+                self.until.push(bound);
+            }
+            (op::EQUALS, _) => {
+                self.since.push(bound);
+                self.until.push(bound.end());
+            }
             _ => return false,
         }
         true
@@ -65,7 +75,27 @@ impl Window {
     }
 }
 
+/// Whether `expr` is `time`, `request.time` or `response.time`.
+fn is_time(expr: &IdedExpr) -> bool {
+    match &expr.expr {
+        Expr::Ident(name) => name == "time",
+        Expr::Select(member) => {
+            member.field == "time"
+                && matches!(&member.operand.expr, Expr::Ident(name) if name == "request" || name == "response")
+        }
+        _ => false,
+    }
+}
+
 impl Bound {
+    /// The end of the period that equals this time.
+    fn end(self) -> Bound {
+        match self {
+            Bound::Instant(_) => self,
+            Bound::Daily(time) => Bound::Daily(time.end()),
+        }
+    }
+
     fn of(expr: &IdedExpr) -> Option<Bound> {
         match &expr.expr {
             Expr::Call(call) if call.func_name == "timestamp" => Bound::of(call.args.first()?),

@@ -173,3 +173,27 @@ fn conditions_on_fields_are_about_one_exchange() {
     assert_eq!(status("n == 36 && n == 52"), 0);
     assert_eq!(status("n == 36 && (n == 52 || n == 68)"), 0);
 }
+
+/// The outage lasts from 12:00:00 until the broker answers again at 12:00:25.
+#[test]
+fn every_form_of_a_period_selects_like_since_and_until() {
+    let net = failure(true);
+    let check = |flags: &[&str]| kafscope(&[&["check", "-"], flags].concat(), &net.file);
+    let mut random = Random(151);
+    for first_second in [1, 30, 1, 30] {
+        let second = first_second + random.below(20);
+        let [start, end] = [second, second + 1].map(|second| format!("12:00:{second:02}"));
+        let expected = check(&["--since", &start, "--until", &end]);
+        assert_eq!(expected.status == 1, first_second == 1, "{start}");
+        for filter in [
+            format!("time == '{start}'"),
+            format!("'{start}' == request.time"),
+            format!("request.time >= '{start}' && request.time < '{end}'"),
+            format!("'{start}' <= request_time && response.time < '{end}'"),
+        ] {
+            assert_eq!(check(&["--filter", &filter]).status, expected.status, "{filter}");
+        }
+    }
+    let status = |filter| check(&["--filter", filter]).status;
+    assert_eq!([status("time == '12:00'"), status("time == '12:01'")], [1, 0]);
+}
