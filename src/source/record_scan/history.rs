@@ -111,11 +111,8 @@ struct OpenTransaction {
 impl History {
     /// The history of all exchanges.
     pub(crate) fn of(session: &Session, index: &Index) -> History {
-        let mut history = History::default();
         // A capture that starts mid-connection shows batches before the Metadata of their cluster.
-        for exchange in index.exchanges() {
-            history.clusters.add(session, &exchange);
-        }
+        let mut history = History { clusters: Clusters::of(session, index), ..History::default() };
         for exchange in index.exchanges() {
             history.add_batches_and_ends(session, index, &exchange);
         }
@@ -332,19 +329,22 @@ impl History {
 }
 
 impl Attempt {
-    /// Whether `later` is this request on a relay's own connection: it has the same correlation id,
-    /// and was `answered` first or sent too soon to be a retry.
-    fn is_relayed_as(&self, later: &BatchStart<'_>, id: i32, answered: Option<i64>) -> bool {
-        let delay =
-            self.time.zip(later.provenance.time).map(|(sent, now)| now.saturating_sub(sent));
-        let is_enclosed = match (self.response_time, answered) {
+    /// Whether `other` is this request on the other leg of a relay: it has the same correlation id, and
+    /// the later one was answered first or sent too soon to be a retry. After a lost segment, the
+    /// earlier one may be added last.
+    fn is_relayed_as(&self, other: &BatchStart<'_>, id: i32, answered: Option<i64>) -> bool {
+        let mut legs = [(self.time, self.response_time), (other.provenance.time, answered)];
+        legs.sort_by_key(|&(sent, _)| sent);
+        let [(first_sent, first_answered), (second_sent, second_answered)] = legs;
+        let delay = first_sent.zip(second_sent).map(|(first, second)| second.saturating_sub(first));
+        let is_enclosed = match (first_answered, second_answered) {
             (Some(outer), Some(inner)) => inner <= outer,
-            (Some(outer), None) => later.provenance.time < Some(outer),
+            (Some(outer), None) => second_sent < Some(outer),
             (None, _) => delay.is_some_and(|delay| delay < MAX_RELAY_DELAY),
         };
         is_enclosed
-            && (self.correlation_id, self.crc) == (id, later.crc)
-            && self.connection != later.provenance.connection
+            && (self.correlation_id, self.crc) == (id, other.crc)
+            && self.connection != other.provenance.connection
     }
 
     /// Whether `later`, from the same sender to the same partition, sends these records again;

@@ -55,7 +55,7 @@ pub(crate) use redaction::{
 pub(crate) use relays::{MAX_RELAY_DELAY, Relays};
 pub(crate) use retrieve::{
     ClientClusters, Entity, Partition, PartitionReader, PartitionRow, PartitionRules, Projection,
-    TopicInstance, TopicInstances,
+    SharedClusterIds, Splits, TopicInstance, TopicInstances,
 };
 pub use retrieve::{DecodedMessage, Origin, ReassembledMessage};
 pub use summary::{Facts, NoSummary, SchemaSummariser, Summariser};

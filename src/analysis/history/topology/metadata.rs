@@ -6,7 +6,6 @@ use std::{fmt, hash::BuildHasher, net::IpAddr, sync::Arc};
 use foldhash::{HashMap, HashSet, fast::FixedState};
 use uuid::Uuid;
 
-use super::shared_cluster_ids::{self, Splits};
 use crate::analysis::history::{
     fields::{Fields, fields},
     usable::usable_exchange,
@@ -14,7 +13,8 @@ use crate::analysis::history::{
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{
-    ClientClusters, Endpoint, Exchange, Index, Session, TopicInstances, canonical, host_address,
+    ClientClusters, Endpoint, Exchange, Index, Session, SharedClusterIds, Splits, TopicInstances,
+    canonical, host_address,
 };
 
 /// If a connection keeps receiving the same Metadata response, only one response per interval
@@ -114,7 +114,7 @@ pub(super) fn snapshots(
         (Vec::from_iter(reader.clusters.into_iter().map(|(id, _)| id)), snapshots)
     };
     let (mut cluster_ids, mut snapshots) = read(instances, Splits::default());
-    let splits = shared_cluster_ids::split(&cluster_ids, &snapshots);
+    let splits = splits(&cluster_ids, &snapshots);
     if !splits.is_empty() {
         *instances = TopicInstances::default();
         (cluster_ids, snapshots) = read(instances, splits);
@@ -123,6 +123,21 @@ pub(super) fn snapshots(
         add_unlisted_servers(index, &snapshots, instances);
     }
     (cluster_ids, snapshots)
+}
+
+fn splits(cluster_ids: &[String], snapshots: &[MetadataSnapshot]) -> Splits {
+    let (mut shared, mut seen) = (SharedClusterIds::default(), HashSet::default());
+    for snapshot in snapshots {
+        let server = snapshot.exchange.server();
+        if seen.insert((server, snapshot.body_id()))
+            && let Some(id) = cluster_ids.get(snapshot.cluster())
+        {
+            let listeners = snapshot.listeners().iter().map(|it| (it.host.clone(), it.port));
+            let topics = snapshot.topics().iter().filter_map(|it| Some((it.id?, it.name.clone())));
+            shared.add(id, server, listeners, topics);
+        }
+    }
+    shared.splits()
 }
 
 /// A broker with a host name that answers no Metadata request belongs to the cluster of its

@@ -9,12 +9,11 @@ mod brokers;
 mod metadata;
 mod node_ids;
 mod served_partitions;
-mod shared_cluster_ids;
 mod topics;
 
 use std::{net::IpAddr, sync::Arc};
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 pub(crate) use crate::source::session::{canonical, canonical_server};
 pub(crate) use admin::{AdminAction, AdminOperation};
@@ -93,6 +92,13 @@ impl Topology {
             0 | 1 => 0,
             _ => self.instances.cluster_of(exchange.server(), exchange.time()),
         }
+    }
+
+    /// The numbers of the exchanges that created a topic. A dry run creates none.
+    pub(crate) fn creations(&self) -> HashSet<u32> {
+        let creations =
+            self.actions.iter().filter(|it| it.operation == AdminOperation::CreateTopic);
+        creations.map(|action| action.n).collect()
     }
 
     /// The topic that had `name` in a cluster at `time`.

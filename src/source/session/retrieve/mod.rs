@@ -13,6 +13,7 @@ mod projection;
 mod reassembly;
 mod redacted;
 mod redecode;
+mod shared_cluster_ids;
 mod topic_instances;
 
 pub use decode_tree::DecodedMessage;
@@ -22,4 +23,5 @@ pub(crate) use partitions::{Partition, PartitionReader, PartitionRow, PartitionR
 pub(crate) use projection::Projection;
 pub(super) use reassembly::reassemble;
 pub use reassembly::{Origin, ReassembledMessage};
+pub(crate) use shared_cluster_ids::{SharedClusterIds, Splits};
 pub(crate) use topic_instances::{ClientClusters, TopicInstance, TopicInstances};

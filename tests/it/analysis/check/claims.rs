@@ -60,6 +60,51 @@ fn topic_ids_tell_two_clusters_with_one_id_from_two_listeners() {
 }
 
 #[test]
+fn a_write_to_another_cluster_with_the_same_id_is_no_retry() {
+    // One producer id writes equal batches to both servers.
+    let n_retries = |steps: &[Step], topic_ids: [u8; 2]| {
+        let mut net = Network::new();
+        let mut sockets = [1, 2].map(|host| net.connect(host, 9092));
+        for &step in steps {
+            let (Step::Brokers(idx) | Step::Topic(idx) | Step::Write(idx)) = step;
+            let brokers =
+                [json!({"NodeId": 1, "Host": format!("10.0.1.{}", idx + 1), "Port": 9092})];
+            let mut response = json!({"ClusterId": "default", "Brokers": brokers});
+            if let Step::Write(_) = step {
+                let records = json!([{"producer_id": 0, "producer_epoch": 0, "base_sequence": 0, "records": [{"value": "00"}]}]);
+                let request = json!({"Acks": 1, "TopicData": [{"Name": "orders", "PartitionData": [{"Records": records}]}]});
+                net.call(&mut sockets[idx], ("Produce", 9), &request, &json!({}));
+            } else {
+                if let Step::Topic(_) = step {
+                    let id = uuid::Uuid::from_bytes([topic_ids[idx]; 16]).to_string();
+                    response["Topics"] = json!([{"Name": "orders", "TopicId": id}]);
+                }
+                net.exchange(&mut sockets[idx], ("Metadata", 12), &response);
+            }
+            net.wait(500);
+        }
+        let records = lines(&kafscope(&["records", "--json", "-"], &net.file));
+        records.iter().filter(|record| record["marks"] == json!(["retry"])).count()
+    };
+    #[derive(Clone, Copy, Debug)]
+    enum Step {
+        Brokers(usize),
+        Topic(usize),
+        Write(usize),
+    }
+    let mut random = Random(151);
+    for _ in 0..12 {
+        let mut steps = Vec::new();
+        for step in
+            [Step::Brokers, Step::Topic, Step::Write].into_iter().flat_map(|it| [it(0), it(1)])
+        {
+            steps.insert(random.below(steps.len() + 1), step);
+        }
+        assert_eq!([n_retries(&steps, [1, 2]), n_retries(&steps, [1, 1])], [0, 1], "{steps:?}");
+    }
+}
+
+#[test]
 fn a_leader_moves_only_with_its_epoch() {
     let mut random = Random(8);
     let (mut net, mut sockets) = cluster(3);
