@@ -16,7 +16,7 @@ pub(crate) enum Routine {
     /// An error that a client gets when it connects, first finds its coordinator, probes for an API or
     /// asks for a topic that is then created, unless it lasts.
     StartUp,
-    /// A lookup that was not yet overdue when its client closed the connection.
+    /// A lookup that was not yet overdue when its client closed the connection, unless that lasts.
     CancelledLookup,
     /// A request that a broker's controlled restart made fail.
     Restart,
@@ -102,4 +102,5 @@ fn is_cancelled_lookup(history: &History<'_>, exchange: &Exchange) -> bool {
     exchange.api_key().is(ApiProperty::Lookup)
         && exchange.status == Status::Unanswered
         && closed.saturating_sub(request.last_time) < OVERDUE
+        && !history.error_fates().is_lasting_lookup(exchange.n)
 }

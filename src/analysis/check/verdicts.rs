@@ -25,6 +25,7 @@ pub(crate) fn verdicts(history: &History<'_>, entries: &[Entry]) -> Verdicts {
         let mut codes = index.errors(exchange).iter();
         Standing::of(session, index, exchange) == Standing::Harmless
             && (due.is_some_and(is_overdue)
+                || history.error_fates().is_lasting_lookup(exchange.n)
                 || codes.any(|&code| !history.error_fates().is_harmless(exchange, code)))
     });
     let mut failed = HashSet::from_iter(failed.map(|exchange| exchange.n));

@@ -51,3 +51,10 @@ pub(crate) fn outlasts_retries(
     attempts.dedup_by(|later, earlier| later.saturating_sub(*earlier) < MIN_RETRY_BACKOFF);
     attempts.len() >= MIN_ATTEMPTS && duration >= resolution.min_duration()
 }
+
+/// Whether failed attempts, with no success between them, may still be routine. This is the limit of
+/// each excuse for an error or a missing response: three attempts over 9 s are beyond it, even if a
+/// later one succeeds.
+pub(crate) fn is_brief(request_times: impl Iterator<Item = i64>, duration: i64) -> bool {
+    !outlasts_retries(request_times, duration, Resolution::AwaitingFailover)
+}

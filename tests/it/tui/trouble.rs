@@ -326,11 +326,59 @@ fn a_missing_topic_is_routine_only_if_it_is_new_and_soon_created() {
             let topics = json!({"Topics": [{"Name": "orders"}]});
             traffic.exchange(2, "admin", ("CreateTopics", 5), &topics, &topics);
         }
-        let is_expected = !has_existed && is_created && seconds < 30;
+        let is_expected = !has_existed && is_created && seconds < 10;
         let case = format!("{has_existed} {is_created} {seconds}");
         assert_eq!(is_routine(&traffic), is_expected, "{case}");
         assert_eq!(n_flagged(&traffic), if is_expected { 0 } else { seconds }, "{case}");
     }
+}
+
+#[test]
+fn a_dry_run_creates_no_topic() {
+    for is_dry_run in [false, true] {
+        let mut traffic = Traffic::new();
+        let topics = json!({"Topics": [{"Name": "orders"}]});
+        for _ in 0..5 {
+            let response = json!({"Topics": [{"Name": "orders", "ErrorCode": 3}]});
+            traffic.exchange(1, "app", ("Metadata", 9), &topics, &response);
+            traffic.wait(1_000_000);
+        }
+        let request = json!({"Topics": topics["Topics"], "validateOnly": is_dry_run});
+        traffic.exchange(2, "admin", ("CreateTopics", 5), &request, &topics);
+        let report = traffic.run(&["check"]).stdout;
+        assert_eq!(report.contains("[unknown-topic]"), is_dry_run, "{report}");
+        assert!(!report.contains("exists afterwards"), "{report}");
+    }
+}
+
+/// Each probe connects, asks, and closes after half a second.
+#[test]
+fn cancelled_lookups_are_routine_only_while_their_broker_is_briefly_silent() {
+    let mut random = Random(151);
+    let mut outcomes = BTreeSet::new();
+    for _ in 0..12 {
+        let interval = [1, 4, 10][random.below(3)];
+        let are_answered = Vec::from_iter((0..2 + random.below(14)).map(|_| random.below(5) == 0));
+        let mut traffic = Traffic::new();
+        traffic.exchange(1, "probe", ("Metadata", 9), &json!({}), &json!({}));
+        for (connection, &is_answered) in (2..).zip(&are_answered) {
+            let request = traffic.ask(connection, "probe", ("ApiVersions", 0), &json!({}));
+            if is_answered {
+                traffic.answer(&request, &json!({}));
+            }
+            traffic.wait(500_000);
+            traffic.close(connection, Direction::Request, SegmentKind::Fin);
+            traffic.wait(interval as u64 * 1_000_000 - 500_000);
+        }
+        let runs = are_answered.split(|&is_answered| is_answered).map(<[bool]>::len);
+        let n_lasting: usize = runs.filter(|&n| n >= 3 && (n - 1) * interval >= 9).sum();
+        let case = format!("{interval} {are_answered:?}");
+        assert_eq!(n_flagged(&traffic), n_lasting, "{case}");
+        let report = traffic.run(&["check"]).stdout;
+        assert_eq!(report.contains("[unanswered]"), n_lasting > 0, "{case}\n{report}");
+        outcomes.insert(n_lasting > 0);
+    }
+    assert_eq!(outcomes.len(), 2);
 }
 
 #[test]

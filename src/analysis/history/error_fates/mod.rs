@@ -1,6 +1,7 @@
 //! Judges each error response by what follows it, not by its code. Every detector and front end reads
 //! the same [`Run`]s of failures.
 
+mod abandoned_lookups;
 mod cut_rows;
 mod handovers;
 mod retried_writes;
@@ -9,11 +10,11 @@ mod start_ups;
 mod targets;
 mod write_ledger;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::{
     ErrorClass, History,
-    retries::{Resolution, outlasts_retries},
+    retries::{Resolution, is_brief},
 };
 use crate::protocol::schema::{ApiProperty, error_codes::*};
 use crate::source::session::Exchange;
@@ -44,6 +45,7 @@ pub(crate) struct ErrorFates {
     fates: HashMap<(u32, i16), ErrorFate>,
     /// By exchange number, the least excuse of its errors.
     excuses: HashMap<u32, Option<Excuse>>,
+    lasting_lookups: HashSet<u32>,
 }
 
 impl ErrorFates {
@@ -57,7 +59,7 @@ impl ErrorFates {
             fates.settle(history, run);
         }
         runs.retain(|run| !run.is_copy);
-        ErrorFates { runs, ..fates }
+        ErrorFates { runs, lasting_lookups: abandoned_lookups::lasting(history), ..fates }
     }
 
     /// In the order of their first failures, without a relay's copies.
@@ -68,6 +70,11 @@ impl ErrorFates {
     /// What accounts for the errors of exchange `n`, if it has some and all have an excuse.
     pub(crate) fn excuse(&self, n: u32) -> Option<Excuse> {
         *self.excuses.get(&n)?
+    }
+
+    /// Whether exchange `n` is one of the lookups that clients kept closing on, for longer than is routine.
+    pub(crate) fn is_lasting_lookup(&self, n: u32) -> bool {
+        self.lasting_lookups.contains(&n)
     }
 
     /// What became of the error `code` in exchange `n`.
@@ -98,8 +105,7 @@ impl ErrorFates {
             let Some((first, last)) = burst.first().zip(burst.last()) else { continue };
             let (times, duration) =
                 (burst.iter().map(|it| it.sent), last.sent.saturating_sub(first.sent));
-            let is_lasting = outlasts_retries(times, duration, Resolution::AwaitingFailover);
-            let fate = if is_lasting || run.end == RunEnd::Abandoned {
+            let fate = if !is_brief(times, duration) || run.end == RunEnd::Abandoned {
                 ErrorFate::Lasting
             } else if run.end == RunEnd::Succeeded
                 && success.is_some_and(|it| is_retry(last, it.time()))

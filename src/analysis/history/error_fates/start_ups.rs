@@ -4,18 +4,24 @@ use std::cell::LazyCell;
 
 use foldhash::HashMap;
 
-use super::runs::{Excuse, MAX_GAP, Run};
-use crate::analysis::history::{History, retries::Resolution};
+use super::runs::{Excuse, MAX_GAP, Run, span};
+use crate::analysis::history::{
+    History,
+    retries::{Resolution, is_brief},
+};
 use crate::protocol::schema::{ApiKey, ApiProperty, error_codes::*};
 use crate::source::session::Exchange;
 
 /// By topic and cluster, when a response first showed that the topic exists.
 type Appearances<'a> = HashMap<(&'a str, usize), i64>;
 
-/// Excuses the lookups of a topic that is then created, and the probes for a newer API.
+/// Excuses the brief lookups of a topic that is then created, and the brief probes for a newer API.
 pub(super) fn mark_routine(history: &History<'_>, runs: &mut [Run]) {
     let appearances = LazyCell::new(|| appearances(history));
     for run in runs.iter_mut().filter(|run| run.excuse.is_none()) {
+        if !is_brief(run.failures.iter().map(|failure| failure.sent), span(&run.failures)) {
+            continue;
+        }
         let success = run.next_success.and_then(|n| history.index.exchange(n as usize));
         let is_routine = if asks_for_unknown_topic(run) {
             is_soon_created(history, run, success, &appearances)
@@ -36,8 +42,8 @@ fn asks_for_unknown_topic(run: &Run) -> bool {
         })
 }
 
-/// Whether the topic first appears after the run began, and before the error counts as lasting. The
-/// client need not ask again: Streams learns of its internal topics from its assignment.
+/// Whether the topic first appears after the run began, and before a client would give up. The client
+/// need not ask again: Streams learns of its internal topics from its assignment.
 fn is_soon_created(
     history: &History<'_>,
     run: &Run,
@@ -60,10 +66,12 @@ fn is_soon_created(
 
 fn appearances<'a>(history: &History<'a>) -> Appearances<'a> {
     let mut times = Appearances::default();
+    let creations = history.topology.creations();
     for exchange in history.index.exchanges().filter(Exchange::is_accepted) {
         let api = exchange.api_key();
         let shows_topics = api.is(ApiProperty::TopicLookup)
-            || matches!(api, ApiKey::CREATE_TOPICS | ApiKey::PRODUCE | ApiKey::FETCH);
+            || matches!(api, ApiKey::PRODUCE | ApiKey::FETCH)
+            || creations.contains(&exchange.n);
         let (true, Some(response)) = (shows_topics, exchange.response) else { continue };
         let cluster = history.topology.cluster_of(&exchange);
         for topic in history.index.topics(&exchange) {

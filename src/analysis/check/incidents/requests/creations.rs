@@ -86,15 +86,17 @@ pub(in crate::analysis::check::incidents) fn needed(traffic: &Traffic<'_>) -> Ha
 }
 
 /// By topic and cluster, the time of the last error-free response to one of `apis` that names the
-/// topic.
+/// topic, apart from dry runs.
 pub(super) fn last_accepted<'a>(
     traffic: &Traffic<'a>,
     apis: &[ApiKey],
 ) -> HashMap<(&'a str, usize), i64> {
     let mut times: HashMap<(&str, usize), i64> = HashMap::new();
+    let creations = traffic.history.topology.creations();
     for exchange in apis.iter().flat_map(|&api| traffic.of_api(api)) {
         if let Some(response) = exchange.response
             && traffic.index.errors(&exchange).is_empty()
+            && (exchange.api_key() != ApiKey::CREATE_TOPICS || creations.contains(&exchange.n))
         {
             for topic in traffic.index.topics(&exchange) {
                 let time =

@@ -2,7 +2,7 @@
 //!
 //! The error must persist in Metadata, ListOffsets or a consumer's fetches. If the capture shows
 //! the topic being created or deleted, the error must last 30 s, which is librdkafka's
-//! `topic.metadata.propagation.max.ms`. A shorter wait for a new topic is routine.
+//! `topic.metadata.propagation.max.ms`. A shorter wait for a new topic is a note, or routine if it is brief.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
