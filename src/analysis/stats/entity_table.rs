@@ -35,11 +35,11 @@ pub(crate) fn entity_table(
     entity: Entity,
     sort: Sort,
 ) -> EntityTable {
-    let keep = &session.counting_once(index, keep);
+    let counted = &session.counting_once(index, keep);
     let mut by_id: HashMap<String, EntityRow> = HashMap::new();
     let losses = Losses::of(index);
-    let unplaced = losses.unplaced(keep).fields;
-    for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
+    let unplaced = losses.unplaced(&|exchange| counted(*exchange).is_some()).fields;
+    for exchange in index.exchanges().filter_map(counted) {
         let ids = session.entity_ids(&exchange, entity);
         let is_shared = ids.len() > 1;
         for id in ids {

@@ -32,10 +32,10 @@ pub(crate) fn host_rows<'a>(
     keep: ExchangeFilter<'_>,
     sort: Sort,
 ) -> Vec<HostRow<'a>> {
-    let keep = &session.counting_once(index, keep);
+    let counted = &session.counting_once(index, keep);
     let mut by_host: HashMap<IpAddr, HostRow<'_>> = HashMap::new();
     let losses = Losses::of(index);
-    for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
+    for exchange in index.exchanges().filter_map(counted) {
         let ClientKey { id, address: Some(host) } = ClientKey::of(index, &exchange) else {
             continue;
         };

@@ -93,10 +93,10 @@ pub(crate) fn report(
 ) -> Report {
     let waits = vec![false; index.len() + 1];
     let losses = Losses::of(index);
-    let is_counted = &session.counting_once(index, keep);
-    let unplaced = losses.unplaced(is_counted);
+    let counted = &session.counting_once(index, keep);
+    let unplaced = losses.unplaced(&|exchange| counted(*exchange).is_some());
     let mut builder =
-        TableBuilder { session, index, keep, is_counted, inferred, waits, losses, unplaced };
+        TableBuilder { session, index, keep, counted, inferred, waits, losses, unplaced };
     let mut total = Counts { precisions: unplaced.messages, ..Counts::default() };
     let mut span: Option<(i64, i64)> = None;
     let mut connections = vec![false; index.connections().len()];
@@ -104,9 +104,8 @@ pub(crate) fn report(
         if let Some(is_wait) = builder.waits.get_mut(exchange.n as usize) {
             *is_wait = is_intended_wait(session, &exchange);
         }
-        if !is_counted(&exchange) {
-            continue;
-        }
+    }
+    for exchange in index.exchanges().filter_map(counted) {
         builder.count(&mut total, &exchange);
         let time = exchange.time();
         span = Some(span.map_or((time, time), |(first, last)| (first.min(time), last.max(time))));
@@ -153,8 +152,8 @@ struct TableBuilder<'s> {
     session: &'s Session,
     index: &'s Index,
     keep: ExchangeFilter<'s>,
-    /// Like `keep`, without a relay's copies.
-    is_counted: ExchangeFilter<'s>,
+    /// See [`Session::counting_once`].
+    counted: &'s dyn Fn(Exchange) -> Option<Exchange>,
     inferred: InferredTopics,
     /// By exchange number, whether the latency is an intended wait, such as a long poll.
     waits: Vec<bool>,
@@ -218,7 +217,7 @@ impl TableBuilder<'_> {
     }
 
     fn exchanges(&self) -> impl Iterator<Item = Exchange> {
-        self.index.exchanges().filter(|exchange| (self.is_counted)(exchange))
+        self.index.exchanges().filter_map(self.counted)
     }
 
     /// Adds an exchange with all of its records.

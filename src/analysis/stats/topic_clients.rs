@@ -69,7 +69,7 @@ pub(crate) fn topic_clients<'a>(
     keep: ExchangeFilter<'_>,
     decompress: Decompress,
 ) -> BTreeMap<TopicClient<'a>, Usage> {
-    let keep = &session.counting_once(index, keep);
+    let counted = &session.counting_once(index, keep);
     // The filter may hide the requests that name a client's group and software.
     let topology = Topology::of(session, index);
     let mut offsets = Offsets::collect(session, index, &topology, &|_| true, Detail::Findings);
@@ -84,7 +84,7 @@ pub(crate) fn topic_clients<'a>(
     }
     let inferred = BTreeSet::from_iter(offsets.inferred.iter().map(|name| name.topic));
     let mut clients: BTreeMap<TopicClient<'a>, Usage> = BTreeMap::new();
-    for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
+    for exchange in index.exchanges().filter_map(counted) {
         let fetcher = offsets.fetchers.get(&exchange.connection);
         let role = match exchange.api_key() {
             ApiKey::PRODUCE => ClientRole::Producer,

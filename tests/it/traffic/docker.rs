@@ -208,8 +208,7 @@ fn a_relay_needs_enough_equal_exchanges_within_each_other() {
             let frames = [legs.frames(0), legs.frames(0)];
             legs.send(&RELAYED, frames.each_ref());
         }
-        let is_relay =
-            !is_retry && n_equal >= if is_loopback { 2 } else { 8 } && n_equal >= 3 * n_own;
+        let is_relay = !is_retry && n_equal >= if is_loopback { 2 } else { 8 } && n_own == 0;
         let n_copies = if is_relay { n_equal } else { 0 };
         let case = format!("{n_equal} {n_own} {is_loopback} {is_retry}");
         assert_eq!(n_produced(&legs.net.file), 2 * (n_equal + n_own) - n_copies, "{case}");
@@ -234,11 +233,86 @@ fn a_packet_that_is_lost_on_either_leg_doubles_no_total() {
                 }
             }
         }
-        let n_sent = if lost_packet == 0 { 5 } else { 6 };
-        assert_eq!(n_produced(&legs.net.file), n_sent, "{lost_write} {lost_packet}");
+        assert_eq!(n_produced(&legs.net.file), 6, "{lost_write} {lost_packet}");
         let mut records = json("records", &legs.net.file);
+        assert!(records.iter().all(|it| is_relayed(it) || it["marks"] == json!([])), "{records:?}");
         records.retain(|it| !is_relayed(it));
         assert_eq!(records.len(), 6, "{lost_write} {lost_packet}");
+    }
+}
+
+/// Each message is lost on one leg at most, and one write fails.
+#[test]
+fn totals_have_each_message_that_either_leg_has() {
+    let mut random = Random(151);
+    for _ in 0..12 {
+        let mut files = [(); 2].map(|()| Legs::new([127, 0, 0, 1]));
+        let (failed, mut losses) = (random.below(24), Vec::new());
+        for write in 0..24 {
+            // The relay is recognised by its first exchanges.
+            let lost = if write < 16 && write != failed { 4 } else { random.below(6) };
+            losses.push(lost);
+            for (is_lossy, legs) in [false, true].into_iter().zip(&mut files) {
+                let frames = legs.frames(if write == failed { 10 } else { 0 });
+                for (packet, step) in RELAYED.into_iter().enumerate() {
+                    let len = legs.net.file.len();
+                    legs.send(&[step], [&frames; 2]);
+                    if is_lossy && packet == lost {
+                        legs.net.file.truncate(len);
+                    }
+                }
+            }
+        }
+        let [whole, lossy] = files.map(|legs| {
+            let rows = json("stats --by host", &legs.net.file);
+            let names = [
+                "host",
+                "exchanges",
+                "records_produced",
+                "errors",
+                "request_bytes",
+                "response_bytes",
+            ];
+            Vec::from_iter(rows.iter().map(|row| names.map(|name| row[name].clone())))
+        });
+        assert_eq!(whole[1][..4], [json!("127.0.0.1"), json!(24), json!(24), json!(1)]);
+        assert_eq!(lossy, whole, "{losses:?}");
+    }
+}
+
+/// Both connections start with the same exchanges, and then write without waiting for a response.
+#[test]
+fn writes_without_acks_are_copies_only_if_all_are_equal() {
+    let mut random = Random(152);
+    for is_relay in [true, false].into_iter().cycle().take(12) {
+        let mut legs = Legs::new([127, 0, 0, 1]);
+        for _ in 0..2 + random.below(3) {
+            let frames = legs.net.frames(METADATA, &metadata(&[1], 1));
+            legs.send(&RELAYED, [&frames; 2]);
+        }
+        let n_writes = 1 + random.below(30);
+        let (first_own, has_one_id) = (random.below(n_writes), random.below(2) == 0);
+        for write in 0..n_writes {
+            let frames = [0, 1].map(|leg| {
+                let n =
+                    if is_relay || write < first_own { write } else { write + 100 * leg } as u32;
+                let partition = json!({"Records": hex(&orders(0, n..n + 1).bytes())});
+                let topics = [json!({"Name": "orders", "PartitionData": [partition]})];
+                let request = json!({"Acks": 0, "TopicData": topics});
+                let mut frames = legs.net.encode(("Produce", 9), &request, &json!({}));
+                let id = if has_one_id { 1_000 } else { 1_000 + write as i32 };
+                frames[CLIENT][8..12].copy_from_slice(&id.to_be_bytes());
+                frames
+            });
+            legs.send(&RELAYED[..2], frames.each_ref());
+        }
+        let n_copies = if is_relay { n_writes } else { 0 };
+        let case = format!("{is_relay} {n_writes} {first_own} {has_one_id}");
+        assert_eq!(n_produced(&legs.net.file), 2 * n_writes - n_copies, "{case}");
+        let records = json("records", &legs.net.file);
+        assert_eq!(records.iter().filter(|it| is_relayed(it)).count(), n_copies, "{case}");
+        let report = kafscope(&["check", "-"], &legs.net.file).stdout;
+        assert_eq!(report.contains("captured twice"), is_relay, "{case}");
     }
 }
 

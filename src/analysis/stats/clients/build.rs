@@ -90,17 +90,21 @@ impl<'a> Builder<'_, 'a> {
         let index = history.index;
         let mut reader = PartitionReader::new(history.session, PartitionRules::default())
             .distinguishing(&history.topology.instances);
-        for mut exchange in index.exchanges_by_time() {
+        let counting_once = history.session.counting_once(index, &|_| true);
+        for exchange in index.exchanges_by_time() {
             let is_kept = keep(&exchange);
             self.is_filtered |= !is_kept;
             // A relay's copy selects the client, but is not counted.
-            let downstream = self.relays.downstream(exchange.connection);
-            exchange.connection = downstream.unwrap_or(exchange.connection);
+            let counted = counting_once(exchange);
+            let exchange = counted.unwrap_or_else(|| {
+                let downstream = self.relays.downstream(exchange.connection);
+                Exchange { connection: downstream.unwrap_or(exchange.connection), ..exchange }
+            });
             let Some(draft) = self.sender(&exchange) else {
                 continue;
             };
             draft.is_selected |= is_kept;
-            if downstream.is_some() {
+            if counted.is_none() {
                 continue;
             }
             draft.requests.push((exchange.time(), exchange.api_key()));

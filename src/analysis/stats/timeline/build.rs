@@ -43,7 +43,8 @@ impl Timeline {
     ) -> Option<Timeline> {
         let History { session, index, .. } = *history;
         let copies = session.relays(index).copies(index, keep);
-        let keep = &session.counting_once(index, keep);
+        let counted = session.counting_once(index, keep);
+        let keep = &|exchange: &Exchange| counted(*exchange).is_some();
         let mut connections = broker_connections(history);
         connections.retain(|(_, connection)| !copies.contains(&connection.n));
         let period = period(history, &connections, keep)?;

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use foldhash::{HashMap, HashSet};
 
-use crate::source::session::{Direction, Exchange, Index, NameId, Session};
+use crate::source::session::{Direction, Exchange, Index, Message, NameId, Session};
 
 /// How many answered exchanges are compared from the start of each connection.
 const MAX_SAMPLES: usize = 16;
@@ -54,6 +54,8 @@ struct Candidate {
     /// How many of them have been compared.
     n_compared: usize,
     has_other_bytes: bool,
+    /// See [`LegSearch::seq_shift`].
+    seq_shift: u32,
 }
 
 /// An answered exchange near the start of its connection.
@@ -63,6 +65,8 @@ struct Sample {
     connection: u32,
     /// The correlation id, the client id and the sizes of both messages.
     key: (i32, Option<NameId>, u32, u32),
+    /// The TCP sequence number of the request.
+    seq: u32,
     sent: i64,
     answered: i64,
 }
@@ -104,8 +108,10 @@ impl LegSearch {
         {
             let (outer, inner) = if old.sent < new.sent { (old, &new) } else { (&new, old) };
             if outer.encloses(inner) {
-                let candidate = self.candidates.entry((outer.connection, inner.connection));
-                candidate.or_default().exchanges.push([outer.n, inner.n]);
+                let legs = (outer.connection, inner.connection);
+                let candidate = self.candidates.entry(legs).or_default();
+                candidate.exchanges.push([outer.n, inner.n]);
+                candidate.seq_shift = inner.seq.wrapping_sub(outer.seq);
             }
         }
         self.recent.push_back(new);
@@ -115,6 +121,17 @@ impl LegSearch {
     /// The number of the first exchange of a connection.
     pub(super) fn first_exchange(&self, connection: u32) -> Option<usize> {
         Some(self.counts.get(&connection)?.first)
+    }
+
+    /// How far the sequence numbers of the upstream leg's requests are ahead of the downstream leg's.
+    pub(super) fn seq_shift(&self, down: u32, up: u32) -> u32 {
+        self.candidates.get(&(down, up)).map_or(0, |candidate| candidate.seq_shift)
+    }
+
+    /// Records that two connections have sent different bytes, and so are no relay.
+    pub(super) fn refute(&mut self, down: u32, up: u32) {
+        self.candidates.entry((down, up)).or_default().has_other_bytes = true;
+        self.has_news = true;
     }
 
     /// Forgets the connections that have left the window.
@@ -175,7 +192,12 @@ impl Candidate {
         while !self.has_other_bytes
             && let Some(&both) = self.exchanges.get(self.n_compared)
         {
-            self.has_other_bytes = !have_same_bytes(session, index, both);
+            let differ_in = |direction| {
+                let [one, other] =
+                    both.map(|n| index.exchange(n as usize)?.message(direction).copied());
+                one.zip(other).is_some_and(|(one, other)| differ(session, &one, &other))
+            };
+            self.has_other_bytes = differ_in(Direction::Request) || differ_in(Direction::Response);
             self.n_compared += 1;
         }
         !self.has_other_bytes
@@ -189,6 +211,7 @@ impl Sample {
             n: exchange.n,
             connection: exchange.connection,
             key: (exchange.correlation_id, exchange.client_id, request.size, response.size),
+            seq: request.seq,
             sent: request.time,
             answered: response.time,
         })
@@ -202,13 +225,20 @@ impl Sample {
     }
 }
 
-/// Whether two exchanges agree in the messages that were captured in full on both.
-fn have_same_bytes(session: &Session, index: &Index, numbers: [u32; 2]) -> bool {
-    [Direction::Request, Direction::Response].into_iter().all(|direction| {
-        let [one, other] = numbers.map(|n| {
-            let message = *index.exchange(n as usize)?.message(direction)?;
-            message.is_fully_captured().then(|| session.frame(&message).bytes)
-        });
-        one.zip(other).is_none_or(|(one, other)| one == other)
+/// Whether two messages differ in their sizes, or in a byte that was captured of both.
+pub(super) fn differ(session: &Session, one: &Message, other: &Message) -> bool {
+    if one.size != other.size {
+        return true;
+    }
+    let (one, other) = (session.frame(one), session.frame(other));
+    let len = one.bytes.len().min(other.bytes.len());
+    let mut gaps = [one.missing.as_slice(), &other.missing].concat();
+    gaps.push(len..len);
+    gaps.sort_by_key(|gap| gap.start);
+    let mut at = 0;
+    gaps.into_iter().any(|gap| {
+        let captured = at..gap.start.min(len);
+        at = at.max(gap.end);
+        !captured.is_empty() && one.bytes.get(captured.clone()) != other.bytes.get(captured)
     })
 }

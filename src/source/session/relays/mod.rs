@@ -5,6 +5,7 @@
 
 mod legs;
 mod scan;
+mod totals;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError};
@@ -42,18 +43,6 @@ impl Session {
     pub(crate) fn relays(&self, index: &Index) -> Arc<Relays> {
         let mut scan = self.relay_scan.lock().unwrap_or_else(PoisonError::into_inner);
         scan.advance(self, index)
-    }
-
-    /// Like `keep`, but rejects each copy whose original is selected too.
-    pub(crate) fn counting_once<'k>(
-        &self,
-        index: &'k Index,
-        keep: &'k dyn Fn(&Exchange) -> bool,
-    ) -> impl Fn(&Exchange) -> bool + use<'k> {
-        let relays = self.relays(index);
-        move |exchange| {
-            keep(exchange) && !relays.original(index, exchange).is_some_and(|it| keep(&it))
-        }
     }
 
     /// The client and server of each connection that ends at a sidecar instead of that server.

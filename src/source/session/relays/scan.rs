@@ -1,4 +1,7 @@
 //! Keeps the [`Relays`] of a growing index up to date, and pairs each copy with its original.
+//!
+//! A relay forwards one stream of requests. So two connections whose requests differ at the same
+//! position of that stream are no relay, however alike they began.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -7,8 +10,11 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use super::{Relays, legs::LegSearch};
-use crate::source::session::{Index, Session, canonical_server};
+use super::{
+    Relays,
+    legs::{LegSearch, differ},
+};
+use crate::source::session::{Exchange, Index, Session, canonical_server};
 
 /// The state from which the search resumes.
 #[derive(Debug, Default)]
@@ -20,10 +26,19 @@ pub(in crate::source::session) struct RelayScan {
     n_examined: usize,
     n_discarded: usize,
     search: LegSearch,
-    /// The exchanges whose counterpart is still missing, by upstream connection and correlation id.
-    unpaired: HashMap<(u32, i32), u32>,
+    /// The exchanges whose counterpart is still missing, by upstream connection and key.
+    unpaired: HashMap<(u32, Key), u32>,
     /// The number of the upstream connection, by that of the downstream one.
     upstream: HashMap<u32, u32>,
+}
+
+/// What an exchange has in common with its counterpart on the other leg.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Key {
+    /// The sequence number that its request has on the upstream leg.
+    Position(u32),
+    /// This serves if either leg lacks the request.
+    CorrelationId(i32),
 }
 
 impl RelayScan {
@@ -43,15 +58,12 @@ impl RelayScan {
             }
             let new = self.n_examined.max(self.n_discarded) + 1..=index.len();
             self.search.add(index, new.clone());
-            if let Some(downstream) = self.search.verdict(session, index)
-                && downstream != self.relays.downstream
-            {
-                self.set_legs(index, downstream);
-            }
+            self.update_legs(session, index);
             if !self.relays.is_empty() {
-                self.pair(index, new, |_| true);
+                self.pair(session, index, new, |_| true);
             }
             self.n_examined = index.len();
+            self.update_legs(session, index);
         }
         Arc::clone(&self.relays)
     }
@@ -64,14 +76,24 @@ impl RelayScan {
         originals.retain(|&copy, _| copy as usize > self.n_discarded);
     }
 
+    /// Pairing the exchanges of a new relay can refute it, which calls for another verdict.
+    fn update_legs(&mut self, session: &Session, index: &Index) {
+        while let Some(downstream) = self.search.verdict(session, index)
+            && downstream != self.relays.downstream
+        {
+            self.set_legs(session, index, downstream);
+        }
+    }
+
     /// Applies a new verdict to the exchanges that were examined before.
-    fn set_legs(&mut self, index: &Index, downstream: BTreeMap<u32, u32>) {
+    fn set_legs(&mut self, session: &Session, index: &Index, downstream: BTreeMap<u32, u32>) {
         let relays = Arc::make_mut(&mut self.relays);
         let old = std::mem::replace(&mut relays.downstream, downstream.clone());
         let is_changed = |up: u32| old.get(&up) != downstream.get(&up);
         relays.revision += 1;
         if old.keys().any(|&up| index.connection(up).is_some() && is_changed(up)) {
             relays.records_revision += 1;
+            self.unpaired.retain(|&(up, _), _| !is_changed(up));
             relays
                 .originals
                 .retain(|&n, _| !index.connection_of(n as usize).is_some_and(is_changed));
@@ -85,8 +107,8 @@ impl RelayScan {
         let starts =
             added.flat_map(|(&up, &down)| [up, down]).filter_map(|n| self.search.first_exchange(n));
         if let Some(first) = starts.min() {
-            let has_records =
-                self.pair(index, first.max(self.n_discarded + 1)..=self.n_examined, is_changed);
+            let numbers = first.max(self.n_discarded + 1)..=self.n_examined;
+            let has_records = self.pair(session, index, numbers, is_changed);
             Arc::make_mut(&mut self.relays).records_revision += u64::from(has_records);
         }
     }
@@ -95,32 +117,60 @@ impl RelayScan {
     /// Returns whether any of them has records.
     fn pair(
         &mut self,
+        session: &Session,
         index: &Index,
         numbers: RangeInclusive<usize>,
         is_wanted: impl Fn(u32) -> bool,
     ) -> bool {
         let mut has_records = false;
         for exchange in numbers.filter_map(|n| index.exchange(n)) {
-            let (own, id, n) = (exchange.connection, exchange.correlation_id, exchange.n);
-            // In a chain of relays, a connection is a leg of two. After a lost segment, the original may
-            // have the higher number.
-            let as_copy = self.relays.downstream(own).map(|down| (own, down));
-            let as_original = self.upstream.get(&own).map(|&up| (up, up));
-            for (up, other) in as_copy.into_iter().chain(as_original) {
-                if !is_wanted(up) {
-                    continue;
-                }
-                has_records |= exchange.records > 0;
-                let waiting = self.unpaired.insert((up, id), n);
-                if let Some(waiting) =
-                    waiting.filter(|&it| index.connection_of(it as usize) == Some(other))
-                {
-                    self.unpaired.remove(&(up, id));
-                    let (copy, original) = if own == up { (n, waiting) } else { (waiting, n) };
-                    Arc::make_mut(&mut self.relays).originals.insert(copy, original);
+            let own = exchange.connection;
+            // In a chain of relays, a connection is a leg of two.
+            let as_copy = self.relays.downstream(own).map(|down| (down, own));
+            let as_original = self.upstream.get(&own).map(|&up| (own, up));
+            for (down, up) in as_copy.into_iter().chain(as_original) {
+                if is_wanted(up) {
+                    has_records |= exchange.records > 0;
+                    self.pair_exchange(session, index, &exchange, down, up);
                 }
             }
         }
         has_records
+    }
+
+    /// Pairs `exchange` with its counterpart, or lets it wait for that. After a lost segment, the
+    /// original may have the higher number.
+    fn pair_exchange(
+        &mut self,
+        session: &Session,
+        index: &Index,
+        exchange: &Exchange,
+        down: u32,
+        up: u32,
+    ) {
+        let is_copy = exchange.connection == up;
+        let shift = if is_copy { 0 } else { self.search.seq_shift(down, up) };
+        let position = exchange.request.map(|it| Key::Position(it.seq.wrapping_add(shift)));
+        let id = Key::CorrelationId(exchange.correlation_id);
+        for key in position.into_iter().chain([id]) {
+            let waiting = self.unpaired.insert((up, key), exchange.n);
+            let waiting = waiting.and_then(|n| index.exchange(n as usize));
+            let Some(other) = waiting.filter(|it| it.connection != exchange.connection) else {
+                continue;
+            };
+            let requests = exchange.request.zip(other.request);
+            if requests.is_some_and(|(one, other)| differ(session, &one, &other)) {
+                if key != id {
+                    self.search.refute(down, up);
+                }
+                return;
+            }
+            let (copy, original) =
+                if is_copy { (exchange.n, other.n) } else { (other.n, exchange.n) };
+            Arc::make_mut(&mut self.relays).originals.insert(copy, original);
+            self.unpaired.remove(&(up, key));
+            self.unpaired.remove(&(up, id));
+            return;
+        }
     }
 }

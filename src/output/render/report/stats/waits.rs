@@ -84,9 +84,9 @@ fn totals(
     index: &Index,
     keep: ExchangeFilter<'_>,
 ) -> BTreeMap<(Endpoint, bool), Totals> {
-    let keep = &session.counting_once(index, keep);
+    let counted = session.counting_once(index, keep);
     let mut rows: BTreeMap<(Endpoint, bool), Totals> = BTreeMap::new();
-    let kept = index.exchanges().filter(|exchange| keep(exchange));
+    let kept = index.exchanges().filter(|&exchange| counted(exchange).is_some());
     let waits = kept.filter_map(|it| Some((it, it.request?, Wait::of(session, index, &it)?)));
     for (exchange, request, wait) in waits {
         let class = RequestClass::of(session, &exchange);

@@ -1,0 +1,64 @@
+//! Counts each request and each response of a relay once, from whichever leg the capture has it.
+
+use std::cmp::Ordering::{Equal, Greater, Less};
+use std::iter::successors;
+
+use crate::source::session::{Direction, Exchange, Index, Session, Status};
+
+impl Session {
+    /// A function that gives an exchange as totals count it, or `None` if they leave it out.
+    ///
+    /// They leave out what `keep` rejects, and each copy whose original is selected too. That original
+    /// gets the messages that it lacks from its copy. If both legs are selected, everything counts for
+    /// the client's connection, also a copy whose original was not captured at all.
+    pub(crate) fn counting_once<'k>(
+        &self,
+        index: &'k Index,
+        keep: &'k dyn Fn(&Exchange) -> bool,
+    ) -> impl Fn(Exchange) -> Option<Exchange> + use<'k> {
+        let relays = self.relays(index);
+        let (copy_numbers, upstream) = (relays.copy_numbers(), relays.copies(index, keep));
+        move |exchange| {
+            if !keep(&exchange) {
+                return None;
+            }
+            if upstream.is_empty() {
+                return Some(exchange);
+            }
+            if relays.original(index, &exchange).is_some_and(|it| keep(&it)) {
+                return None;
+            }
+            // A chain of relays has no more legs than this, unless its evidence is circular.
+            let max_legs = upstream.len() + 1;
+            let copy =
+                |it: &Exchange| index.exchange(*copy_numbers.get(&it.n)? as usize).filter(keep);
+            let whole = successors(Some(exchange), copy).take(max_legs).reduce(merged)?;
+            let downstream = |n: &u32| relays.downstream(*upstream.get(n)?);
+            let connection =
+                successors(Some(exchange.connection), downstream).take(max_legs).last()?;
+            Some(Exchange { connection, ..whole })
+        }
+    }
+}
+
+/// One exchange with the more complete request and the more complete response of two.
+fn merged(original: Exchange, copy: Exchange) -> Exchange {
+    let compare = |direction| n_missing(&copy, direction).cmp(&n_missing(&original, direction));
+    let (requester, responder) = match (compare(Direction::Request), compare(Direction::Response)) {
+        (Equal | Greater, Equal | Greater) => return original,
+        (Less | Equal, Less | Equal) => return copy,
+        (Less, Greater) => (copy, original),
+        (Greater, Less) => (original, copy),
+    };
+    Exchange {
+        response: responder.response,
+        errors: responder.errors,
+        records: requester.records.max(responder.records),
+        status: Status::Answered,
+        ..requester
+    }
+}
+
+fn n_missing(exchange: &Exchange, direction: Direction) -> u32 {
+    exchange.message(direction).map_or(u32::MAX, |it| it.size.saturating_sub(it.captured))
+}
