@@ -247,10 +247,11 @@ fn totals_have_each_message_that_either_leg_has() {
     let mut random = Random(151);
     for _ in 0..12 {
         let mut files = [(); 2].map(|()| Legs::new([127, 0, 0, 1]));
-        let (failed, mut losses) = (random.below(24), Vec::new());
+        let (failed, mut losses) = (random.below(23), Vec::new());
         for write in 0..24 {
-            // The relay is recognised by its first exchanges.
-            let lost = if write < 16 && write != failed { 4 } else { random.below(6) };
+            // The first exchanges show the relay, and the last one that the others were answered.
+            let may_be_lost = (16..23).contains(&write) || write == failed;
+            let lost = if may_be_lost { random.below(6) } else { 4 };
             losses.push(lost);
             for (is_lossy, legs) in [false, true].into_iter().zip(&mut files) {
                 let frames = legs.frames(if write == failed { 10 } else { 0 });
@@ -278,6 +279,18 @@ fn totals_have_each_message_that_either_leg_has() {
         assert_eq!(whole[1][..4], [json!("127.0.0.1"), json!(24), json!(24), json!(1)]);
         assert_eq!(lossy, whole, "{losses:?}");
     }
+}
+
+#[test]
+fn a_response_that_the_relay_keeps_leaves_its_request_unanswered() {
+    let mut legs = Legs::new([127, 0, 0, 1]);
+    (0..3).for_each(|_| legs.write(RELAYED, 0));
+    let frames = legs.frames(0);
+    legs.send(&RELAYED[..3], [&frames; 2]);
+    legs.net.wait(30_000);
+    legs.net.close(&mut legs.sockets[0], CLIENT);
+    let total = &json("stats", &legs.net.file)[0];
+    assert_eq!([&total["exchanges"], &total["unanswered"]], [4, 1], "{total}");
 }
 
 /// Both connections start with the same exchanges, and then write without waiting for a response.

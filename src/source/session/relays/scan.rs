@@ -30,6 +30,8 @@ pub(in crate::source::session) struct RelayScan {
     unpaired: HashMap<(u32, Key), u32>,
     /// The number of the upstream connection, by that of the downstream one.
     upstream: HashMap<u32, u32>,
+    /// By upstream connection, when the latest request that both legs have was sent.
+    agreed_until: HashMap<u32, i64>,
 }
 
 /// What an exchange has in common with its counterpart on the other leg.
@@ -72,6 +74,7 @@ impl RelayScan {
         self.n_discarded = index.n_discarded();
         self.search.discard(index);
         self.unpaired.retain(|_, n| *n as usize > self.n_discarded);
+        self.agreed_until.retain(|&up, _| index.connection(up).is_some());
         let originals = &mut Arc::make_mut(&mut self.relays).originals;
         originals.retain(|&copy, _| copy as usize > self.n_discarded);
     }
@@ -94,6 +97,7 @@ impl RelayScan {
         if old.keys().any(|&up| index.connection(up).is_some() && is_changed(up)) {
             relays.records_revision += 1;
             self.unpaired.retain(|&(up, _), _| !is_changed(up));
+            self.agreed_until.retain(|&up, _| !is_changed(up));
             relays
                 .originals
                 .retain(|&n, _| !index.connection_of(n as usize).is_some_and(is_changed));
@@ -160,11 +164,13 @@ impl RelayScan {
             };
             let requests = exchange.request.zip(other.request);
             if requests.is_some_and(|(one, other)| differ(session, &one, &other)) {
-                if key != id {
+                // Sequence numbers wrap, so a request that was lost long ago may have this position.
+                if key != id && self.agreed_until.get(&up).is_none_or(|&it| it <= other.time()) {
                     self.search.refute(down, up);
                 }
                 return;
             }
+            self.agreed_until.insert(up, exchange.time().min(other.time()));
             let (copy, original) =
                 if is_copy { (exchange.n, other.n) } else { (other.n, exchange.n) };
             Arc::make_mut(&mut self.relays).originals.insert(copy, original);

@@ -32,7 +32,9 @@ impl Session {
             let max_legs = upstream.len() + 1;
             let copy =
                 |it: &Exchange| index.exchange(*copy_numbers.get(&it.n)? as usize).filter(keep);
-            let whole = successors(Some(exchange), copy).take(max_legs).reduce(merged)?;
+            let whole = successors(Some(exchange), copy)
+                .take(max_legs)
+                .reduce(|original, copy| merged(index, original, copy))?;
             let downstream = |n: &u32| relays.downstream(*upstream.get(n)?);
             let connection =
                 successors(Some(exchange.connection), downstream).take(max_legs).last()?;
@@ -41,20 +43,26 @@ impl Session {
     }
 }
 
-/// One exchange with the more complete request and the more complete response of two.
-fn merged(original: Exchange, copy: Exchange) -> Exchange {
+/// One exchange with the more complete request and the more complete response of two. A response that
+/// the client did not get in full is not completed, because the capture lacks nothing of it.
+fn merged(index: &Index, original: Exchange, copy: Exchange) -> Exchange {
     let compare = |direction| n_missing(&copy, direction).cmp(&n_missing(&original, direction));
-    let (requester, responder) = match (compare(Direction::Request), compare(Direction::Response)) {
+    let has_gaps = index.connection(original.connection).is_some_and(|it| it.counts.b.lost > 0);
+    let is_undelivered = original.status == Status::Unanswered && !has_gaps
+        || original.response.is_some_and(|response| response.ended.is_some());
+    let of_response = if is_undelivered { Greater } else { compare(Direction::Response) };
+    let (requester, responder) = match (compare(Direction::Request), of_response) {
         (Equal | Greater, Equal | Greater) => return original,
         (Less | Equal, Less | Equal) => return copy,
         (Less, Greater) => (copy, original),
         (Greater, Less) => (original, copy),
     };
+    let is_write = requester.api_key().records_direction() == Some(Direction::Request);
     Exchange {
         response: responder.response,
         errors: responder.errors,
-        records: requester.records.max(responder.records),
-        status: Status::Answered,
+        records: if is_write { requester.records } else { responder.records },
+        status: if responder.response.is_some() { Status::Answered } else { responder.status },
         ..requester
     }
 }
