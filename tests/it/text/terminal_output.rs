@@ -154,7 +154,8 @@ fn a_prompt_hides_no_data() {
     for [before, user] in [["root", "nonroot"], ["user", "ec2-user"], ["user", "dbuser"]] {
         assert_reads(&(echo(before, &first) + &echo(user, &second)), &[&first, &second]);
     }
-    for output in [hex(&first), pairs(&first)] {
+    let escapes = String::from_iter(first.iter().map(|byte| format!("\\x{byte:02x}")));
+    for output in [hex(&first), pairs(&first), escapes] {
         let text = format!("dave@box:~$ cat request.hex\n{output}dave@box:~$ ");
         assert_reads(&text, &[&first]);
     }

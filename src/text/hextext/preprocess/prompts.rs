@@ -1,7 +1,7 @@
 //! Blanks out the parts of a shell's prompts that could pass for data: the user and the host, such as
 //! `ec2-user` or a container's id. A prompt that follows output without a final line feed gets its own line.
 //!
-//! Invariant: text within quotes or after an escape is never changed. A record can hold a prompt.
+//! Invariant: text within quotes or between escapes is never changed. A record can hold a prompt.
 
 use std::{borrow::Cow, cell::LazyCell, ops::Range};
 
@@ -31,7 +31,7 @@ fn find(code: &[u8]) -> Vec<Prompt> {
     let strings = LazyCell::new(|| scan(code, &[], ScanMode::CommentsAsText).strings);
     let is_quoted = |at: usize| {
         let n_before = strings.partition_point(|string| string.body.end <= at);
-        strings.get(n_before).is_some_and(|string| string.body.contains(&at))
+        strings.get(n_before).is_some_and(|string| string.closed && string.body.contains(&at))
     };
     // Where output ends and a user name begins is known only from an earlier prompt.
     let (mut user, mut at) = (&b"root"[..], 0);
@@ -39,7 +39,7 @@ fn find(code: &[u8]) -> Vec<Prompt> {
     while at < code.len() {
         let end = line_end(code, at);
         if let Some((before, host_len)) = split_prompt(slice(code, at..end))
-            && !has_byte_escape(before)
+            && !is_between_escapes(before, slice(code, at + before.len()..end))
             && !is_quoted(at + before.len())
         {
             let host_end = at + before.len() + 1 + host_len;
@@ -59,6 +59,12 @@ fn find(code: &[u8]) -> Vec<Prompt> {
         at = end + 1;
     }
     prompts
+}
+
+/// Whether escapes go on after something like a prompt, other than in a command's quoted argument.
+fn is_between_escapes(before: &[u8], after: &[u8]) -> bool {
+    let unquoted = after.split(|byte| b"'\"".contains(byte)).next().unwrap_or_default();
+    has_byte_escape(before) && has_byte_escape(unquoted)
 }
 
 /// The text before `@host:~$` or `@host ~]#`, and the length of the host.
