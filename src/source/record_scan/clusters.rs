@@ -46,10 +46,10 @@ impl Clusters {
             clusters
         };
         let clusters = read(Clusters::default());
-        if clusters.splits.is_empty() {
+        if clusters.numbers.keys().all(|&(_, position)| position == 0) {
             return clusters;
         }
-        // Clusters with one id were apart before their Metadata showed it.
+        // Read again, so that the final splits apply from the start.
         let Clusters { shared_ids, splits, .. } = clusters;
         read(Clusters { shared_ids, splits, ..Clusters::default() })
     }
@@ -92,8 +92,9 @@ impl Clusters {
     /// From `time` on, gives each server that has turned out to be in another cluster its new number.
     fn apply_splits(&mut self, time: i64) {
         let known = std::mem::replace(&mut self.splits, self.shared_ids.splits());
-        let changed = self.splits.iter().filter(|&(key, idx)| known.get(key) != Some(idx));
-        for (cluster_id, server) in BTreeSet::from_iter(changed.map(|(key, _)| key.clone())) {
+        let keys = known.keys().chain(self.splits.keys());
+        let changed = keys.filter(|&key| known.get(key) != self.splits.get(key));
+        for (cluster_id, server) in BTreeSet::from_iter(changed.cloned()) {
             let cluster = self.number_of(cluster_id, server);
             self.instances.add_server(server, time, cluster);
         }
