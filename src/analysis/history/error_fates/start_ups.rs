@@ -42,8 +42,8 @@ fn asks_for_unknown_topic(run: &Run) -> bool {
         })
 }
 
-/// Whether the topic first appears after the run began, and before a client would give up. The client
-/// need not ask again: Streams learns of its internal topics from its assignment.
+/// Whether the topic first appears within 30 s after the run began. The client need not ask again:
+/// Streams learns of its internal topics from its assignment.
 fn is_soon_created(
     history: &History<'_>,
     run: &Run,

@@ -1,4 +1,4 @@
-//! Finds the times to which a filter confines `time`, as `--since` and `--until` do.
+//! Finds the times to which a filter confines `time` or `request.time`, as `--since` and `--until` do.
 
 use cel::{
     IdedExpr,
@@ -10,8 +10,7 @@ use super::clock::TimeOfDay;
 use crate::analysis::history::periods::{Period, Periods};
 use crate::protocol::event::DAY;
 
-/// The bounds on the time of an exchange or of one of its messages, among the terms that a filter joins
-/// with `&&`.
+/// The bounds on the start of an exchange among the terms that a filter joins with `&&`.
 #[derive(Default)]
 pub(super) struct Window {
     since: Vec<Bound>,
@@ -75,15 +74,13 @@ impl Window {
     }
 }
 
-/// Whether `expr` is `time`, `request.time` or `response.time`.
+/// Whether `expr` is `time` or `request.time`. With `response.time`, a lower bound after an upper one
+/// would not be an empty period: it selects what was pending in between.
 fn is_time(expr: &IdedExpr) -> bool {
+    let is = |expr: &IdedExpr, name: &str| matches!(&expr.expr, Expr::Ident(it) if it == name);
     match &expr.expr {
-        Expr::Ident(name) => name == "time",
-        Expr::Select(member) => {
-            member.field == "time"
-                && matches!(&member.operand.expr, Expr::Ident(name) if name == "request" || name == "response")
-        }
-        _ => false,
+        Expr::Select(member) => member.field == "time" && is(&member.operand, "request"),
+        _ => is(expr, "time"),
     }
 }
 

@@ -189,7 +189,7 @@ fn every_form_of_a_period_selects_like_since_and_until() {
             format!("time == '{start}'"),
             format!("'{start}' == request.time"),
             format!("request.time >= '{start}' && request.time < '{end}'"),
-            format!("'{start}' <= request_time && response.time < '{end}'"),
+            format!("'{start}' <= request_time && time < '{end}'"),
         ] {
             assert_eq!(check(&["--filter", &filter]).status, expected.status, "{filter}");
         }
