@@ -285,12 +285,19 @@ fn totals_have_each_message_that_either_leg_has() {
 fn a_response_that_the_relay_keeps_leaves_its_request_unanswered() {
     let mut legs = Legs::new([127, 0, 0, 1]);
     (0..3).for_each(|_| legs.write(RELAYED, 0));
+    // The capture has lost an earlier response, which was delivered.
+    let frames = legs.frames(0);
+    legs.send(&RELAYED[..3], [&frames; 2]);
+    let len = legs.net.file.len();
+    legs.send(&RELAYED[3..], [&frames; 2]);
+    legs.net.file.truncate(len);
+    legs.write(RELAYED, 0);
     let frames = legs.frames(0);
     legs.send(&RELAYED[..3], [&frames; 2]);
     legs.net.wait(30_000);
     legs.net.close(&mut legs.sockets[0], CLIENT);
     let total = &json("stats", &legs.net.file)[0];
-    assert_eq!([&total["exchanges"], &total["unanswered"]], [4, 1], "{total}");
+    assert_eq!([&total["exchanges"], &total["unanswered"]], [6, 1], "{total}");
 }
 
 /// Both connections start with the same exchanges, and then write without waiting for a response.

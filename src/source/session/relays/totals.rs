@@ -3,6 +3,8 @@
 use std::cmp::Ordering::{Equal, Greater, Less};
 use std::iter::successors;
 
+use foldhash::HashMap;
+
 use crate::source::session::{Direction, Exchange, Index, Session, Status};
 
 impl Session {
@@ -18,6 +20,20 @@ impl Session {
     ) -> impl Fn(Exchange) -> Option<Exchange> + use<'k> {
         let relays = self.relays(index);
         let (copy_numbers, upstream) = (relays.copy_numbers(), relays.copies(index, keep));
+        let originals = copy_numbers.keys().filter_map(|&n| index.exchange(n as usize));
+        let mut last_answered: HashMap<u32, i64> = HashMap::default();
+        for original in originals.filter(|original| original.response.is_some()) {
+            let last = last_answered.entry(original.connection).or_insert(i64::MIN);
+            *last = original.time().max(*last);
+        }
+        // Responses keep their order, so one was delivered if a later one was.
+        let is_undelivered = move |original: &Exchange| match original.response {
+            Some(response) => response.ended.is_some(),
+            None => {
+                original.status == Status::Unanswered
+                    && last_answered.get(&original.connection) < Some(&original.time())
+            }
+        };
         move |exchange| {
             if !keep(&exchange) {
                 return None;
@@ -34,7 +50,7 @@ impl Session {
                 |it: &Exchange| index.exchange(*copy_numbers.get(&it.n)? as usize).filter(keep);
             let whole = successors(Some(exchange), copy)
                 .take(max_legs)
-                .reduce(|original, copy| merged(index, original, copy))?;
+                .reduce(|original, copy| merged(original, copy, is_undelivered(&original)))?;
             let downstream = |n: &u32| relays.downstream(*upstream.get(n)?);
             let connection =
                 successors(Some(exchange.connection), downstream).take(max_legs).last()?;
@@ -43,13 +59,10 @@ impl Session {
     }
 }
 
-/// One exchange with the more complete request and the more complete response of two. A response that
-/// the client did not get in full is not completed, because the capture lacks nothing of it.
-fn merged(index: &Index, original: Exchange, copy: Exchange) -> Exchange {
+/// One exchange with the more complete request and the more complete response of two. If the client did
+/// not get its response in full, the capture lacks nothing of it, and the copy's does not count.
+fn merged(original: Exchange, copy: Exchange, is_undelivered: bool) -> Exchange {
     let compare = |direction| n_missing(&copy, direction).cmp(&n_missing(&original, direction));
-    let has_gaps = index.connection(original.connection).is_some_and(|it| it.counts.b.lost > 0);
-    let is_undelivered = original.status == Status::Unanswered && !has_gaps
-        || original.response.is_some_and(|response| response.ended.is_some());
     let of_response = if is_undelivered { Greater } else { compare(Direction::Response) };
     let (requester, responder) = match (compare(Direction::Request), of_response) {
         (Equal | Greater, Equal | Greater) => return original,
