@@ -548,16 +548,19 @@ fn timelines_read_the_versions_of_kafka_4_4() {
 }
 
 #[test]
-fn a_generation_starts_again_only_after_its_members_left_for_good() {
+fn a_generation_starts_again_if_it_gets_another_leader() {
     for (has_left, instance_id, n_epochs) in
-        [(true, None, 2), (false, None, 1), (true, Some("pod-0"), 1)]
+        [(true, None, 2), (false, None, 2), (false, Some("pod-0"), 1)]
     {
         let mut traffic = Traffic::new();
         for (connection, member) in [(1, "a"), (2, "b")] {
             let request =
                 json!({"GroupId": "g", "MemberId": member, "GroupInstanceId": instance_id});
-            let pending = traffic.ask(connection, "app", ("JoinGroup", 9), &request);
-            accept_join(&mut traffic, &pending, 1, member, &[member]);
+            let response = json!({"GenerationId": 1, "Leader": member, "MemberId": member,
+                "Members": [{"MemberId": member}],
+                "SkipAssignment": member == "b" && instance_id.is_some()});
+            traffic.exchange(connection, "app", ("JoinGroup", 9), &request, &response);
+            sync_group(&mut traffic, connection, 1, member, &[0]);
             if has_left {
                 let request = json!({"GroupId": "g", "MemberId": member});
                 traffic.exchange(connection, "app", ("LeaveGroup", 1), &request, &json!({}));

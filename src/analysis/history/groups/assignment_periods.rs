@@ -4,7 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use super::{
-    Assigned, AssignmentTarget, Epoch, Event, Group, GroupEventKind, GroupKind, Member, Moment,
+    Assigned, AssignmentTarget, Epoch, Event, Group, GroupEventKind, GroupKind, MAX_INITIAL_EPOCH,
+    Member, Moment,
     rebalance::{Rebalance, Trigger},
 };
 use crate::analysis::history::{defaults::CONSUMER_MAX_HEARTBEAT_INTERVAL, periods::Period};
@@ -14,9 +15,6 @@ use crate::protocol::schema::error_codes::{
 
 /// How long KIP-848 members may take to receive a new assignment: the longest heartbeat interval.
 const RECONCILIATION: i64 = CONSUMER_MAX_HEARTBEAT_INTERVAL;
-
-/// The highest epoch in which a KIP-848 group can have its first member.
-const MAX_INITIAL_EPOCH: i64 = 2;
 
 /// The errors with which a coordinator tells a consumer that its membership has ended.
 pub(super) const EVICTIONS: [i16; 3] = [UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID];
@@ -78,6 +76,9 @@ pub(crate) fn assignment_periods(group: &Group) -> Vec<AssignmentPeriod<'_>> {
     }
     for assignment in assignments.iter_mut().filter(|_| is_classic) {
         let member = group.members.get(assignment.member);
+        if let Some((replaced, _)) = member.and_then(|member| member.replaced) {
+            assignment.end_by(replaced);
+        }
         assignment.rejoin = member.and_then(|member| first_join(member, assignment.period));
     }
     assignments
@@ -142,12 +143,16 @@ pub(crate) fn generation_assignments(group: &Group) -> Vec<GenerationAssignments
         if !epoch.is_complete || !epoch.members.iter().all(|idx| assigned.contains(idx)) {
             return None;
         }
-        let mut members: Vec<_> =
-            epoch.members.iter().filter_map(|&idx| Some((idx, group.members.get(idx)?))).collect();
-        members.sort_by_key(|(_, member)| member.last);
+        // A static member may have been replaced, and its replacement stays longer.
+        let members = epoch.members.iter().filter_map(|&idx| {
+            let holder = group.holder(idx, end);
+            Some((group.members.get(holder)?.last, holder, group.members.get(idx)?))
+        });
+        let mut members = Vec::from_iter(members);
+        members.sort_by_key(|&(last, ..)| last);
         let mut subscribers = BTreeMap::new();
-        for (idx, member) in members {
-            subscribers.extend(subscription(member, epoch).map(|topic| (topic, idx)));
+        for (_, holder, member) in members {
+            subscribers.extend(subscription(member, epoch).map(|topic| (topic, holder)));
         }
         let has_left = |event: &&Event| matches!(event.what, GroupEventKind::Left { .. });
         let end = events.iter().find(has_left).map_or(end, |left| left.time);

@@ -1,120 +1,242 @@
-//! Handles the classic group protocol (JoinGroup, SyncGroup, Heartbeat, LeaveGroup) and the APIs
-//! common to all groups (OffsetCommit, OffsetFetch, FindCoordinator).
+//! The coordinator of a classic group (JoinGroup, SyncGroup, Heartbeat, LeaveGroup).
+//!
+//! A generation carries out all changes since the previous one. Its members are fixed when their joins
+//! are answered, and it is over when it has been assigned. A later answer with its number, as to a
+//! follower or to a static member that returns, neither changes it nor causes the next.
+
+use std::mem;
 
 use super::{
-    Event, Group, GroupEventKind, GroupKind, JoinRequest, Member, Moment, Workload,
+    Event, GroupEventKind, JoinRequest, Member, Moment, Trigger, Workload,
     assignment::{connect_follow_up, consumer_protocol},
-    builder::GroupsBuilder,
+    builder::{GroupBuilder, NoteLeave},
+    change::{Change, rejoin_cause},
+    exchange::{GroupExchange, non_empty},
 };
-use crate::analysis::history::{
-    fields::{Fields, fields},
-    offsets::ClientKey,
-};
+use crate::analysis::history::{fields::Fields, offsets::ClientKey};
 use crate::protocol::event::SECOND;
-use crate::protocol::schema::{Direction, error_codes::MEMBER_ID_REQUIRED};
+use crate::protocol::schema::error_codes::MEMBER_ID_REQUIRED;
 use crate::source::session::{Exchange, Index, Status};
-
-/// The FindCoordinator `KeyType` for a group coordinator.
-const GROUP_COORDINATOR: i64 = 0;
 
 /// How long a client takes to ask again after it has lost a JoinGroup, with its backoff.
 const MAX_REJOIN_PAUSE: i64 = 5 * SECOND;
 
-/// Decodes the request and, if it was captured, the response.
-fn decode_exchange(
-    builder: &GroupsBuilder<'_>,
-    exchange: &Exchange,
-) -> Option<(Fields, Option<Fields>)> {
-    let request = fields(builder.session, exchange, Direction::Request)?;
-    Some((request, fields(builder.session, exchange, Direction::Response)))
+/// How long a coordinator takes to give a static member its place back. A rebalance usually takes
+/// longer, because it waits for the other members' heartbeats.
+const MAX_RETURN_TIME: i64 = SECOND;
+
+/// Reads a JoinGroup, and returns the index of its sender.
+pub(super) fn read_join(group: &mut GroupBuilder, join: &GroupExchange<'_>) -> Option<usize> {
+    let member_idx = group.sender(join.member_id(), join);
+    let protocol_type = non_empty(join.text("ProtocolType"));
+    group.group.protocol_type = protocol_type.or(group.group.protocol_type.take());
+    if let Some(member) = group.member_mut(member_idx) {
+        update_member(member, &join.request, &join.exchange);
+    }
+    if let Some(member_idx) = member_idx
+        && group.joining.insert(member_idx)
+    {
+        group.pending.extend(join_change(group, member_idx, join));
+    }
+    if join.answer().is_none() {
+        let reason = non_empty(join.request.text("Reason"));
+        let sent = Moment::new(join.exchange.time(), join.exchange.n);
+        group.event(sent, member_idx, GroupEventKind::Asked { reason });
+    }
+    member_idx
 }
 
-fn non_empty(text: Option<&str>) -> Option<Box<str>> {
-    text.filter(|text| !text.is_empty()).map(Into::into)
+/// Updates a member from its JoinGroup request.
+fn update_member(member: &mut Member, request: &Fields, exchange: &Exchange) {
+    member.rebalance_timeout_ms = request.int("RebalanceTimeoutMs");
+    member.session_timeout_ms = request.int("SessionTimeoutMs");
+    let mut protocols = request.rows("Protocols");
+    let subscription = protocols.find_map(|row| row.inner("Metadata"));
+    let topics = subscription.map(|entry| entry.texts("Topics").map(Into::into).collect());
+    member.topics = topics.unwrap_or_default();
+    let mut sorted = member.topics.clone();
+    sorted.sort_unstable();
+    let config_offset = subscription.and_then(|metadata| metadata.int("ConfigOffset"));
+    let previous_config_offset = match member.joins.last() {
+        Some(join) => join.config_offset,
+        None => subscription.and_then(|metadata| metadata.inner("Allocation")?.int("ConfigOffset")),
+    };
+    member.joins.push(JoinRequest {
+        time: exchange.time(),
+        n: exchange.n,
+        connection: exchange.connection,
+        is_new: request.text("MemberId") == Some(""),
+        reason: non_empty(request.text("Reason")),
+        subscription: (!sorted.is_empty()).then_some(sorted),
+        config_offset,
+        has_new_config: previous_config_offset.is_some() && previous_config_offset < config_offset,
+    });
+    member.left = None;
 }
 
-pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
-    let Some((request, response)) = decode_exchange(builder, exchange) else {
-        return;
-    };
-    let group = builder.coordinated_group(request.text("GroupId").unwrap_or_default(), exchange);
-    builder.set_kind(group, GroupKind::Classic);
-    let text = |name| {
-        let given = response
-            .as_ref()
-            .and_then(|response| response.text(name))
-            .filter(|text| !text.is_empty());
-        non_empty(given.or_else(|| request.text(name)))
-    };
-    let member_id = text("MemberId");
-    let protocol_type = text("ProtocolType");
-    let member = builder.sender(group, member_id.as_deref().unwrap_or_default(), exchange);
-    if let Some(entry) = builder.group_mut(group) {
-        entry.protocol_type = protocol_type.or(entry.protocol_type.take());
-        if let Some(member) = member.and_then(|member| entry.members.get_mut(member)) {
-            update_member(member, &request, exchange);
-        }
+/// The change that a member's first JoinGroup of a rebalance asks for.
+fn join_change(
+    group: &GroupBuilder,
+    member_idx: usize,
+    join: &GroupExchange<'_>,
+) -> Option<Change> {
+    let member = group.group.members.get(member_idx)?;
+    let is_stranger = member.epoch.is_none() || member.epoch != group.number;
+    let number = join.response.as_ref().and_then(|response| response.int("GenerationId"));
+    let knows_all = knows_all_members(group, group.group.epochs.len(), number);
+    if is_stranger && (member.joins.last()?.is_new || knows_all) {
+        return Some(Change::arrival(member_idx, join.read));
     }
-    let reason = non_empty(request.text("Reason"));
-    let (Some(response), Some(message)) = (response, exchange.response) else {
-        let moment = Moment::new(exchange.time(), exchange.n);
-        builder.event(group, moment, member, GroupEventKind::Asked { reason });
-        return;
-    };
-    let moment = Moment::new(message.time, exchange.n);
-    match response.int("ErrorCode") {
-        Some(0) => {}
-        Some(code) if code == i64::from(MEMBER_ID_REQUIRED) => {
-            builder.event(group, moment, member, GroupEventKind::Named);
-            return;
-        }
-        _ => {
-            builder.errors(group, exchange, member, &response.errors());
-            return;
-        }
-    }
-    let Some(number) = response.int("GenerationId") else {
-        return;
-    };
-    let leader = response.text("Leader").unwrap_or_default();
-    let is_leader = member_id.as_deref() == Some(leader);
-    let leader = builder.member(group, leader, message.time);
-    let listed: Vec<usize> = response
-        .rows("Members")
-        .filter_map(|row| builder.member(group, row.text("MemberId")?, message.time))
-        .collect();
-    let requested_at = first_request(builder, group, exchange, number);
-    let is_complete = !listed.is_empty() && message.is_fully_captured();
-    if let Some(member) = member {
-        builder.restart_if_empty(group, number, moment, member);
-    }
-    if let Some(epoch) = builder.epoch(group, number, moment, listed.into_iter().chain(member)) {
-        epoch.leader = leader.or(epoch.leader);
-        epoch.protocol = non_empty(response.text("ProtocolName")).or(epoch.protocol.take());
-        epoch.asked = epoch.asked.into_iter().chain(requested_at).min();
-        epoch.is_complete |= is_complete;
-    }
-    let what = GroupEventKind::Joined {
-        epoch: number,
-        is_leader,
-        waited: exchange.latency().unwrap_or(0),
-        reason,
-        assignment: None,
-    };
-    builder.event(group, moment, member, what);
+    let (trigger, moment) = rejoin_cause(member, group.rejections.get(&member_idx))?;
+    Some(Change::other(trigger, Some(member_idx), moment))
 }
 
-/// When the sender of `answered` first asked to join generation `number`.
-fn first_request(
-    builder: &mut GroupsBuilder<'_>,
-    group: usize,
-    answered: &Exchange,
+/// Whether the capture shows who was a member before the generation with this index and number.
+fn knows_all_members(group: &GroupBuilder, epoch_idx: usize, number: Option<i64>) -> bool {
+    match epoch_idx.checked_sub(1).and_then(|idx| group.group.epochs.get(idx)) {
+        Some(previous) => previous.is_complete,
+        None => matches!(number, Some(0 | 1)),
+    }
+}
+
+pub(super) fn answer_join(
+    group: &mut GroupBuilder,
+    member: Option<usize>,
+    join: &GroupExchange<'_>,
+) -> Option<()> {
+    let (response, moment) = join.answer()?;
+    if join.errors == [MEMBER_ID_REQUIRED] {
+        group.event(moment, member, GroupEventKind::Named);
+        return None;
+    }
+    if !join.errors.is_empty() {
+        group.errors(join, member, &join.errors);
+        return None;
+    }
+    let number = response.int("GenerationId")?;
+    let is_leader = response.text("Leader").is_some_and(|id| Some(id) == join.text("MemberId"));
+    // A static member that returns is never asked to assign the partitions (KIP-814).
+    let must_assign = is_leader && response.flag("SkipAssignment") != Some(true);
+    let may_return = join.text("GroupInstanceId").is_some() && !must_assign;
+    let waited = join.exchange.latency().unwrap_or(0);
+    if may_return && group.number.is_none() && number > 1 && waited < MAX_RETURN_TIME {
+        group.number = Some(number);
+    }
+    if !may_return && is_replaced(group, member, number, response) {
+        group.start_again();
+    }
+    begin_unless_known(group, number, moment);
+    let is_open = |&idx: &usize| {
+        let epoch = group.group.epochs.get(idx);
+        epoch.is_some_and(|epoch| epoch.settled.is_none() || join.read.time <= epoch.start)
+    };
+    match group.recent_epoch(number).filter(is_open) {
+        Some(epoch_idx) => add_join(group, epoch_idx, member, join)?,
+        None => group.rejoined.extend(member),
+    }
+    if let Some(member_idx) = member {
+        group.replace_static(member_idx, join.read.time);
+        group.joining.remove(&member_idx);
+        group.rejections.remove(&member_idx);
+        // Whatever it asked for, this generation was the answer.
+        group.pending.retain(|change| change.member != member || change.is_departure());
+        group.member_mut(member)?.epoch = Some(number);
+    }
+    let reason = non_empty(join.request.text("Reason"));
+    let what =
+        GroupEventKind::Joined { epoch: number, is_leader, waited, reason, assignment: None };
+    group.event(moment, member, what);
+    Some(())
+}
+
+/// Whether the group or its cluster must have been replaced: a member that came after generation
+/// `number` had begun has joined it. Only a classic coordinator names a leader.
+fn is_replaced(
+    group: &GroupBuilder,
+    member: Option<usize>,
     number: i64,
-) -> Option<i64> {
-    let index = builder.index;
-    let group = builder.group_mut(group).filter(|_| answered.request.is_some())?;
-    let previous = group.epochs.iter().rfind(|epoch| epoch.number == number - 1);
-    Some(first_join(index, &group.events, answered, previous.map(|epoch| epoch.start)))
+    response: &Fields,
+) -> bool {
+    let epoch = group.recent_epoch(number).and_then(|idx| group.group.epochs.get(idx));
+    let is_newcomer = |member: &Member| {
+        let is_unlisted = epoch.is_some_and(|epoch| epoch.is_complete);
+        member.epoch.is_none()
+            && (is_unlisted || member.joins.iter().any(|join| join.is_new))
+            && epoch.is_none_or(|epoch| epoch.start < member.first)
+    };
+    Some(number) <= group.number
+        && response.text("Leader").is_some_and(|leader| !leader.is_empty())
+        && member.and_then(|idx| group.group.members.get(idx)).is_some_and(is_newcomer)
+}
+
+fn begin_unless_known(group: &mut GroupBuilder, number: i64, moment: Moment) {
+    if group.number == Some(number) || group.recent_epoch(number).is_some() {
+        return;
+    }
+    if Some(number) < group.number {
+        group.start_again();
+    }
+    let changes = end_rebalance(group);
+    group.begin_epoch(number, moment, changes);
+}
+
+/// Returns the changes that a new generation has carried out.
+fn end_rebalance(group: &mut GroupBuilder) -> Vec<Change> {
+    group.joining.clear();
+    group.rejoined.clear();
+    mem::take(&mut group.pending)
+}
+
+/// Adds what a JoinGroup response says about its generation.
+fn add_join(
+    group: &mut GroupBuilder,
+    epoch_idx: usize,
+    member: Option<usize>,
+    join: &GroupExchange<'_>,
+) -> Option<()> {
+    let (response, moment) = join.answer()?;
+    let leader = group.member(response.text("Leader").unwrap_or_default(), moment.time);
+    for row in response.rows("Members") {
+        add_listed(group, epoch_idx, row, moment.time);
+    }
+    member.into_iter().for_each(|member| group.enrol(epoch_idx, member));
+    let (earlier, [epoch, ..]) = group.group.epochs.split_at_mut_checked(epoch_idx)? else {
+        return None;
+    };
+    let previous = earlier.last().filter(|previous| previous.number == epoch.number - 1);
+    let since = previous.map(|previous| previous.start);
+    let asked = first_join(join.index, &group.group.events, &join.exchange, since);
+    epoch.asked = Some(epoch.asked.map_or(asked, |earlier| earlier.min(asked)));
+    epoch.leader = leader.or(epoch.leader);
+    epoch.protocol = non_empty(response.text("ProtocolName")).or(epoch.protocol.take());
+    epoch.is_complete |=
+        response.rows("Members").next().is_some() && join.exchange.response?.is_fully_captured();
+    Some(())
+}
+
+/// Adds a member that the leader's response lists.
+fn add_listed(group: &mut GroupBuilder, epoch_idx: usize, row: &Fields, time: i64) -> Option<()> {
+    let member_idx = group.member(row.text("MemberId")?, time)?;
+    let instance_id = non_empty(row.text("GroupInstanceId"));
+    let is_known_instance = instance_id.as_ref().and_then(|id| group.static_member(id)).is_some();
+    let number = group.group.epochs.get(epoch_idx)?.number;
+    let knows_all = knows_all_members(group, epoch_idx, Some(number));
+    let member = group.group.members.get_mut(member_idx)?;
+    let epoch = group.group.epochs.get_mut(epoch_idx)?;
+    if knows_all && member.epoch.is_none() && member.joins.is_empty() && !is_known_instance {
+        epoch.changes.push(Change::arrival(member_idx, Moment::new(epoch.start, epoch.n)));
+    }
+    // The coordinator had not read its LeaveGroup, which waited behind a JoinGroup that was not captured.
+    if member.left.is_some() {
+        let is_own =
+            |change: &mut Change| change.member == Some(member_idx) && change.is_departure();
+        group.pending.extend(epoch.changes.extract_if(.., is_own));
+    }
+    member.instance_id = instance_id.or(member.instance_id.take());
+    let start = epoch.start;
+    group.replace_static(member_idx, start);
+    group.enrol(epoch_idx, member_idx);
+    Some(())
 }
 
 /// When the sender of `join` began to wait for the same rebalance, which followed a generation that
@@ -146,69 +268,35 @@ pub(super) fn first_join(
     first
 }
 
-/// Updates a member from its JoinGroup request.
-fn update_member(member: &mut Member, request: &Fields, exchange: &Exchange) {
-    member.rebalance_timeout_ms = request.int("RebalanceTimeoutMs");
-    member.session_timeout_ms = request.int("SessionTimeoutMs");
-    member.instance_id = non_empty(request.text("GroupInstanceId"));
-    let mut protocols = request.rows("Protocols");
-    let subscription = protocols.find_map(|row| row.inner("Metadata"));
-    let topics = subscription.map(|entry| entry.texts("Topics").map(Into::into).collect());
-    member.topics = topics.unwrap_or_default();
-    let mut sorted = member.topics.clone();
-    sorted.sort_unstable();
-    let config_offset = subscription.and_then(|metadata| metadata.int("ConfigOffset"));
-    let previous_config_offset = match member.joins.last() {
-        Some(join) => join.config_offset,
-        None => subscription.and_then(|metadata| metadata.inner("Allocation")?.int("ConfigOffset")),
-    };
-    member.joins.push(JoinRequest {
-        time: exchange.time(),
-        n: exchange.n,
-        connection: exchange.connection,
-        is_new: request.text("MemberId") == Some(""),
-        reason: non_empty(request.text("Reason")),
-        subscription: (!sorted.is_empty()).then_some(sorted),
-        config_offset,
-        has_new_config: previous_config_offset.is_some() && previous_config_offset < config_offset,
-    });
-    member.left = None;
-}
-
-pub(super) fn sync(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
-    let Some((request, response)) = decode_exchange(builder, exchange) else {
-        return;
-    };
-    let group = builder.coordinated_group(request.text("GroupId").unwrap_or_default(), exchange);
-    builder.set_kind(group, GroupKind::Classic);
-    let member_id = request.text("MemberId").unwrap_or_default();
-    let member = builder.sender(group, member_id, exchange);
-    let (Some(response), Some(message)) = (response, exchange.response) else {
-        return;
-    };
-    let errors = response.errors();
-    if !errors.is_empty() {
-        builder.errors(group, exchange, member, &errors);
-        return;
+pub(super) fn answer_sync(
+    group: &mut GroupBuilder,
+    member: Option<usize>,
+    sync: &GroupExchange<'_>,
+) -> Option<()> {
+    let (response, moment) = sync.answer()?;
+    if !sync.errors.is_empty() {
+        group.errors(sync, member, &sync.errors);
+        return None;
     }
-    let number = request.int("GenerationId").unwrap_or(-1);
-    let moment = Moment::new(message.time, exchange.n);
-    if let Some(epoch) = builder.epoch(group, number, moment, None) {
-        epoch.settled = epoch.settled.max(Some(message.time));
+    let number = sync.request.int("GenerationId").unwrap_or(-1);
+    begin_unless_known(group, number, moment);
+    if !member.is_some_and(|member| group.rejoined.contains(&member))
+        && let Some(epoch) =
+            group.recent_epoch(number).and_then(|idx| group.group.epochs.get_mut(idx))
+    {
+        epoch.settled = Some(moment.time);
         // The leader's request also has the assignments of members that were not captured.
-        let follow_up = request
-            .rows("Assignments")
-            .chain([&response])
-            .find_map(|row| connect_follow_up(row.inner("Assignment")?));
+        let mut assignments = sync.request.rows("Assignments").chain([response]);
+        let follow_up = assignments.find_map(|row| connect_follow_up(row.inner("Assignment")?));
         epoch.follow_up = epoch.follow_up.take().or(follow_up);
     }
     if let Some(workload) = response.inner("Assignment").and_then(Workload::of)
-        && let Some(member) = builder.member_mut(group, member)
+        && let Some(member) = group.member_mut(member)
     {
         if !workload.standby_tasks.is_empty() {
-            member.last_standby_assignment = Some(exchange.n);
+            member.last_standby_assignment = Some(moment.n);
         }
-        member.workloads.insert(exchange.n, workload);
+        member.workloads.insert(moment.n, workload);
     }
     let assignment = response.inner("Assignment").and_then(consumer_protocol);
     let what = if response.is_empty("Assignment") {
@@ -216,89 +304,52 @@ pub(super) fn sync(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
     } else {
         GroupEventKind::Assigned { epoch: number, assignment }
     };
-    builder.event(group, moment, member, what);
+    group.event(moment, member, what);
+    Some(())
 }
 
-pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
-    if let Some(group) = count_request(builder, exchange, |group| group.heartbeats += 1) {
-        builder.set_kind(group, GroupKind::Classic);
-    }
-}
-
-/// Counts a Heartbeat or OffsetCommit request, and returns the index of its group. Such a request
-/// appears on the timeline only if it fails.
-fn count_request(
-    builder: &mut GroupsBuilder<'_>,
-    exchange: &Exchange,
-    count: impl FnOnce(&mut Group),
-) -> Option<usize> {
-    let request = fields(builder.session, exchange, Direction::Request)?;
-    let group = builder.coordinated_group(request.text("GroupId").unwrap_or_default(), exchange);
-    let member_id = request.text("MemberId").unwrap_or_default();
-    let member = builder.sender(group, member_id, exchange);
-    if let Some(group) = builder.group_mut(group) {
-        count(group);
-    }
-    if let Some(member) = builder.member_mut(group, member) {
-        if member.instance_id.is_none() {
-            member.instance_id = non_empty(request.text("GroupInstanceId"));
+/// Counts a Heartbeat, which is on the timeline only if it fails.
+pub(super) fn heartbeat(group: &mut GroupBuilder, heartbeat: &GroupExchange<'_>) {
+    group.group.heartbeats += 1;
+    let member = group.sender(heartbeat.member_id(), heartbeat);
+    group.errors(heartbeat, member, &heartbeat.errors);
+    let number = heartbeat.request.int("GenerationId");
+    // This generation began before the capture, or in a gap of it.
+    if heartbeat.is_accepted() && number > group.number {
+        if group.number.is_some() {
+            end_rebalance(group);
         }
-        record_progress(member, &request, exchange);
-    }
-    // Heartbeats and commits are frequent, so avoid decoding a response whose error codes are
-    // already in the index.
-    if exchange.is_looked_into {
-        let index = builder.index;
-        builder.errors(group, exchange, member, index.sent_errors(exchange));
-    } else {
-        let response = fields(builder.session, exchange, Direction::Response);
-        let errors = response.map(|response| response.errors());
-        builder.errors(group, exchange, member, &errors.unwrap_or_default());
-    }
-    Some(group)
-}
-
-/// Records the time of an OffsetCommit whose offsets differ from the member's previous commit.
-fn record_progress(member: &mut Member, request: &Fields, exchange: &Exchange) {
-    let partitions = request.rows("Topics").flat_map(|row| row.rows("Partitions"));
-    let offsets = partitions.filter_map(|row| row.int("CommittedOffset"));
-    let sum = offsets.reduce(i64::wrapping_add);
-    if sum.is_some() && sum != member.committed {
-        member.committed = sum;
-        member.progress.push(exchange.time());
+        group.number = number;
     }
 }
 
-pub(super) fn leave(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
-    let Some((request, response)) = decode_exchange(builder, exchange) else {
-        return;
-    };
-    let group = builder.coordinated_group(request.text("GroupId").unwrap_or_default(), exchange);
-    builder.set_kind(group, GroupKind::Classic);
-    let moment = Moment::new(exchange.time(), exchange.n);
-    let left = |builder: &mut GroupsBuilder<'_>, row: &Fields| {
-        let member_id = row.text("MemberId").unwrap_or_default();
+pub(super) fn leave(
+    group: &mut GroupBuilder,
+    leave: &GroupExchange<'_>,
+    note_leave: NoteLeave<'_>,
+) {
+    let single = leave.request.has("MemberId").then_some(&leave.request);
+    for row in single.into_iter().chain(leave.request.rows("Members")) {
         // An administrator removes static members by their instance ids.
-        let member = match (member_id, row.text("GroupInstanceId")) {
-            ("", Some(instance_id)) => builder.instance(group, instance_id),
-            (member_id, _) => builder.member(group, member_id, exchange.time()),
+        let member = match (row.text("MemberId").unwrap_or_default(), row.text("GroupInstanceId")) {
+            ("", Some(instance_id)) => group.static_member(instance_id),
+            (member_id, _) => group.member(member_id, leave.exchange.time()),
         };
-        let errors =
-            response.as_ref().map(|response| leave_errors(response, row)).unwrap_or_default();
-        if !errors.is_empty() {
-            builder.errors(group, exchange, member, &errors);
-            return;
+        let errors = leave.response.as_ref().map(|response| leave_errors(response, row));
+        if let Some(errors) = errors.filter(|errors| !errors.is_empty()) {
+            group.errors(leave, member, &errors);
+            continue;
         }
-        builder.leave(group, member, exchange);
-        let what =
-            GroupEventKind::Left { reason: non_empty(row.text("Reason")), comes_back: false };
-        builder.event(group, moment, member, what);
-    };
-    if request.text("MemberId").is_some() {
-        left(builder, &request);
-    }
-    for row in request.rows("Members") {
-        left(builder, row);
+        let reason = non_empty(row.text("Reason"));
+        // A member that has only been given its id leaves without a rebalance.
+        if let Some(member_idx) = member
+            && group.last_event(member) != Some(&GroupEventKind::Named)
+        {
+            let trigger = Trigger::Left { reason: reason.clone() };
+            group.pending.push(Change::departure(trigger, member_idx, leave.read));
+        }
+        let what = GroupEventKind::Left { reason, comes_back: false };
+        group.leave(leave.read, member, what, note_leave);
     }
 }
 
@@ -318,69 +369,4 @@ fn leave_errors(response: &Fields, row: &Fields) -> Vec<i16> {
         errors.push(top_level);
     }
     errors
-}
-
-pub(super) fn offset_commit(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
-    count_request(builder, exchange, |group| group.commits += 1);
-}
-
-/// Counts an OffsetFetch and records its errors. From version 8, one request can cover several
-/// groups (KIP-709).
-pub(super) fn offset_fetch(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
-    let Some((request, response)) = decode_exchange(builder, exchange) else {
-        return;
-    };
-    let mut fetched = |row: &Fields, errors: &[i16]| {
-        let Some(id) = row.text("GroupId") else {
-            return;
-        };
-        let group = builder.coordinated_group(id, exchange);
-        let member_id = row.text("MemberId").unwrap_or_default();
-        let member = builder.sender(group, member_id, exchange);
-        if let Some(group) = builder.group_mut(group) {
-            group.offset_fetches += 1;
-        }
-        builder.errors(group, exchange, member, errors);
-    };
-    let errors = response.as_ref().map(Fields::errors).unwrap_or_default();
-    fetched(&request, &errors);
-    for row in request.rows("Groups") {
-        let mut results = response.iter().flat_map(|response| response.rows("Groups"));
-        let result = results.find(|result| result.text("GroupId") == row.text("GroupId"));
-        let errors = result.map(Fields::errors);
-        fetched(row, &errors.unwrap_or_default());
-    }
-}
-
-/// Records the location of coordinators. A successful lookup alone does not create a group.
-pub(super) fn find_coordinator(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
-    let Some((request, Some(response))) = decode_exchange(builder, exchange) else {
-        return;
-    };
-    if request.int("KeyType").unwrap_or(GROUP_COORDINATOR) != GROUP_COORDINATOR {
-        return;
-    }
-    let mut locate = |id: Option<&str>, row: &Fields| {
-        let Some(id) = id else {
-            return;
-        };
-        let errors = row.errors();
-        if !errors.is_empty() {
-            let group = builder.group(id);
-            builder.errors(group, exchange, None, &errors);
-            return;
-        }
-        let int = |name| row.int(name);
-        let node = int("NodeId").and_then(|node| i32::try_from(node).ok());
-        let port = int("Port").and_then(|port| u16::try_from(port).ok());
-        if let (Some(node), Some(host), Some(port)) = (node, row.text("Host"), port) {
-            builder.add_coordinator(id, node, host, port);
-        }
-    };
-    for row in response.rows("Coordinators") {
-        locate(row.text("Key"), row);
-    }
-    if response.int("NodeId").is_some() {
-        locate(request.text("Key"), &response);
-    }
 }

@@ -3,7 +3,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::{Epoch, Event, Group, GroupEventKind, GroupKind, Member};
+use super::{Event, Group, GroupEventKind, GroupKind};
 use crate::analysis::history::defaults::SESSION_TIMEOUT;
 use crate::protocol::event::MILLISECOND;
 
@@ -34,44 +34,31 @@ fn expired_classic(group: &Group) -> Vec<Event> {
     let pairs = group.epochs.iter().zip(group.epochs.iter().skip(1));
     for (epoch, next) in pairs.filter(|(_, next)| next.is_complete) {
         let stays: HashSet<usize> = next.members.iter().copied().collect();
-        let instances: HashSet<&str> = next
-            .members
-            .iter()
-            .filter_map(|&member_idx| group.members.get(member_idx)?.instance_id.as_deref())
-            .collect();
-        let missing = epoch.members.iter().filter(|member| !stays.contains(member));
-        for &member_idx in missing {
+        let missing = next.last_seen_before.iter().filter(|(member, _)| !stays.contains(member));
+        for (&member_idx, &last_seen) in missing {
             let Some(member) = group.members.get(member_idx) else {
                 continue;
             };
             let between = epoch.asked.unwrap_or(epoch.start)..=next.start;
             let mut left = left.get(&member_idx).into_iter().flatten();
-            // A static member rejoins under a new member id.
-            let is_replaced =
-                member.instance_id.as_deref().is_some_and(|id| instances.contains(id));
-            if left.any(|time| between.contains(time)) || is_replaced {
+            if left.any(|time| between.contains(time)) || member.is_replaced_by(next.start) {
                 continue;
             }
+            // A request that is rejected does not renew the session.
+            let evicted = member.silence_before_eviction.as_ref();
+            let since = evicted.map_or(last_seen, |(_, silence)| last_seen.min(silence.start));
             expired.push(Event {
                 time: next.start,
                 n: next.n,
                 member: Some(member_idx),
                 what: GroupEventKind::Gone {
-                    since: last_seen(next, member_idx, member).min(next.start),
+                    since: since.min(next.start),
                     timeout_ms: member.session_timeout_ms,
                 },
             });
         }
     }
     expired
-}
-
-/// When a member last renewed its session before the generation `next` began.
-fn last_seen(next: &Epoch, member_idx: usize, member: &Member) -> i64 {
-    let last = next.last_seen_before.get(&member_idx).copied().unwrap_or(member.last);
-    // A request that is rejected does not renew the session.
-    let evicted = member.silence_before_eviction.as_ref();
-    evicted.map_or(last, |(_, silence)| last.min(silence.start))
 }
 
 /// Finds members that were silent for longer than the session timeout while others were active. No

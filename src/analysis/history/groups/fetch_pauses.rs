@@ -5,7 +5,7 @@
 
 use std::{collections::HashMap, net::IpAddr};
 
-use super::Group;
+use super::{Group, exchange::GroupExchange};
 use crate::analysis::history::{defaults::FETCH_MAX_WAIT, periods::Period};
 use crate::source::session::{Exchange, Index};
 
@@ -69,19 +69,19 @@ impl FetchPauses {
     /// previous leave; `None` if it has never fetched.
     pub(super) fn leave(
         &mut self,
-        index: &Index,
-        exchange: &Exchange,
+        leave: &GroupExchange<'_>,
         group: usize,
         member: usize,
     ) -> Option<bool> {
+        let GroupExchange { index, exchange, read, .. } = leave;
         let fetches = self.clients.get_mut(&client(index, exchange)?)?;
         if fetches.last_with_records.is_some_and(|time| fetches.last - time <= MAX_CLOSE_TIME) {
             fetches.leave = Some(Leave {
                 group,
                 member,
                 connection: exchange.connection,
-                time: exchange.time(),
-                pause: exchange.time() - fetches.last,
+                time: read.time,
+                pause: read.time - fetches.last,
             });
         }
         Some(std::mem::take(&mut fetches.has_received_records))

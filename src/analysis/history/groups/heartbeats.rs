@@ -1,19 +1,20 @@
-//! Handles the heartbeat-based protocols: consumer groups (KIP-848), share groups (KIP-932) and
-//! streams groups (KIP-1071).
+//! The coordinator of consumer groups (KIP-848), share groups (KIP-932) and streams groups (KIP-1071).
 //!
-//! A member sends its subscription and current assignment. The coordinator responds with the member
-//! epoch and, when it changes, a new assignment.
+//! Each change raises the group's epoch by one, and members reach an epoch one by one. The coordinator
+//! may put off the assignment: if A, B and C join a group at epoch 1, all three can be answered with
+//! epoch 2, which A's join caused. The next epoch is then 4, and carries out the joins of B and C.
 
 use super::{
-    GroupEventKind, GroupKind, Holdup, JoinRequest, Member, MemberWait, Moment,
+    Assigned, GroupEventKind, Holdup, JoinRequest, MAX_INITIAL_EPOCH, Member, MemberWait, Moment,
+    Trigger,
     assignment::{tasks, topic_partitions},
-    builder::GroupsBuilder,
+    builder::{GroupBuilder, NoteLeave},
+    change::Change,
+    exchange::GroupExchange,
 };
-use crate::analysis::history::{
-    fields::{Fields, fields},
-    periods::Period,
-};
-use crate::protocol::schema::Direction;
+use crate::analysis::history::{defaults::SESSION_TIMEOUT, fields::Fields, periods::Period};
+use crate::protocol::explain::Cluster;
+use crate::protocol::schema::{ApiKey, error_codes::UNKNOWN_MEMBER_ID};
 use crate::source::session::Exchange;
 
 /// Special member epochs in requests: join, leave, and temporary leave by a static member. A
@@ -26,125 +27,215 @@ const STATIC_LEAVE_EPOCH: i64 = -2;
 /// incorrectly partitioned topics and missing internal topics.
 const TOPIC_STATUSES: std::ops::RangeInclusive<i64> = 1..=3;
 
-pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, kind: GroupKind) {
-    let Some(request) = fields(builder.session, exchange, Direction::Request) else {
-        return;
-    };
-    let response = fields(builder.session, exchange, Direction::Response);
-    let group = builder.coordinated_group(request.text("GroupId").unwrap_or_default(), exchange);
-    builder.set_kind(group, kind);
-    let given = response
-        .as_ref()
-        .and_then(|response| response.text("MemberId"))
-        .filter(|id| !id.is_empty());
-    let member_id = given.or_else(|| request.text("MemberId"));
-    let member = builder.sender(group, member_id.unwrap_or_default(), exchange);
-    let request_epoch = request.int("MemberEpoch").unwrap_or(JOIN_EPOCH);
-    let errors = response.as_ref().map(Fields::errors).unwrap_or_default();
-    let leaves = matches!(request_epoch, LEAVE_EPOCH | STATIC_LEAVE_EPOCH) && errors.is_empty();
-    let mut previous_epoch = None;
-    if let Some(group) = builder.group_mut(group) {
-        group.heartbeats += 1;
-        if let Some(member) = member.and_then(|member| group.members.get_mut(member)) {
-            previous_epoch = member.epoch.or((request_epoch > JOIN_EPOCH).then_some(request_epoch));
-            update_member(member, &request);
-            // A member that leaves may send an empty subscription.
-            if request_epoch >= JOIN_EPOCH {
-                update_subscription(member, &request);
-                record_join(member, exchange, request_epoch == JOIN_EPOCH);
-            }
-            if request.array("TopicPartitions").or(request.array("ActiveTasks")).is_some() {
-                member.ownership_reports.push(Moment::new(exchange.time(), exchange.n));
-            }
-            if leaves {
-                member.epoch = None;
-            }
+/// Reads a heartbeat, and returns the index of its sender.
+pub(super) fn read(
+    group: &mut GroupBuilder,
+    heartbeat: &GroupExchange<'_>,
+    cluster: &Cluster,
+    note_leave: NoteLeave<'_>,
+) -> Option<usize> {
+    let GroupExchange { request, exchange, read, .. } = heartbeat;
+    group.group.heartbeats += 1;
+    let epoch = request.int("MemberEpoch").unwrap_or(JOIN_EPOCH);
+    let holder = request.text("InstanceId").and_then(|id| group.static_member(id));
+    // A static member that has left for a while keeps its place until its session expires.
+    let former = holder.and_then(|idx| group.group.members.get(idx)).filter(|former| {
+        let is_away =
+            matches!(group.last_event(holder), Some(GroupEventKind::Left { comes_back: true, .. }));
+        is_away && read.time.saturating_sub(former.last) < SESSION_TIMEOUT
+    });
+    let former_join = former.map(|former| former.joins.last().cloned());
+    let member_idx = group.sender(heartbeat.member_id(), heartbeat);
+    let mut change = None;
+    if let Some((member, idx)) = group.member_mut(member_idx).zip(member_idx) {
+        let was_member = member.epoch.is_some() || former_join.is_some();
+        let earlier = former_join.unwrap_or_else(|| member.joins.last().cloned());
+        update_member(member, request, exchange, epoch);
+        let subscriptions = member.joins.last().zip(earlier);
+        if subscriptions.is_some_and(|(now, before)| now.changes_subscription(&before)) {
+            change = Some(Change::other(Trigger::SubscriptionChanged, member_idx, *read));
+        }
+        if epoch == LEAVE_EPOCH {
+            change = Some(Change::departure(Trigger::Left { reason: None }, idx, *read));
+        } else if epoch == JOIN_EPOCH
+            && !was_member
+            && heartbeat.errors.is_empty()
+            && group.joining.insert(idx)
+        {
+            change = Some(Change::arrival(idx, *read));
         }
     }
-    let sent = HeartbeatRequest { group, kind, member, epoch: request_epoch, previous_epoch };
-    if leaves {
-        builder.leave(group, member, exchange);
-        let what =
-            GroupEventKind::Left { reason: None, comes_back: request_epoch == STATIC_LEAVE_EPOCH };
-        builder.event(group, Moment::new(exchange.time(), exchange.n), member, what);
+    if !heartbeat.errors.is_empty() {
+        return member_idx;
     }
-    let (Some(response), Some(message)) = (response, exchange.response) else {
-        if request_epoch == JOIN_EPOCH {
-            let moment = Moment::new(exchange.time(), exchange.n);
-            builder.event(group, moment, member, GroupEventKind::Asked { reason: None });
+    if heartbeat.is_accepted() && Some(epoch) > group.number.max(Some(JOIN_EPOCH)) {
+        // This epoch began before the capture, or in a gap of it.
+        if group.number.is_some() {
+            carry_out(group, epoch);
         }
-        return;
-    };
-    if !errors.is_empty() {
-        builder.errors(group, exchange, member, &errors);
-        return;
+        group.number = Some(epoch);
     }
-    if let Some(entry) = builder.member_mut(group, member) {
-        record_status(entry, member, &response, Moment::new(message.time, exchange.n));
+    // One heartbeat raises the epoch once, even if it both notices a change and makes one.
+    let noticed = group.topic_change.take();
+    group.pending.extend(change.or(noticed).map(|change| Change {
+        is_served_join: change.is_arrival()
+            && assignment(heartbeat, cluster).is_some_and(|it| has_partitions(&it)),
+        answered: exchange.response.map_or(read.time, |response| response.time),
+        ..change
+    }));
+    if matches!(epoch, LEAVE_EPOCH | STATIC_LEAVE_EPOCH) {
+        let what = GroupEventKind::Left { reason: None, comes_back: epoch == STATIC_LEAVE_EPOCH };
+        group.leave(*read, member_idx, what, note_leave);
+    } else if epoch == JOIN_EPOCH && heartbeat.answer().is_none() {
+        group.event(*read, member_idx, GroupEventKind::Asked { reason: None });
     }
-    let waited = exchange.latency().unwrap_or(0);
-    handle_response(builder, &sent, &response, Moment::new(message.time, exchange.n), waited);
+    member_idx
 }
 
-/// The parts of a heartbeat request needed to interpret its response.
-struct HeartbeatRequest {
-    group: usize,
-    kind: GroupKind,
+/// Notes an accepted request that creates or deletes topics, or adds partitions to them.
+pub(super) fn change_topics(group: &mut GroupBuilder, request: &GroupExchange<'_>) {
+    let mut members = group.group.members.iter().filter(|member| member.left.is_none());
+    let is_subscribed = |member: &Member| {
+        let mut topics = request.index.topics(&request.exchange);
+        topics.any(|topic| member.topics.iter().any(|subscribed| **subscribed == *topic))
+    };
+    if members.any(is_subscribed) {
+        let trigger = Trigger::TopicChanged { api: request.api() };
+        group.topic_change = Some(Change::other(trigger, None, request.read));
+    }
+}
+
+/// Adds an event if the response fails, leaves the member waiting, or changes its epoch or assignment.
+pub(super) fn answer(
+    group: &mut GroupBuilder,
     member: Option<usize>,
-    /// The member epoch in the request.
-    epoch: i64,
-    /// The member's epoch before this heartbeat.
-    previous_epoch: Option<i64>,
+    heartbeat: &GroupExchange<'_>,
+    cluster: &Cluster,
+) -> Option<()> {
+    let (response, moment) = heartbeat.answer()?;
+    if !heartbeat.errors.is_empty() {
+        group.errors(heartbeat, member, &heartbeat.errors);
+        if heartbeat.errors.contains(&UNKNOWN_MEMBER_ID) {
+            group.member_mut(member)?.epoch = None;
+        }
+        return None;
+    }
+    let sent = heartbeat.request.int("MemberEpoch").unwrap_or(JOIN_EPOCH);
+    let mut from = (sent > JOIN_EPOCH).then_some(sent);
+    if let Some(entry) = group.member_mut(member) {
+        record_status(entry, member, response, moment);
+        from = entry.epoch.or(from);
+    }
+    let to = response.int("MemberEpoch").unwrap_or(JOIN_EPOCH);
+    if sent < JOIN_EPOCH || to < JOIN_EPOCH {
+        return None;
+    }
+    if to == JOIN_EPOCH {
+        if group.last_event(member) != Some(&GroupEventKind::Waits) {
+            group.event(moment, member, GroupEventKind::Waits);
+        }
+        return None;
+    }
+    let assignment = assignment(heartbeat, cluster);
+    if from != Some(to) {
+        reach_epoch(group, member, heartbeat, to, moment);
+    }
+    if let Some(member_idx) = member {
+        group.replace_static(member_idx, heartbeat.read.time);
+        group.joining.remove(&member_idx);
+        group.member_mut(member)?.epoch = Some(to);
+    }
+    if sent == JOIN_EPOCH {
+        let waited = heartbeat.exchange.latency().unwrap_or(0);
+        let what = GroupEventKind::Joined {
+            epoch: to,
+            is_leader: false,
+            waited,
+            reason: None,
+            assignment,
+        };
+        group.event(moment, member, what);
+    } else if from != Some(to) || assignment.is_some() {
+        group.event(moment, member, GroupEventKind::Moved { from, to, assignment });
+    }
+    Some(())
 }
 
-/// Adds an event if the response leaves the member waiting or changes its epoch or assignment.
-fn handle_response(
-    builder: &mut GroupsBuilder<'_>,
-    sent: &HeartbeatRequest,
-    response: &Fields,
+/// Moves a member to epoch `number`, and begins that epoch if the member is the first.
+fn reach_epoch(
+    group: &mut GroupBuilder,
+    member: Option<usize>,
+    heartbeat: &GroupExchange<'_>,
+    number: i64,
     moment: Moment,
-    waited: i64,
-) {
-    let &HeartbeatRequest { group, member, previous_epoch, .. } = sent;
-    let epoch = response.int("MemberEpoch").unwrap_or(0);
-    if sent.epoch < JOIN_EPOCH || epoch < 0 {
-        return;
+) -> Option<()> {
+    let is_served_join = |it: &Change| it.is_served_join && it.member == member;
+    let is_static = heartbeat.request.text("InstanceId").is_some();
+    if is_static && group.number.is_none() && number > MAX_INITIAL_EPOCH {
+        // It may have returned to an epoch that began before the capture.
+        group.number = Some(number);
     }
-    if epoch == JOIN_EPOCH {
-        let waits = builder.last_event(group, member) == Some(&GroupEventKind::Waits);
-        if !waits {
-            builder.event(group, moment, member, GroupEventKind::Waits);
-        }
-        return;
+    // An epoch never falls, and has no partitions for a member that came after it began.
+    let is_later = group.group.epochs.last().is_none_or(|last| last.start < heartbeat.read.time);
+    let is_newcomer = !is_static && group.pending.iter().any(is_served_join);
+    if is_later && (Some(number) < group.number || Some(number) == group.number && is_newcomer) {
+        group.start_again();
     }
-    let assignment = match sent.kind {
-        GroupKind::Streams => tasks(response),
-        _ => topic_partitions(response, &builder.cluster),
+    if group.number != Some(number) && group.recent_epoch(number).is_none() {
+        let changes = carry_out(group, number);
+        group.begin_epoch(number, moment, changes);
+    }
+    group.pending.retain(|change| !is_served_join(change));
+    let epoch_idx = group.recent_epoch(number)?;
+    group.group.epochs.get_mut(epoch_idx)?.settled = Some(moment.time);
+    group.enrol(epoch_idx, member?);
+    Some(())
+}
+
+/// Removes the pending changes that have raised the epoch to `number`: the earliest ones, and any join
+/// that got partitions. The order of heartbeats that overlap in time is unknown.
+fn carry_out(group: &mut GroupBuilder, number: i64) -> Vec<Change> {
+    group.pending.sort_by_key(|change| !change.is_served_join);
+    let n_changes = match group.number {
+        Some(current) => usize::try_from(number - current).unwrap_or(0),
+        None if number <= MAX_INITIAL_EPOCH => 1,
+        None => usize::MAX,
     };
-    if previous_epoch != Some(epoch) {
-        enter_epoch(builder, group, epoch, moment, member);
+    let mut changes = Vec::from_iter(group.pending.drain(..n_changes.min(group.pending.len())));
+    for earlier in changes.iter_mut().filter(|change| !change.is_served_join) {
+        for later in group.pending.iter_mut().take_while(|it| it.at.time < earlier.answered) {
+            (earlier.is_epoch_uncertain, later.is_epoch_uncertain) = (true, true);
+        }
     }
-    let what = match (sent.epoch, previous_epoch) {
-        (JOIN_EPOCH, _) => {
-            GroupEventKind::Joined { epoch, is_leader: false, waited, reason: None, assignment }
-        }
-        (_, from) if from != Some(epoch) || assignment.is_some() => {
-            GroupEventKind::Moved { from, to: epoch, assignment }
-        }
-        _ => return,
-    };
-    builder.event(group, moment, member, what);
+    changes
+}
+
+fn assignment(heartbeat: &GroupExchange<'_>, cluster: &Cluster) -> Option<Vec<Assigned>> {
+    let response = heartbeat.response.as_ref()?;
+    match heartbeat.api() {
+        ApiKey::STREAMS_GROUP_HEARTBEAT => tasks(response),
+        _ => topic_partitions(response, cluster),
+    }
+}
+
+fn has_partitions(assignment: &[Assigned]) -> bool {
+    assignment.iter().any(|assigned| !assigned.partitions.is_empty())
 }
 
 /// Updates a member from its heartbeat request. Null fields mean "unchanged".
-fn update_member(member: &mut Member, request: &Fields) {
-    if let Some(instance_id) = request.text("InstanceId") {
-        member.instance_id = Some(instance_id.into());
-    }
+fn update_member(member: &mut Member, request: &Fields, exchange: &Exchange, epoch: i64) {
     if let Some(timeout) = request.int("RebalanceTimeoutMs").filter(|&ms| ms >= 0) {
         member.rebalance_timeout_ms = Some(timeout);
     }
     member.left = None;
+    // A member that leaves may send an empty subscription.
+    if epoch >= JOIN_EPOCH {
+        update_subscription(member, request);
+        record_join(member, exchange, epoch == JOIN_EPOCH);
+    }
+    if request.array("TopicPartitions").or(request.array("ActiveTasks")).is_some() {
+        member.ownership_reports.push(Moment::new(exchange.time(), exchange.n));
+    }
 }
 
 fn update_subscription(member: &mut Member, request: &Fields) {
@@ -217,21 +308,5 @@ fn record_status(
             holdup: Holdup::Topics(status.text("StatusDetail").unwrap_or_default().into()),
         }),
         (None, None) => {}
-    }
-}
-
-/// Records that a member moved to a new epoch.
-fn enter_epoch(
-    builder: &mut GroupsBuilder<'_>,
-    group: usize,
-    epoch: i64,
-    moment: Moment,
-    member: Option<usize>,
-) {
-    if let Some(entry) = builder.epoch(group, epoch, moment, member) {
-        entry.settled = entry.settled.max(Some(moment.time));
-    }
-    if let Some(entry) = builder.member_mut(group, member) {
-        entry.epoch = Some(epoch);
     }
 }

@@ -1,4 +1,5 @@
-//! Builds a timeline for each group: joins, leaves, rebalances, assignments and errors.
+//! Builds a timeline for each group, by replaying its coordinator: joins, leaves, rebalances,
+//! assignments and errors.
 //!
 //! [`Epoch`] represents both the generations of classic groups and the epochs of consumer
 //! (KIP-848), share (KIP-932) and streams (KIP-1071) groups. A timeline covers only the connections
@@ -8,7 +9,9 @@ mod analysis;
 mod assignment;
 mod assignment_periods;
 mod builder;
+mod change;
 mod classic;
+mod exchange;
 mod expiry;
 mod fetch_pauses;
 mod heartbeats;
@@ -17,14 +20,12 @@ mod log_ends;
 mod loops;
 mod poll_timeouts;
 mod rebalance;
+mod replay;
 mod triggers;
 mod waits;
 mod workload;
 
-use std::{
-    collections::{BTreeMap, HashMap},
-    net::IpAddr,
-};
+use std::{collections::BTreeMap, iter::successors, net::IpAddr};
 
 use super::{
     ExchangeFilter, History,
@@ -34,7 +35,6 @@ use super::{
     topology::Topology,
     usable::usable_exchange,
 };
-use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Index, Session};
 
 pub(crate) use analysis::GroupAnalysis;
@@ -46,6 +46,9 @@ pub(crate) use poll_timeouts::{PollTimeout, PollTimeoutSign};
 pub(crate) use rebalance::{Rebalance, Trigger};
 pub(crate) use waits::{Holdup, MemberWait};
 pub(crate) use workload::Workload;
+
+/// The highest epoch in which a consumer, share or Streams group can have its first member.
+const MAX_INITIAL_EPOCH: i64 = 2;
 
 /// The group protocol, as determined from the members' requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -121,10 +124,12 @@ pub struct Member {
     pub last: i64,
     /// When the member left the group; `None` if it never left, or joined again.
     pub left: Option<i64>,
+    /// When a new member id took over its instance id, and the index of that member.
+    replaced: Option<(i64, usize)>,
     /// Whether the member's last connection has uncaptured bytes, so that missing heartbeats prove
     /// nothing.
     pub(super) has_gaps: bool,
-    /// The member epoch that the coordinator last gave the member.
+    /// The generation or member epoch that the coordinator last gave the member.
     pub(super) epoch: Option<i64>,
     /// Index of the member's last event, into which a repeated error is merged.
     pub(super) last_event: Option<usize>,
@@ -164,6 +169,11 @@ impl Member {
     pub(crate) fn client(&self) -> &str {
         let client_id = self.client_id.as_deref().filter(|id| !id.is_empty());
         client_id.unwrap_or(&self.id)
+    }
+
+    /// Whether a new member id had taken over its instance id by `time`.
+    pub(crate) fn is_replaced_by(&self, time: i64) -> bool {
+        self.replaced.is_some_and(|(replaced, _)| replaced <= time)
     }
 
     pub(crate) fn has_committed(&self) -> bool {
@@ -250,8 +260,10 @@ pub struct Epoch {
     pub asked: Option<i64>,
     /// When the last member received its assignment or this epoch.
     pub settled: Option<i64>,
-    /// When each member of the previous epoch was last seen before this one began.
-    pub(super) last_seen_before: HashMap<usize, i64>,
+    /// When each member of the previous epoch, or its replacement, was last seen before this one began.
+    last_seen_before: BTreeMap<usize, i64>,
+    /// The captured changes that it carries out.
+    changes: Vec<change::Change>,
     /// The further rebalance that the assignments of a Connect group call for.
     follow_up: Option<Trigger>,
 }
@@ -367,6 +379,15 @@ impl Group {
         }
     }
 
+    /// The member that has another's place at `time`: that member itself, or its latest replacement.
+    fn holder(&self, member_idx: usize, time: i64) -> usize {
+        let replacement = |&idx: &usize| {
+            let (replaced, by) = self.members.get(idx)?.replaced?;
+            (replaced <= time && by > idx).then_some(by)
+        };
+        successors(Some(member_idx), replacement).last().unwrap_or(member_idx)
+    }
+
     fn n_members_left(&self) -> usize {
         self.members.iter().filter(|member| member.left.is_some()).count()
     }
@@ -415,34 +436,12 @@ fn timelines(
     topology: &Topology,
     keep: ExchangeFilter<'_>,
 ) -> Vec<Group> {
-    let mut builders = BTreeMap::new();
+    let mut replays = BTreeMap::new();
     let copies = session.relays(index).copies(index, keep);
     let kept = index.exchanges_by_time().filter(|it| keep(it) && !copies.contains(&it.connection));
     for exchange in kept.filter_map(|exchange| usable_exchange(session, &exchange)) {
-        let builder = builders
-            .entry(topology.cluster_of(&exchange))
-            .or_insert_with(|| builder::GroupsBuilder::new(session, index));
-        match exchange.api_key() {
-            ApiKey::FETCH => builder.fetch_pauses.fetch(index, &exchange),
-            ApiKey::OFFSET_COMMIT => classic::offset_commit(builder, &exchange),
-            ApiKey::OFFSET_FETCH => classic::offset_fetch(builder, &exchange),
-            ApiKey::FIND_COORDINATOR => classic::find_coordinator(builder, &exchange),
-            ApiKey::JOIN_GROUP => classic::join(builder, &exchange),
-            ApiKey::SYNC_GROUP => classic::sync(builder, &exchange),
-            ApiKey::HEARTBEAT => classic::heartbeat(builder, &exchange),
-            ApiKey::LEAVE_GROUP => classic::leave(builder, &exchange),
-            ApiKey::CONSUMER_GROUP_HEARTBEAT => {
-                heartbeats::heartbeat(builder, &exchange, GroupKind::Consumer);
-            }
-            ApiKey::SHARE_GROUP_HEARTBEAT => {
-                heartbeats::heartbeat(builder, &exchange, GroupKind::Share);
-            }
-            ApiKey::STREAMS_GROUP_HEARTBEAT => {
-                heartbeats::heartbeat(builder, &exchange, GroupKind::Streams);
-            }
-            _ => {}
-        }
+        let replay = replays.entry(topology.cluster_of(&exchange));
+        replay.or_insert_with(|| replay::Replay::new(session, index)).add(exchange);
     }
-    let builders = builders.into_values();
-    builders.flat_map(builder::GroupsBuilder::finish).collect()
+    replays.into_values().flat_map(replay::Replay::finish).collect()
 }

@@ -36,7 +36,8 @@ impl Rebalance {
         // A classic group begins with generation 1, and the others with epoch 1 or 2.
         let shows_all =
             first.is_complete || first.number == 2 && group.kind != Some(GroupKind::Classic);
-        self.trigger == Trigger::Joined && (first.number <= 1 || are_new && shows_all)
+        matches!(self.trigger, Trigger::Joined | Trigger::Simultaneous)
+            && (first.number <= 1 || are_new && shows_all)
     }
 }
 
@@ -45,7 +46,10 @@ impl Rebalance {
 pub(crate) enum Trigger {
     Joined,
     /// A member joined soon after one with the same client id had gone.
-    Restarted,
+    Restarted {
+        /// Whether both have the same instance id or member id. Replicas may share a client id.
+        is_same_member: bool,
+    },
     Left {
         reason: Option<Box<str>>,
     },
@@ -60,6 +64,10 @@ pub(crate) enum Trigger {
     },
     SubscriptionChanged,
     MetadataChanged,
+    /// A request of this API created or deleted a subscribed topic, or added partitions to one.
+    TopicChanged {
+        api: ApiKey,
+    },
     /// A Connect worker read new records in the config topic, as when a connector is created.
     ConfigChanged,
     /// A Connect leader had put off reassigning the tasks of a departed worker (KIP-415).
@@ -70,6 +78,8 @@ pub(crate) enum Trigger {
     Requested {
         reason: Option<Box<str>>,
     },
+    /// One of several heartbeats that the coordinator may have handled in any order.
+    Simultaneous,
     Unknown,
 }
 
@@ -78,19 +88,19 @@ impl Trigger {
     pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::Joined => "joined",
-            Self::Restarted => "restarted",
+            Self::Restarted { .. } => "restarted",
             Self::Left { .. } => "left",
             Self::PollTimeout => "poll-timeout",
             Self::SessionExpired => "session-expired",
             Self::Dropped => "dropped",
             Self::Rejected { .. } => "rejected",
             Self::SubscriptionChanged => "subscription-changed",
-            Self::MetadataChanged => "metadata-changed",
+            Self::MetadataChanged | Self::TopicChanged { .. } => "metadata-changed",
             Self::ConfigChanged => "config-changed",
             Self::Scheduled => "scheduled",
             Self::SecondRound => "second-round",
             Self::Requested { .. } => "requested",
-            Self::Unknown => "unknown",
+            Self::Simultaneous | Self::Unknown => "unknown",
         }
     }
 
@@ -98,7 +108,10 @@ impl Trigger {
     pub(super) fn describe(&self, member: Text) -> Text {
         match self {
             Self::Joined => member + " joined",
-            Self::Restarted => member + " joined again",
+            Self::Restarted { is_same_member: true } => member + " joined again",
+            Self::Restarted { is_same_member: false } => {
+                member + " joined after a member with the same client id had left"
+            }
             Self::Left { reason: None } => member + " left",
             Self::Left { reason: Some(reason) } => member + format!(" left ({reason})"),
             Self::PollTimeout => member + " exceeded its poll interval",
@@ -109,11 +122,13 @@ impl Trigger {
             }
             Self::SubscriptionChanged => member + " changed its subscription",
             Self::MetadataChanged => member + " saw the topic metadata change",
+            Self::TopicChanged { api } => format!("{api} changed a subscribed topic").into(),
             Self::ConfigChanged => member + " saw the Connect configuration change",
             Self::Scheduled => "the leader had scheduled a delayed rebalance".into(),
             Self::SecondRound => "second round of a cooperative rebalance".into(),
             Self::Requested { reason: None } => member + " rejoined without a reason",
             Self::Requested { reason: Some(reason) } => member + format!(" rejoined ({reason})"),
+            Self::Simultaneous => "several members joined or left at once".into(),
             Self::Unknown => "no trigger in the captured requests".into(),
         }
     }

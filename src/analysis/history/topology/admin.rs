@@ -86,10 +86,13 @@ pub(super) fn actions(
 fn decode(session: &Session, exchange: &Exchange) -> Option<(Fields, Fields)> {
     let usable = usable_exchange(session, exchange)?;
     let request = fields(session, &usable, Direction::Request)?;
-    let is_dry_run = request.flag("ValidateOnly").or(request.flag("validateOnly"));
     // Skip `Configs`, in which a CreateTopics response lists every setting of the topic.
     let response = fields_except(session, &usable, Direction::Response, Some("Configs"))?;
-    (is_dry_run != Some(true)).then_some((request, response))
+    (!is_dry_run(&request)).then_some((request, response))
+}
+
+pub(crate) fn is_dry_run(request: &Fields) -> bool {
+    request.flag("ValidateOnly").or(request.flag("validateOnly")) == Some(true)
 }
 
 fn resource_key(row: &Fields) -> (Option<i64>, Option<&str>) {

@@ -16,7 +16,7 @@ use std::{net::IpAddr, sync::Arc};
 use foldhash::{HashMap, HashSet};
 
 pub(crate) use crate::source::session::{canonical, canonical_server};
-pub(crate) use admin::{AdminAction, AdminOperation};
+pub(crate) use admin::{AdminAction, AdminOperation, is_dry_run};
 pub(crate) use brokers::Brokers;
 pub(crate) use metadata::{Listener, MetadataSnapshot, Node};
 pub(crate) use topics::{LeaderMove, PartitionState, Topic, TopicPartition};

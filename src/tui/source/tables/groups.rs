@@ -171,8 +171,8 @@ pub(super) fn rebalances(input: TableInput<'_>, id: &str) -> TableData {
         // Joins and leaves are routine, so put the cursor on the first rebalance with another
         // cause.
         let is_routine = |rebalance: &Rebalance| {
-            use Trigger::{Joined, Left, SecondRound, Unknown};
-            matches!(rebalance.trigger, Joined | Left { .. } | SecondRound | Unknown)
+            use Trigger::{Joined, Left, SecondRound, Simultaneous, Unknown};
+            matches!(rebalance.trigger, Joined | Left { .. } | SecondRound | Simultaneous | Unknown)
         };
         let notable = analysis.rebalances.iter().position(|rebalance| !is_routine(rebalance));
         let term = wording::epoch_term(group);

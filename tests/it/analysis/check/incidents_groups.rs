@@ -258,7 +258,7 @@ fn the_text_starts_with_a_table_and_folds_loops() {
     );
     for part in [
         "9 rebalances folded",
-        "5  app joined again",
+        "5  app joined after a member with the same client id had left",
         "cause: app@…0.2 left",
         "no member owns orders 4-5",
     ] {

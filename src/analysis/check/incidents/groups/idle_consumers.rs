@@ -41,11 +41,17 @@ fn idle_members(group: &Group) -> Option<IdleMembers<'_>> {
     }
     // Each member's number of partitions, and the event that last changed it.
     let mut owned: BTreeMap<usize, (usize, &Event)> = BTreeMap::new();
-    // Ignore the group's last heartbeat interval, because partitions move about during a shutdown.
-    let end =
-        group.members.iter().map(|member| member.last).max()?.saturating_sub(REBALANCE_NOTICE);
-    let events = group.events.iter().take_while(|event| event.time <= end);
-    for (member_idx, event) in events.filter_map(|event| Some((event.member?, event))) {
+    // Partitions move about during a shutdown, which is what a leave in the group's last heartbeat
+    // interval may begin.
+    let last = group.members.iter().map(|member| member.last).max()?;
+    let is_final_leave = |event: &&Event| {
+        matches!(event.what, GroupEventKind::Left { .. })
+            && event.time > last.saturating_sub(REBALANCE_NOTICE)
+    };
+    let end = group.events.iter().find(is_final_leave).map_or(i64::MAX, |event| event.time);
+    let (events, shutdown) =
+        group.events.split_at(group.events.partition_point(|event| event.time < end));
+    for (member_idx, event) in events.iter().filter_map(|event| Some((event.member?, event))) {
         if let GroupEventKind::Left { .. } | GroupEventKind::Gone { .. } = event.what {
             owned.remove(&member_idx);
         }
@@ -57,12 +63,18 @@ fn idle_members(group: &Group) -> Option<IdleMembers<'_>> {
             owned.insert(member_idx, (n_partitions, event));
         }
     }
+    owned.retain(|&idx, _| group.members.get(idx).is_some_and(|it| !it.is_replaced_by(end)));
     let n_partitions: usize = owned.values().map(|(n, _)| n).sum();
     let idle: Vec<_> = owned
         .iter()
         .filter_map(|(&member_idx, &(n, event))| {
             let member = group.members.get(member_idx)?;
-            let time = member.last.saturating_sub(event.time);
+            let is_gain = |later: &&Event| {
+                let mut topics = later.assignment().into_iter().flatten();
+                later.member == event.member && topics.any(|topic| !topic.partitions.is_empty())
+            };
+            let until = shutdown.iter().find(is_gain).map_or(member.last, |gain| gain.time);
+            let time = until.saturating_sub(event.time);
             let is_standby = member.last_standby_assignment >= Some(event.n);
             (n == 0 && !is_standby && time >= MIN_SETTLED).then_some((member, event.n, time))
         })

@@ -90,7 +90,7 @@ fn most_frequent<'c>(clients: impl Iterator<Item = ClientKey<'c>>) -> Who {
 /// The field that shows the trigger of a rebalance.
 fn cite(traffic: &Traffic<'_>, rebalance: &Rebalance, detail: impl Into<Text>) -> Option<Evidence> {
     let field = match rebalance.trigger {
-        Trigger::Joined | Trigger::Restarted => FieldRef::request(&["MemberId"]),
+        Trigger::Joined | Trigger::Restarted { .. } => FieldRef::request(&["MemberId"]),
         Trigger::Left { .. } => leave(),
         Trigger::PollTimeout | Trigger::SessionExpired | Trigger::Dropped => {
             return departure(traffic, rebalance.n, detail);
@@ -105,8 +105,9 @@ fn cite(traffic: &Traffic<'_>, rebalance: &Rebalance, detail: impl Into<Text>) -
         Trigger::MetadataChanged | Trigger::Requested { .. } => {
             FieldRef::request(&["Reason", "MemberId"])
         }
+        Trigger::TopicChanged { .. } => FieldRef::request(&["Topics", "TopicNames"]),
         Trigger::ConfigChanged => FieldRef::request(&["ConfigOffset"]),
-        Trigger::SecondRound | Trigger::Scheduled | Trigger::Unknown => {
+        Trigger::SecondRound | Trigger::Scheduled | Trigger::Simultaneous | Trigger::Unknown => {
             FieldRef::response(&["GenerationId", "MemberEpoch"])
         }
     };
@@ -136,8 +137,10 @@ fn restarts(kind: Option<GroupKind>, library: Library) -> String {
 fn remedy(trigger: &Trigger, kind: Option<GroupKind>, library: Library) -> Option<String> {
     Some(match trigger {
         Trigger::Joined
-        | Trigger::Restarted
+        | Trigger::Restarted { .. }
         | Trigger::SecondRound
+        | Trigger::TopicChanged { .. }
+        | Trigger::Simultaneous
         | Trigger::ConfigChanged
         | Trigger::Scheduled => return None,
         Trigger::Left { .. } | Trigger::Dropped => restarts(kind, library),

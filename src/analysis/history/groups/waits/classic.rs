@@ -209,15 +209,9 @@ impl<'g> WaitSearch<'g> {
     ) -> impl Iterator<Item = (i64, usize, &'g Member)> + 'f {
         let until = |time: i64| self.by_end.partition_point(|&(end, ..)| end <= time);
         let ended = self.by_end.get(until(phase.since)..until(phase.period.end));
-        let joined = phase.joined.iter();
-        let instances: HashSet<&str> = joined
-            .filter_map(|&member_idx| self.group.members.get(member_idx)?.instance_id.as_deref())
-            .collect();
         let ended = ended.unwrap_or_default().iter().rev().copied();
-        ended.filter(move |(_, member_idx, member)| {
-            let is_replaced =
-                member.instance_id.as_deref().is_some_and(|id| instances.contains(id));
-            !phase.joined.contains(member_idx) && !is_replaced
+        ended.filter(|(_, member_idx, member)| {
+            !phase.joined.contains(member_idx) && !member.is_replaced_by(phase.period.end)
         })
     }
 

@@ -113,7 +113,8 @@ fn write_event(
         && let Some(rebalance) = analysis.rebalances.get(epoch)
     {
         let indent = " ".repeat(place.len() + 6);
-        let exchange = rebalance.member.map(|_| format!(" (exchange {})", rebalance.n));
+        let is_cited = rebalance.member.is_some() || rebalance.n != event.n;
+        let exchange = is_cited.then(|| format!(" (exchange {})", rebalance.n));
         let cause = analysis.cause(rebalance).escaped(escape_str);
         let cause = "cause: " + cause + exchange.unwrap_or_default();
         writeln!(out, "{indent}{}", timeline_style.shorten(&cause, indent.len()))?;
