@@ -36,23 +36,23 @@ pub(crate) fn host_rows<'a>(
     let mut by_host: HashMap<IpAddr, HostRow<'_>> = HashMap::new();
     let losses = Losses::of(index);
     for exchange in index.exchanges().filter_map(counted) {
-        let ClientKey { id, address: Some(host) } = ClientKey::of(index, &exchange) else {
-            continue;
-        };
+        let client = ClientKey::of(index, &exchange);
+        let Some(connection) = index.connection(exchange.connection) else { continue };
+        let proxied = index.proxied_client(exchange.connection);
+        let host = proxied.map_or(connection.client.addr, |client| client.ip());
         let row = by_host.entry(canonical(host)).or_insert_with(|| HostRow {
             host,
             addresses: BTreeSet::new(),
             client_ids: BTreeSet::new(),
             is_proxied: false,
             tally: Tally::default(),
-            precisions: losses.of_host(host),
+            precisions: losses.of_host(client.address.unwrap_or(host)),
         });
         row.host = row.host.min(host);
-        let source = index.connection(exchange.connection).map(|it| it.client.addr);
-        row.addresses.insert(source.filter(|&it| canonical(it) == host).unwrap_or(host));
+        row.addresses.insert(host);
         row.precisions.add(losses.of_exchange(&exchange));
-        row.client_ids.extend(exchange.client_id.map(|_| id));
-        row.is_proxied |= index.proxied_client(exchange.connection).is_some();
+        row.client_ids.extend(exchange.client_id.map(|_| client.id));
+        row.is_proxied |= proxied.is_some();
         let (has_error, is_wait) =
             (has_error(index, &exchange), is_intended_wait(session, &exchange));
         row.tally.add_part(&exchange, Records::of(&exchange), has_error, is_wait);
