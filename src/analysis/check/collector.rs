@@ -224,7 +224,9 @@ impl Findings {
         }
         let can_be_routine = match kind {
             Kind::Unanswered | Kind::UnexpectedResponse | Kind::ErrorResponse => true,
-            Kind::Incomplete => routine == Some(Routine::CaptureLoss),
+            Kind::Incomplete => {
+                matches!(routine, Some(Routine::CaptureLoss | Routine::CancelledPoll))
+            }
             _ => false,
         };
         if severity == Severity::Note

@@ -237,6 +237,9 @@ pub(crate) fn routine_summary(entries: &[Entry]) -> Option<String> {
             Routine::CancelledLookup => {
                 format!("{} cancelled by a client's close", counted(n, "lookup"))
             }
+            Routine::CancelledPoll => {
+                format!("{} cancelled by a client's close", counted(n, "fetch"))
+            }
             Routine::Handover => format!("{} while leaders moved", counted(n, "failed request")),
             Routine::Healed => format!("{} that a retry healed", counted(n, "error")),
             Routine::Restart => {

@@ -18,6 +18,8 @@ pub(crate) enum Routine {
     StartUp,
     /// A lookup that was not yet overdue when its client closed the connection, unless that lasts.
     CancelledLookup,
+    /// A long poll whose response came after its client had closed the connection.
+    CancelledPoll,
     /// A request that a broker's controlled restart made fail.
     Restart,
     /// A request that failed briefly while leaders moved on purpose, as in an election.
@@ -29,10 +31,11 @@ pub(crate) enum Routine {
 }
 
 impl Routine {
-    pub(crate) const ALL: [Routine; 7] = [
+    pub(crate) const ALL: [Routine; 8] = [
         Routine::CaptureEdge,
         Routine::StartUp,
         Routine::CancelledLookup,
+        Routine::CancelledPoll,
         Routine::Restart,
         Routine::Handover,
         Routine::Healed,
@@ -66,6 +69,7 @@ pub(super) fn by_exchange(history: &History<'_>) -> HashMap<u32, Routine> {
                 && history.error_fates().get(exchange.n, code) == ErrorFate::Healed
         };
         match codes {
+            [] if index.is_cancelled_poll(exchange) => Some(Routine::CancelledPoll),
             [] if is_at_edge(exchange, connection) => Some(Routine::CaptureEdge),
             [] if from_client.lost + from_server.lost > 0 => Some(Routine::CaptureLoss),
             [] if is_cancelled_lookup(history, exchange) => Some(Routine::CancelledLookup),

@@ -64,7 +64,10 @@ fn routine_failures(history: &History<'_>, entries: &[Entry]) -> HashSet<u32> {
                 exchange.has_only_error_codes() && !reported.contains(&n)
             }
             // The exchange itself shows these, and a gap leaves it incomplete.
-            Routine::CaptureEdge | Routine::CancelledLookup | Routine::CaptureLoss => false,
+            Routine::CaptureEdge
+            | Routine::CancelledLookup
+            | Routine::CancelledPoll
+            | Routine::CaptureLoss => false,
         })
     };
     routine::by_exchange(history).into_iter().filter(is_harmless).map(|(n, _)| n).collect()

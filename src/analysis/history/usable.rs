@@ -52,6 +52,7 @@ fn is_usable(session: &Session, exchange: &Exchange, direction: Direction) -> bo
 pub fn timeline_caveat(index: &Index, keep: ExchangeFilter<'_>) -> Option<String> {
     let is_incomplete = |exchange: &Exchange| {
         exchange.kind == Kind::Api
+            && !index.is_cancelled_poll(exchange)
             && (exchange.request.is_none_or(|request| !request.is_fully_captured())
                 || exchange.response.is_some_and(|response| !response.is_fully_captured()))
     };

@@ -81,6 +81,7 @@ impl Standing {
                 && (exchange.has_only_error_codes()
                     || exchange.has_private_api()
                     || lacks_side()
+                    || index.is_cancelled_poll(exchange)
                     || ignored_trailing_bytes(session, index, exchange).is_some());
         if is_harmless { Standing::Harmless } else { Standing::Failed }
     }

@@ -5,8 +5,9 @@
 //! (retries, aborts and fetch sessions) is collected first in a [`History`], so that exchanges can
 //! then be visited in any order and on any thread.
 //!
-//! Invariant: a record that cannot be read is reported as a [`Loss`]. The only exception is the
-//! partial batch that may end a Fetch response, which the client discards and fetches again.
+//! Invariant: a record that cannot be read is reported as a [`Loss`]. The exceptions are the
+//! partial batch that may end a Fetch response, which the client discards and fetches again, and the
+//! unsent rest of a response to a client that had closed.
 
 mod clusters;
 mod context;

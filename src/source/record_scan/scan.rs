@@ -110,6 +110,9 @@ impl Scan<'_> {
                 decode::response(catalogue, framing, bytes, api, version, &mut sink)
             }
         };
+        if index.is_cancelled_poll(exchange) {
+            return sink.finish_unread();
+        }
         let n_missing = message.size.saturating_sub(message.captured);
         sink.finish((n_missing > 0).then(|| {
             let size = n_bytes(message.size.into());

@@ -126,6 +126,11 @@ impl<'a, 'v> RecordSink<'a, 'v> {
         self.flow
     }
 
+    /// Ends a response that was never sent in full, and that its client did not read. Nothing is missing.
+    pub(super) fn finish_unread(self) -> ControlFlow<()> {
+        self.flow
+    }
+
     #[cold]
     fn report(&mut self, message: String) {
         if self.flow.is_break() {

@@ -33,6 +33,6 @@ pub(crate) use guarantees::{Breach, Guarantee};
 pub(crate) use lag::{Ends, Sample, Starts, Timeline};
 pub(crate) use log::{Log, Position, Replica, Watermarks, latest};
 pub(crate) use progress::Progress;
-pub(crate) use reading::{Delivery, RecordRange, n_unacquired};
+pub(crate) use reading::{Delivery, RecordRange, aborted_ranges, n_unacquired};
 pub(crate) use repeated_acks::RepeatedAck;
 pub(crate) use truncations::Truncation;

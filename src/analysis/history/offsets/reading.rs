@@ -27,11 +27,14 @@ pub(crate) struct Reading {
     pub(crate) failures: Vec<(i64, u32)>,
     /// The responses with an abort marker, and how many records of its transaction were received.
     pub(crate) aborts: Vec<(u32, i64)>,
+    /// Those of `records` that a response lists as aborted, or whose abort marker was received. A range
+    /// may be here twice.
+    pub(crate) aborted: Vec<RecordRange>,
     /// The offsets of the transaction markers that the consumer received.
     pub(super) markers: Vec<i64>,
     listings: Vec<Listing>,
-    /// The producer id of each open transaction, and how many of its records were received.
-    open: Vec<(i64, i64)>,
+    /// The producer id of each open transaction, and the records of it that were received.
+    open: Vec<(i64, Vec<RecordRange>)>,
 }
 
 /// The batches of a partition in one response.
@@ -161,14 +164,23 @@ impl Reading {
         if row.has_error() {
             self.failures.push((time, n));
         }
-        let delivery = self.delivery(n, time, records);
+        let wanted = self.fetch_runs.0.last().map(|fetch_run| fetch_run.position.offset);
+        let aborted = aborted_ranges(row, records).into_iter();
+        self.aborted
+            .extend(aborted.filter_map(|range| range.within(wanted.unwrap_or(0), i64::MAX)));
+        let delivery = self.delivery(n, time, wanted, records);
         let end = delivery.map(|delivery| delivery.end.offset);
         self.fetch_runs.response(n, time, row, end);
         self.deliveries.extend(delivery);
     }
 
-    fn delivery(&mut self, n: u32, time: i64, records: &[u8]) -> Option<Delivery> {
-        let wanted = self.fetch_runs.0.last().map(|fetch_run| fetch_run.position.offset);
+    fn delivery(
+        &mut self,
+        n: u32,
+        time: i64,
+        wanted: Option<i64>,
+        records: &[u8],
+    ) -> Option<Delivery> {
         let mut first = None;
         let mut last = None;
         let mut last_record = None;
@@ -198,7 +210,7 @@ impl Reading {
             if batch.attributes.is_control() {
                 self.end_transaction(header.producer_id, marker_type(bytes), n);
             } else {
-                self.add_to_transaction(header.producer_id, header.records_count);
+                self.add_to_transaction(header.producer_id, range);
             }
         }
         let offset = last?.saturating_add(1);
@@ -212,21 +224,22 @@ impl Reading {
         })
     }
 
-    fn add_to_transaction(&mut self, producer_id: i64, n_records: i32) {
-        let n_records = i64::from(n_records.max(0));
+    fn add_to_transaction(&mut self, producer_id: i64, range: Option<RecordRange>) {
         let has_room = self.open.len() < MAX_OPEN_TRANSACTIONS;
         match self.open.iter_mut().find(|(id, _)| *id == producer_id) {
-            Some((_, n_received)) => *n_received += n_records,
-            None if has_room => self.open.push((producer_id, n_records)),
+            Some((_, received)) => received.extend(range),
+            None if has_room => self.open.push((producer_id, Vec::from_iter(range))),
             None => {}
         }
     }
 
     fn end_transaction(&mut self, producer_id: i64, marker: Option<ControlType>, n: u32) {
         if let Some(at) = self.open.iter().position(|(id, _)| *id == producer_id) {
-            let (_, n_received) = self.open.swap_remove(at);
+            let (_, received) = self.open.swap_remove(at);
             if marker == Some(ABORT) {
-                self.aborts.push((n, n_received));
+                let n_received: u64 = received.iter().map(|range| range.n_records).sum();
+                self.aborts.push((n, n_received.cast_signed()));
+                self.aborted.extend(received);
             }
         }
     }
@@ -235,6 +248,28 @@ impl Reading {
     pub(super) fn forget_open_transactions(&mut self) {
         self.open.clear();
     }
+}
+
+/// The batches among `records` that are in the transactions which their `row` lists as aborted.
+pub(crate) fn aborted_ranges(row: &PartitionRow, records: &[u8]) -> Vec<RecordRange> {
+    let (mut aborted, mut ranges) = (row.aborted.clone(), Vec::new());
+    for (batch, bytes) in batches(records) {
+        if aborted.is_empty() {
+            break;
+        }
+        let Some(header) = batch.batch.filter(|_| batch.attributes.is_transactional()) else {
+            continue;
+        };
+        let has_begun = |&(producer_id, first_offset): &(i64, i64)| {
+            producer_id == header.producer_id && first_offset <= batch.last_offset
+        };
+        if batch.attributes.is_control() {
+            aborted.retain(|transaction| !has_begun(transaction));
+        } else if aborted.iter().any(has_begun) {
+            ranges.push(RecordRange::of(&batch, bytes));
+        }
+    }
+    ranges
 }
 
 /// The number of `records` in a `row` of the response to `exchange` that a share consumer skips. A broker

@@ -1,6 +1,10 @@
 //! Builds the accounts of all clients in one pass over the index.
 
-use std::{collections::BTreeMap, net::IpAddr, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+    sync::Arc,
+};
 
 use foldhash::{HashMap, HashSet};
 
@@ -15,7 +19,7 @@ use crate::analysis::history::{
     endings::{Brokers, Standing, TcpConnection},
     error_fates::WriteLedger,
     offsets::{ClientKey, JumpCause, Position},
-    periods::{Period, Periods},
+    periods::Period,
 };
 use crate::analysis::stats::Losses;
 use crate::protocol::event::SECOND;
@@ -67,6 +71,8 @@ struct Draft {
     errors: ErrorLog,
     membership: Membership,
     connected: Vec<Period>,
+    /// The starts of the connections that did more than bootstrap.
+    working_starts: BTreeSet<i64>,
 }
 
 /// How long a healthy client may take to join its group, whose members must each notice the
@@ -153,7 +159,11 @@ impl<'a> Builder<'_, 'a> {
             }
             if let Some(last) = connection.exchanges().rfind(has_client_id) {
                 if let Some(draft) = self.sender(&last) {
-                    draft.connected.push(connections::lifetime(connection));
+                    let lifetime = connections::lifetime(connection);
+                    draft.connected.push(lifetime);
+                    if connection.exchanges().any(|it| !it.api_key().is_preliminary()) {
+                        draft.working_starts.insert(lifetime.start);
+                    }
                     draft.activity.is_incomplete |= connections::lacks_bytes(connection);
                     connections::add_end(&mut draft.activity, history, connection, &last);
                 }
@@ -208,6 +218,7 @@ impl<'a> Builder<'_, 'a> {
                 continue;
             };
             fetched.requested.insert(partition);
+            fetched.aborted.entry(partition).or_default().extend(&reading.aborted);
             let first_run = reading.fetch_runs.0.first();
             let start =
                 first_run.map_or(Start::Elsewhere, |run| Start::of(history, partition, run));
@@ -428,7 +439,6 @@ impl Draft {
             && self.connected.iter().any(|period| period.end == i64::MAX);
         let mut finish =
             |transfer, direction| reader.finish(transfer, direction, client, &self.requests);
-        let connected: Periods = self.connected.into_iter().collect();
         Activity {
             produced: self.produced.map(|sent| finish(sent, Direction::Request)),
             fetched: self.fetched.map(|received| finish(received, Direction::Response)),
@@ -438,7 +448,7 @@ impl Draft {
             is_starting,
             requests,
             last_request: self.requests.last().map(|&(_, api)| api),
-            connected: connected.within(Period::ALWAYS).collect(),
+            connected: connections::visits(self.connected, &self.working_starts),
             ..self.activity
         }
     }

@@ -6,7 +6,7 @@ use super::Activity;
 use crate::analysis::history::{
     History,
     endings::{ConnectionFailure, Outcome, Reason, TcpConnection},
-    periods::Period,
+    periods::{Period, Periods},
     waits::{MIN_OVERDUE, allowed_wait, is_wait_unknown},
 };
 use crate::analysis::stats::losses::is_mostly_skipped;
@@ -129,4 +129,17 @@ pub(super) fn lacks_bytes(connection: &TcpConnection<'_>) -> bool {
         || counts.a.lost > 0
         || counts.b.lost > 0
         || [End::A, End::B].into_iter().any(|end| is_mostly_skipped(connection.info, end))
+}
+
+/// The periods in which a client had a connection. One in which it only bootstrapped is left out if it
+/// went to work in the next, because a client may close its bootstrap connection first.
+pub(super) fn visits(lifetimes: Vec<Period>, working_starts: &BTreeSet<i64>) -> Vec<Period> {
+    let periods = Vec::from_iter(Periods::from_iter(lifetimes).within(Period::ALWAYS));
+    let has_work = |period: &Period| {
+        working_starts.range(period.start..).next().is_some_and(|&start| start <= period.end)
+    };
+    let next_periods = periods.iter().skip(1).map(Some).chain([None]);
+    let pairs = periods.iter().zip(next_periods);
+    let visits = pairs.filter(|(period, next)| has_work(period) || !next.is_some_and(has_work));
+    visits.map(|(period, _)| *period).collect()
 }

@@ -28,6 +28,8 @@ pub(crate) struct Transfer {
     pub(crate) n_repeats: u64,
     /// Those among `n_sent` that a share consumer did not acquire.
     pub(crate) n_skipped: u64,
+    /// Those among `n_records` that a consumer is known to have read from aborted transactions.
+    pub(crate) n_aborted: u64,
     /// A lower bound if records are not counted: those of an incomplete or malformed message, or of a
     /// compressed message set, which counts as one.
     pub(crate) precision: Precision,
@@ -68,6 +70,7 @@ pub(super) struct TransferDraft {
     /// The records that a consumer received. Each range comes with the number of truncations that
     /// had given its offsets to other records.
     pub(super) received: HashMap<Partition, Vec<(usize, RecordRange)>>,
+    pub(super) aborted: HashMap<Partition, Vec<RecordRange>>,
     /// Whether `received` covers the responses that the client got.
     pub(super) is_traced: bool,
     precision: Precision,
@@ -86,6 +89,9 @@ impl TransferDraft {
         let Some(message) = exchange.message(direction) else {
             return;
         };
+        if index.is_cancelled_poll(exchange) {
+            return;
+        }
         let is_partial = !message.is_fully_captured() || exchange.problems > 0;
         self.precision = self.precision.and(Precision::AtLeast.when(is_partial));
         if exchange.records > 0 || is_partial {
@@ -125,12 +131,8 @@ impl TransferDraft {
         for ranges in self.received.values_mut() {
             ranges.sort_unstable();
             for same_log in ranges.chunk_by(|a, b| a.0 == b.0) {
-                let mut covered = i64::MIN;
-                for (_, range) in same_log {
-                    n_received += range.n_records;
-                    n_distinct += range.within(covered, i64::MAX).map_or(0, |new| new.n_records);
-                    covered = covered.max(range.end);
-                }
+                n_received += same_log.iter().map(|(_, range)| range.n_records).sum::<u64>();
+                n_distinct += count_distinct(same_log.iter().map(|&(_, range)| range));
             }
         }
         (n_distinct, n_received - n_distinct)
@@ -143,6 +145,16 @@ impl TransferDraft {
             }
         }
     }
+}
+
+/// The number of records in `ranges`, which are sorted and may overlap.
+fn count_distinct(ranges: impl Iterator<Item = RecordRange>) -> u64 {
+    let (mut n_distinct, mut covered) = (0, i64::MIN);
+    for range in ranges {
+        n_distinct += range.within(covered, i64::MAX).map_or(0, |new| new.n_records);
+        covered = covered.max(range.end);
+    }
+    n_distinct
 }
 
 /// Completes transfers, for which it decodes one message of each.
@@ -196,6 +208,11 @@ impl<'h, 'a> TransferReader<'h, 'a> {
             .filter(|&timestamp| timestamp >= 0)
             .max();
         let (n_records, n_repeats) = draft.count();
+        let n_aborted = draft.aborted.drain().map(|(_, mut ranges)| {
+            ranges.sort_unstable();
+            count_distinct(ranges.into_iter())
+        });
+        let n_aborted = n_aborted.sum();
         let has_wrapper = last_batches.iter().any(|batch| batch.count().is_none());
         let n_partitions = match direction {
             Direction::Request => Some(draft.partitions.len()),
@@ -208,6 +225,7 @@ impl<'h, 'a> TransferReader<'h, 'a> {
             n_records,
             n_repeats,
             n_skipped: draft.n_skipped,
+            n_aborted,
             precision: draft.precision.and(Precision::AtLeast.when(has_wrapper)),
             has_markers: draft.has_markers
                 || last_batches.iter().any(|batch| batch.attributes.is_control()),

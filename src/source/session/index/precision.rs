@@ -1,7 +1,7 @@
 //! How a figure relates to the truth if the capture lacks some of the bytes that it counts.
 
 use super::{Exchange, Index, Message};
-use crate::protocol::schema::Direction;
+use crate::protocol::schema::{ApiProperty, Direction};
 
 /// What a figure is worth. Every table marks it in the same way.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -90,6 +90,21 @@ impl Index {
         let message = exchange.message(direction);
         message.is_some_and(|it| {
             !it.is_fully_captured() && (it.is_unfinished || it.ended.is_some() || !has_gaps())
+        })
+    }
+
+    /// Whether a consumer closed its connection during a long poll, so that the broker's answer met a
+    /// reset. The rest of that response was never sent, and the consumer read none of it.
+    pub(crate) fn is_cancelled_poll(&self, exchange: &Exchange) -> bool {
+        let is_closed_before = |time: i64| {
+            let client = self.connection(exchange.connection)?.client_end();
+            let (closed, end, _) = self.timeline(exchange.connection)?.close?;
+            Some(end == client && closed <= time)
+        };
+        exchange.response.is_some_and(|response| {
+            response.ended.is_some()
+                && exchange.api_key().is(ApiProperty::LongPoll)
+                && is_closed_before(response.time) == Some(true)
         })
     }
 }

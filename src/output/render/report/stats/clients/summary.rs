@@ -171,7 +171,12 @@ fn reads(activity: &Activity, fetched: &Transfer, length: Length) -> Fact {
     let share = share(activity, fetched, length);
     // The history has no partition for a response that never reached the client.
     let verb = if fetched.n_partitions.is_none() { "was sent" } else { "read" };
-    let mut text = format!("{verb} {records}{}", topics(" from ", &share, fetched, length));
+    let aborted = match fetched.n_aborted {
+        0 => String::new(),
+        n => format!(" ({n} aborted)"),
+    };
+    let mut text =
+        format!("{verb} {records}{aborted}{}", topics(" from ", &share, fetched, length));
     let mut rank = if fetched.n_records == 0 { Rank::Common } else { Rank::Steady };
     if !activity.groups.is_empty() {
         if length == Length::Full {
