@@ -381,3 +381,28 @@ fn records_without_acks_are_counted_beside_the_written_ones() {
     let summary = section(&traffic.file(), &[]).join(" ");
     assert!(summary.contains("wrote 1 record to "), "{summary}");
 }
+
+#[test]
+fn only_the_own_address_of_a_broker_joins_a_client_on_loopback() {
+    let (local, broker, pod) = ([127, 0, 0, 1], [10, 0, 1, 1], [10, 0, 0, 7]);
+    for (others, expected) in [
+        (&[broker][..], &["10.0.1.1"][..]),
+        (&[pod], &["10.0.0.7", "127.0.0.1"]),
+        (&[pod, broker], &["10.0.0.7", "10.0.1.1"]),
+    ] {
+        let mut net = Network::new();
+        for &source in [local].iter().chain(others) {
+            let mut socket = net.socket(1, 9092);
+            socket.ends[CLIENT].0 = source;
+            socket.ends[SERVER].0 = if source == local { local } else { broker };
+            net.packet(&mut socket, CLIENT, "S", &[]);
+            net.packet(&mut socket, SERVER, "S.", &[]);
+            net.exchange(&mut socket, METADATA, &metadata(&[1], 1));
+            net.wait(100);
+        }
+        let accounts = accounts(&net.file);
+        let mut hosts = Vec::from_iter(accounts.iter().map(|(_, it)| it["host"].as_str().unwrap()));
+        hosts.sort_unstable();
+        assert_eq!(hosts, expected);
+    }
+}

@@ -1,6 +1,8 @@
 //! `stats --groups` and `stats --transactions` on synthetic traffic.
 
+mod recorded;
 mod retries;
+mod simulated;
 
 use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};
@@ -569,5 +571,36 @@ fn a_generation_starts_again_if_it_gets_another_leader() {
         }
         let lines = traffic.json(&["stats", "--groups"]);
         assert_eq!(values(&lines, "group", "epochs")[0].as_array().unwrap().len(), n_epochs);
+    }
+}
+
+#[test]
+fn a_member_is_idle_only_until_it_has_partitions() {
+    // The second member gets a partition this long after it joined, 2 s before the capture ends.
+    for (seconds, is_shut_down, idle_ms) in
+        [(9, false, None), (12, false, None), (12, true, Some(12_000))]
+    {
+        let mut traffic = Traffic::new();
+        let beat = |traffic: &mut Traffic,
+                    connection: u8,
+                    from: i32,
+                    partitions: Option<&[i32]>| {
+            let request =
+                json!({"GroupId": "g", "MemberId": format!("m{connection}"), "MemberEpoch": from});
+            let assignment = partitions.map(|it| json!({"TopicPartitions": [{"Partitions": it}]}));
+            let response =
+                json!({"MemberEpoch": if from < 0 { from } else { 2 }, "Assignment": assignment});
+            traffic.exchange(connection, "app", ("ConsumerGroupHeartbeat", 1), &request, &response);
+        };
+        beat(&mut traffic, 1, 0, Some(&[0]));
+        beat(&mut traffic, 2, 0, Some(&[]));
+        traffic.wait(seconds * 1_000_000 - 4_000);
+        beat(&mut traffic, 1, if is_shut_down { -1 } else { 2 }, None);
+        beat(&mut traffic, 2, 2, Some(&[1]));
+        traffic.wait(2_000_000);
+        beat(&mut traffic, 2, 2, None);
+        let findings = traffic.json(&["check"]);
+        let idle = findings.iter().find(|it| it["kind"] == "idle-consumers");
+        assert_eq!(idle.and_then(|it| it["figures"]["duration_ms"].as_i64()), idle_ms, "{seconds}");
     }
 }
