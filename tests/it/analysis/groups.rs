@@ -575,6 +575,46 @@ fn a_generation_starts_again_if_it_gets_another_leader() {
 }
 
 #[test]
+fn a_join_that_misses_a_generation_causes_the_next() {
+    let mut traffic = Traffic::new();
+    let first = request_join(&mut traffic, 1, "");
+    traffic.wait(3_000_000);
+    let late = request_join(&mut traffic, 2, "");
+    traffic.wait(1_000);
+    accept_join(&mut traffic, &first, 1, "a", &["a"]);
+    heartbeat(&mut traffic, 1, 1, "a", 27);
+    let again = request_join(&mut traffic, 1, "a");
+    accept_join(&mut traffic, &again, 2, "a", &["a", "b"]);
+    accept_join(&mut traffic, &late, 2, "b", &["a", "b"]);
+    let lines = traffic.json(&["stats", "--groups"]);
+    let epochs = values(&lines, "group", "epochs")[0].as_array().unwrap();
+    assert_eq!(Vec::from_iter(epochs.iter().map(|it| &it["cause"]["member_id"])), ["a", "b"]);
+}
+
+#[test]
+fn a_heartbeat_that_raised_no_epoch_shifts_no_cause() {
+    let mut traffic = Traffic::new();
+    let api = ("ConsumerGroupHeartbeat", 1);
+    let request = |member: u8, epoch: i32| json!({"GroupId": "g", "MemberId": format!("m{member}"), "MemberEpoch": epoch});
+    let beat = |traffic: &mut Traffic, member: u8, from: i32, to: i32| {
+        let response = json!({"MemberEpoch": to, "Assignment": null});
+        traffic.exchange(member, "app", api, &request(member, from), &response);
+        traffic.wait(3_000_000);
+    };
+    beat(&mut traffic, 1, 5, 5);
+    traffic.ask(2, "app", api, &request(2, 0));
+    traffic.wait(3_000_000);
+    beat(&mut traffic, 1, 5, 5);
+    beat(&mut traffic, 3, 0, 6);
+    beat(&mut traffic, 3, -1, -1);
+    beat(&mut traffic, 1, 5, 7);
+    let lines = traffic.json(&["stats", "--groups"]);
+    let epochs = values(&lines, "group", "epochs")[0].as_array().unwrap();
+    let causes = epochs.iter().map(|it| [&it["cause"]["trigger"], &it["cause"]["member_id"]]);
+    assert_eq!(Vec::from_iter(causes), [["joined", "m3"], ["left", "m3"]]);
+}
+
+#[test]
 fn a_member_is_idle_only_until_it_has_partitions() {
     // The second member gets a partition this long after it joined, 2 s before the capture ends.
     for (seconds, is_shut_down, idle_ms) in

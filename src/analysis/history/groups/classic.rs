@@ -1,6 +1,6 @@
 //! The coordinator of a classic group (JoinGroup, SyncGroup, Heartbeat, LeaveGroup).
 //!
-//! A generation carries out all changes since the previous one. Its members are fixed when their joins
+//! A generation carries out the changes that were read before it began. Its members are fixed when their joins
 //! are answered, and it is over when it has been assigned. A later answer with its number, as to a
 //! follower or to a static member that returns, neither changes it nor causes the next.
 
@@ -203,6 +203,15 @@ fn add_join(
     let (earlier, [epoch, ..]) = group.group.epochs.split_at_mut_checked(epoch_idx)? else {
         return None;
     };
+    // A join that was sent just before the previous generation began may have come too late for it.
+    if let Some(previous) = earlier.last_mut()
+        && let Some(late) =
+            previous.changes.iter().position(|it| it.is_arrival() && it.member == member)
+        && !previous.members.iter().any(|&it| Some(it) == member)
+    {
+        epoch.changes.retain(|change| change.member != member || change.is_departure());
+        epoch.changes.push(previous.changes.remove(late));
+    }
     let previous = earlier.last().filter(|previous| previous.number == epoch.number - 1);
     let since = previous.map(|previous| previous.start);
     let asked = first_join(join.index, &group.group.events, &join.exchange, since);

@@ -1,6 +1,6 @@
 //! The coordinator of consumer groups (KIP-848), share groups (KIP-932) and streams groups (KIP-1071).
 //!
-//! Each change raises the group's epoch by one, and members reach an epoch one by one. The coordinator
+//! A change that the coordinator accepts raises the group's epoch by one, and members reach an epoch one by one. The coordinator
 //! may put off the assignment: if A, B and C join a group at epoch 1, all three can be answered with
 //! epoch 2, which A's join caused. The next epoch is then 4, and carries out the joins of B and C.
 
@@ -13,6 +13,7 @@ use super::{
     exchange::GroupExchange,
 };
 use crate::analysis::history::{defaults::SESSION_TIMEOUT, fields::Fields, periods::Period};
+use crate::protocol::event::SECOND;
 use crate::protocol::explain::Cluster;
 use crate::protocol::schema::{ApiKey, error_codes::UNKNOWN_MEMBER_ID};
 use crate::source::session::Exchange;
@@ -26,6 +27,10 @@ const STATIC_LEAVE_EPOCH: i64 = -2;
 /// The statuses with which a Streams coordinator assigns no tasks: missing source topics,
 /// incorrectly partitioned topics and missing internal topics.
 const TOPIC_STATUSES: std::ops::RangeInclusive<i64> = 1..=3;
+
+/// How long a coordinator may put off an assignment: twice the default of
+/// `group.consumer.assignment.interval.ms`.
+const MAX_ASSIGNMENT_DELAY: i64 = 2 * SECOND;
 
 /// Reads a heartbeat, and returns the index of its sender.
 pub(super) fn read(
@@ -46,16 +51,17 @@ pub(super) fn read(
     });
     let former_join = former.map(|former| former.joins.last().cloned());
     let member_idx = group.sender(heartbeat.member_id(), heartbeat);
-    let mut change = None;
+    let (mut change, mut was_member) = (None, false);
     if let Some((member, idx)) = group.member_mut(member_idx).zip(member_idx) {
-        let was_member = member.epoch.is_some() || former_join.is_some();
+        was_member = member.epoch.is_some() || former_join.is_some();
         let earlier = former_join.unwrap_or_else(|| member.joins.last().cloned());
+        let has_left = member.left.is_some();
         update_member(member, request, exchange, epoch);
         let subscriptions = member.joins.last().zip(earlier);
         if subscriptions.is_some_and(|(now, before)| now.changes_subscription(&before)) {
             change = Some(Change::other(Trigger::SubscriptionChanged, member_idx, *read));
         }
-        if epoch == LEAVE_EPOCH {
+        if epoch == LEAVE_EPOCH && !has_left {
             change = Some(Change::departure(Trigger::Left { reason: None }, idx, *read));
         } else if epoch == JOIN_EPOCH
             && !was_member
@@ -68,8 +74,8 @@ pub(super) fn read(
     if !heartbeat.errors.is_empty() {
         return member_idx;
     }
-    if heartbeat.is_accepted() && Some(epoch) > group.number.max(Some(JOIN_EPOCH)) {
-        // This epoch began before the capture, or in a gap of it.
+    if !was_member && heartbeat.is_accepted() && Some(epoch) > group.number.max(Some(JOIN_EPOCH)) {
+        // The member reached this epoch before the capture showed it.
         if group.number.is_some() {
             carry_out(group, epoch);
         }
@@ -139,6 +145,10 @@ pub(super) fn answer(
     let assignment = assignment(heartbeat, cluster);
     if from != Some(to) {
         reach_epoch(group, member, heartbeat, to, moment);
+    } else if assignment.is_none() && Some(to) == group.number {
+        // The group is at rest, so earlier requests have raised no epoch.
+        let since = heartbeat.read.time.saturating_sub(MAX_ASSIGNMENT_DELAY);
+        group.pending.retain(|change| change.at.time > since);
     }
     if let Some(member_idx) = member {
         group.replace_static(member_idx, heartbeat.read.time);

@@ -25,7 +25,7 @@ const REPLACEMENT_PERIOD: i64 = SESSION_TIMEOUT;
 pub(super) fn rebalances(group: &Group, poll_timeouts: &[PollTimeout]) -> Vec<Rebalance> {
     let mut changes = changes(group, poll_timeouts);
     track_membership(group, &mut changes);
-    changes.sort_by_key(|(epoch_idx, change)| (*epoch_idx, change.at.time));
+    changes.sort_by_key(|(epoch_idx, change)| (*epoch_idx, change.at.time, !change.is_departure()));
     let mut changes = changes.into_iter().peekable();
     let mut rebalances = Vec::new();
     let mut previous = i64::MIN;
@@ -80,7 +80,7 @@ fn changes(group: &Group, poll_timeouts: &[PollTimeout]) -> Vec<(usize, Change)>
     for (epoch_idx, epoch) in group.epochs.iter().enumerate() {
         let members: HashSet<_> = epoch.members.iter().copied().map(Some).collect();
         for mut change in epoch.changes.iter().cloned() {
-            // A JoinGroup that was refused or lost changed nothing.
+            // The JoinGroup of a member that the generation lacks was refused or lost.
             let is_classic_join = group.kind == Some(GroupKind::Classic) && !change.is_departure();
             if is_classic_join && !members.contains(&change.member) {
                 continue;
@@ -185,8 +185,8 @@ struct Arrival {
 /// member can replace any departed member, although the same client id is preferred.
 fn track_membership(group: &Group, changes: &mut Vec<(usize, Change)>) {
     changes.sort_by_key(|(_, change)| match change.kind {
-        ChangeKind::Departure { last_seen } => last_seen,
-        _ => change.at.time,
+        ChangeKind::Departure { last_seen } => (last_seen, false),
+        _ => (change.at.time, true),
     });
     let instance_id = |member_idx: usize| group.members.get(member_idx)?.instance_id.as_deref();
     // How each member arrived, by member index; `None` once the member has departed.
@@ -199,7 +199,8 @@ fn track_membership(group: &Group, changes: &mut Vec<(usize, Change)>) {
             ChangeKind::Other => {}
             ChangeKind::Departure { last_seen } => {
                 let n_restarts = match states.insert(member, None) {
-                    Some(None) => return false,
+                    // A member that was fenced can stay, and leave later.
+                    Some(None) if !matches!(change.trigger, Trigger::Left { .. }) => return false,
                     Some(Some(Arrival { epoch, .. })) if is_job(group, member, epoch) => 0,
                     Some(Some(arrival)) if *last_seen - arrival.time <= STABLE_PERIOD => {
                         arrival.n_restarts

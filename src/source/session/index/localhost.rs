@@ -18,7 +18,7 @@ pub(super) struct Localhost {
     senders: HashSet<(u32, IpAddr)>,
     /// The client id of each connection from loopback.
     loopback_connections: HashMap<u32, u32>,
-    /// The other addresses of the capturing host: those from which a client connected to the same address.
+    /// The other addresses of the capturing host: those that are both ends of a connection.
     own_addresses: HashSet<IpAddr>,
 }
 
