@@ -27,11 +27,14 @@ fn record_harm(incident: &Incident) -> Option<Text> {
         return None;
     }
     let fate = incident.fate_of_records();
-    // Only offsets give an exact count of lost records. Refused `acks=0` writes are estimated.
+    // Only offsets give a count of lost records. Refused `acks=0` writes are estimated.
     let is_exact = incident.figure("to_offset").or(incident.figure("batches")).is_some();
     let is_estimate = incident.records == RecordHarm::Lost && !is_exact;
     let figure = incident.figure("records").filter(|_| !is_estimate);
-    let records = figure.map_or_else(|| "records".to_owned(), |n| counted(n, "record"));
+    let records = figure.map_or_else(
+        || "records".to_owned(),
+        |n| format!("{}{}", incident.bound, counted(n, "record")),
+    );
     let verb = if figure == Some(1) { "was" } else { "were" };
     let topics = &incident.scope.topics;
     Some(match topics.first().filter(|_| topics.len() == 1) {

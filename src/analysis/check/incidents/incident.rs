@@ -36,6 +36,8 @@ pub(crate) struct Incident {
     pub(super) clusters: BTreeSet<usize>,
     /// The numbers in `summary`, by their JSON names. Durations end in `_ms`.
     pub(crate) figures: Vec<(&'static str, i64)>,
+    /// The words before the figure `records`, such as `up to `, if that is not exact.
+    pub(super) bound: &'static str,
     /// The fields and TCP segments that prove the incident, in time order; never empty.
     pub(crate) evidence: Vec<Evidence>,
     /// The index of the primary evidence, which the summary quotes; `None` for the earliest piece.
@@ -116,6 +118,7 @@ impl Incident {
             who: None,
             clusters: BTreeSet::new(),
             figures: Vec::new(),
+            bound: "",
             evidence,
             primary: None,
             periods: Vec::new(),

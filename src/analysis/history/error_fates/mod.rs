@@ -6,6 +6,7 @@ mod cut_rows;
 mod handovers;
 mod retried_writes;
 mod runs;
+mod sequences;
 mod start_ups;
 mod targets;
 mod write_ledger;

@@ -10,7 +10,10 @@ use std::{
 
 use foldhash::{HashMap, HashSet};
 
-use super::targets::Target;
+use super::{
+    sequences::{Sequence, Sequences},
+    targets::Target,
+};
 use crate::analysis::history::is_retried;
 use crate::analysis::history::{
     History,
@@ -18,7 +21,7 @@ use crate::analysis::history::{
     offsets::{RepeatedAck, visit_records},
     retries::Resolution,
 };
-use crate::protocol::schema::error_codes::DUPLICATE_SEQUENCE_NUMBER;
+use crate::protocol::schema::error_codes::{DUPLICATE_SEQUENCE_NUMBER, REQUEST_TIMED_OUT};
 use crate::source::record_scan::{Outcome, Record};
 use crate::source::session::Exchange;
 
@@ -29,7 +32,7 @@ const MAX_DISTANCE: usize = 100;
 /// What became of a producer's records. Each is counted once, however often it was sent.
 #[derive(Default)]
 pub(crate) struct Fates {
-    /// Acknowledged, and not known to have been discarded.
+    /// Acknowledged and not known to have been discarded, or stored as their sequence numbers prove.
     pub(crate) n_written: u64,
     /// Acknowledged, but discarded as the retry of other records.
     pub(crate) n_lost: u64,
@@ -61,6 +64,9 @@ pub(crate) struct WriteLedger {
     /// The errors of requests whose records cannot be read.
     untraced: BTreeSet<i16>,
     incomparable: HashSet<u32>,
+    sequences: Sequences,
+    /// Whether a record with a sequence number has timed out since the last response.
+    has_timeout: bool,
 }
 
 /// The refused records that were not seen to be acknowledged.
@@ -93,6 +99,8 @@ struct Attempt {
     error: Option<i16>,
     /// The exchange and the partition that had this error.
     refusal: Option<(u32, Target)>,
+    /// Its sequence number, if the attempt timed out and so may have been stored.
+    sequence: Option<Sequence>,
 }
 
 impl WriteLedger {
@@ -107,9 +115,13 @@ impl WriteLedger {
         {
             self.abandon();
         }
+        if exchange.response.is_some() && std::mem::take(&mut self.has_timeout) {
+            self.sequences.catch_up(history);
+        }
         if exchange.is_accepted() {
             self.fates.n_written += u64::from(exchange.records);
             if self.open.is_empty() {
+                self.sequences.skip(exchange.n);
                 return;
             }
         }
@@ -135,12 +147,20 @@ impl WriteLedger {
     }
 
     fn abandon(&mut self) {
-        if !self.open.is_empty() {
-            self.abandoned.extend(self.open.drain().flat_map(|(_, attempts)| attempts));
+        if self.open.is_empty() {
+            return;
+        }
+        for attempt in self.open.drain().flat_map(|(_, attempts)| attempts) {
+            if attempt.sequence.as_ref().is_some_and(|it| self.sequences.is_stored(it)) {
+                self.fates.n_written += 1;
+            } else {
+                self.abandoned.push(attempt);
+            }
         }
     }
 
     fn add_record(&mut self, exchange: &Exchange, record: &Record<'_>) {
+        self.sequences.add(record);
         let topic = record.provenance.topic.clone();
         let loose = Content { topic: topic.clone(), hash: record.content_hash(), timestamp: None };
         let exact = Content { timestamp: record.timestamp, ..loose.clone() };
@@ -158,7 +178,11 @@ impl WriteLedger {
             self.incomparable.insert(exchange.n);
         }
         let target = Target { topic: topic.clone(), partition: record.provenance.partition };
+        let has_timed_out = error.is_none_or(|code| code == REQUEST_TIMED_OUT);
+        let sequence = Sequence::of(record).filter(|_| has_timed_out);
+        self.has_timeout |= sequence.is_some();
         let attempt = Attempt {
+            sequence,
             since: earlier.as_ref().map_or(exchange.time(), |earlier| earlier.since),
             sent: exchange.time(),
             connection: exchange.connection,

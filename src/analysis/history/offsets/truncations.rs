@@ -43,6 +43,8 @@ pub(crate) struct Truncation {
     pub(crate) reached: Position,
     /// The lower log end offset that a response showed after the truncation.
     pub(crate) resumed: Position,
+    /// How many of the lost records were acknowledged to captured producers.
+    pub(crate) n_acknowledged: i64,
     /// Whether all in-sync replicas had some of the lost records.
     pub(crate) was_committed: bool,
     /// Whether Metadata gives the same leader epoch before and after the truncation, so that no
@@ -99,9 +101,9 @@ impl Offsets<'_> {
         let mut search =
             TruncationSearch { offsets: self, index, topology, sent: HashMap::default() };
         let mut found = Vec::new();
-        for (partition, mut reports) in logs {
+        for (&partition, reports) in &mut logs {
             reports.sort_by_key(|report| (report.at.time, report.at.n, report.is_ack));
-            search.in_reported_offsets(partition, &reports, &mut found);
+            search.in_reported_offsets(partition, reports, &mut found);
             search.in_epochs(partition, &mut found);
         }
         for exchange in others {
@@ -109,7 +111,18 @@ impl Offsets<'_> {
                 search.in_epoch_ends(session, &exchange, &mut found);
             }
         }
-        self.truncations = merged(found);
+        let mut truncations = merged(found);
+        for truncation in &mut truncations {
+            let reports = logs.get(&truncation.partition).map_or(&[][..], Vec::as_slice);
+            truncation.n_acknowledged = search.count_acknowledged(truncation, reports);
+        }
+        self.truncations = truncations;
+    }
+}
+
+impl Truncation {
+    pub(crate) fn n_offsets(&self) -> i64 {
+        self.reached.offset.saturating_sub(self.resumed.offset)
     }
 }
 
@@ -152,6 +165,19 @@ impl TruncationSearch<'_, '_> {
                 high = high.max(report.end());
             }
         }
+    }
+
+    /// The records that a truncation removed after `reports` had acknowledged them.
+    fn count_acknowledged(&mut self, truncation: &Truncation, reports: &[ReportedOffset]) -> i64 {
+        let &Truncation { partition, resumed, reached, .. } = truncation;
+        let earlier = reports.iter().take_while(|it| it.at.time < resumed.time);
+        let lost = earlier
+            .filter(|it| it.is_ack && (resumed.offset..reached.offset).contains(&it.at.offset));
+        // The retry of an idempotent producer is acknowledged with the same offset.
+        let batches = BTreeMap::from_iter(lost.map(|ack| (ack.at.offset, ack)));
+        let counts =
+            batches.into_values().map(|ack| self.sent(partition, ack).map_or(1, |it| it.n_records));
+        counts.fold(0, i64::saturating_add).min(truncation.n_offsets())
     }
 
     /// Decides whether an offset that is lower than `earlier` ones proves a truncation. An
@@ -364,6 +390,7 @@ impl TruncationSearch<'_, '_> {
             partition,
             reached,
             resumed,
+            n_acknowledged: 0,
             was_committed: true,
             is_within_epoch,
         })

@@ -90,8 +90,16 @@ fn truncated(traffic: &Traffic<'_>, truncations: &[&Truncation]) -> Option<Incid
             describe(truncation),
         );
     }
-    let n_lost = |truncation: &Truncation| {
-        truncation.reached.offset.saturating_sub(truncation.resumed.offset)
+    // A log also holds transaction markers, and batches that its leader never acknowledged.
+    let n_lost =
+        |it: &Truncation| if it.was_committed { it.n_offsets() } else { it.n_acknowledged };
+    let inexact = || truncations.iter().filter(|it| it.n_acknowledged < it.n_offsets());
+    let bound = match (inexact().any(|it| it.was_committed), inexact().any(|it| !it.was_committed))
+    {
+        (false, false) => "",
+        (true, false) => "up to ",
+        (false, true) => "at least ",
+        (true, true) => "about ",
     };
     let worst = *truncations.iter().max_by_key(|truncation| n_lost(truncation))?;
     evidence.name(
@@ -107,7 +115,7 @@ fn truncated(traffic: &Traffic<'_>, truncations: &[&Truncation]) -> Option<Incid
     let kind = IncidentKind::LostRecords;
     let mut incident = evidence.incident(traffic, offsets, kind, subject, None);
     incident.summary = format!(
-        "lost {} that had been {}: the log of partition {} was truncated from offset {} to {}",
+        "lost {bound}{} that had been {}: the log of partition {} was truncated from offset {} to {}",
         counted(total, "record"),
         match truncations.iter().filter(|truncation| truncation.was_committed).count() {
             0 => "acknowledged by the leader alone",
@@ -146,6 +154,7 @@ fn truncated(traffic: &Traffic<'_>, truncations: &[&Truncation]) -> Option<Incid
         ("from_offset", worst.reached.offset),
         ("to_offset", worst.resumed.offset),
     ];
+    incident.bound = bound;
     let subjects = [Subject::Partition(offsets.identity(worst.partition))];
     Some(incident.after_last_change(traffic, &subjects, worst.resumed.time))
 }
