@@ -129,8 +129,8 @@ impl Incident {
         if effect.figure("allowed_ms").is_some() {
             // A timeout that is shorter than the request allows is wrong whatever delays the response.
             self.advice += &format!("; also {}", effect.advice);
-        } else if effect.kind == IncidentKind::NoProgress {
-            // The cause already says that the client got nothing done.
+        } else if matches!(effect.kind, IncidentKind::NoProgress | IncidentKind::IdleTimeout) {
+            // The cause already says that the client got nothing done, and it sets no idle limit.
             self.explained_connections.extend(effect.explained_connections);
             return None;
         }
@@ -256,6 +256,11 @@ fn is_cause(cause: &Incident, periods: &Periods, effect: &Incident, overlap: &Ov
     // No client's fault stops a broker, but its failed connections can look like an outage.
     if kind == IncidentKind::BrokerUnavailable {
         return is_cited;
+    }
+    // A missing topic blocks only a consumer that retries its commit.
+    if (cause.kind, kind) == (IncidentKind::UnknownTopic, IncidentKind::PollTimeout) {
+        let is_concurrent = evidence.iter().filter_map(|it| it.time).any(|it| periods.contains(it));
+        return effect.awaits_topic && *has_place && is_concurrent;
     }
     let is_active = |from: i64, to: i64| periods.overlaps(Period::new(from, to));
     let mut times = evidence.iter().filter_map(|piece| piece.time);

@@ -61,6 +61,8 @@ pub(crate) struct Incident {
     pub(super) explained_exchanges: Vec<u32>,
     /// Connections on which the incident explains every error and missing response.
     pub(super) explained_connections: Vec<u32>,
+    /// Whether its clients were retrying commits for a topic that does not exist.
+    pub(super) awaits_topic: bool,
     /// The incidents that this incident caused.
     pub(crate) symptoms: Vec<Incident>,
     /// The index of the symptom that did the worst harm to records, if that exceeds the incident's
@@ -136,6 +138,7 @@ impl Incident {
             absences: Vec::new(),
             explained_exchanges: Vec::new(),
             explained_connections: Vec::new(),
+            awaits_topic: false,
             symptoms: Vec::new(),
             worse_symptom_idx: None,
             last_change: None,

@@ -97,6 +97,7 @@ incident_kinds! {
     ProducerFenced => row("producer-fenced", Failure)
         .causes(&[ProduceFailures, ConnectionChurn]),
     UnknownTopic => row("unknown-topic", Failure)
+        .causes(&[PollTimeout])
         .shares(NO_LEADER_EFFECTS),
     StaleLeader => row("stale-leader", Failure)
         .shares(NO_LEADER_EFFECTS),

@@ -8,18 +8,23 @@ use crate::analysis::history::{
     endings::TcpConnection,
     periods::{Period, Periods},
 };
-use crate::source::session::{Endpoint, Handshake, StallCause};
+use crate::source::session::{Close, Endpoint, Handshake, StallCause};
 
-/// The failures of one host to connect to a controller, or to a broker that served other hosts.
+/// The failures of one host to connect to a controller, or to a broker that served other hosts or
+/// stayed in its cluster.
 pub(crate) struct BlockedPath<'c> {
     pub(crate) host: IpAddr,
     pub(crate) server: Endpoint,
     pub(crate) attempts: Vec<&'c TcpConnection<'c>>,
     /// The host's other connections that were retransmitting meanwhile, or that a controller closed.
     pub(crate) stalled: Vec<&'c TcpConnection<'c>>,
+    /// The host's other connections that were reset as the path was blocked.
+    pub(crate) reset: Vec<&'c TcpConnection<'c>>,
     pub(crate) periods: Vec<Period>,
     /// Whether the server is a controller that stopped, and whose resignation could not have been read.
     pub(crate) may_be_planned: bool,
+    /// Whether only Metadata shows that the broker was running, because it served no captured host.
+    pub(crate) is_listed: bool,
 }
 
 pub(super) fn find<'c>(by_server: &ByServer<'c>) -> Vec<BlockedPath<'c>> {
@@ -108,6 +113,13 @@ impl<'c> BlockedPath<'c> {
             }
         }
         let blocked = periods.iter().copied().reduce(Period::union)?;
+        let is_reset = |connection: &&TcpConnection<'_>| {
+            let Some((time, Close::Reset)) = connection.server_close() else { return false };
+            // A client backs off before it connects again.
+            let attempt = Period::new(time, time + 2 * RECONNECT_BACKOFF_MAX);
+            connection.is_established() && periods.iter().any(|it| it.overlaps(attempt))
+        };
+        let reset = connections.iter().copied().filter(is_reset).collect();
         let mut stalled = Vec::new();
         for &connection in connections {
             if let Some(stall) = connection.tcp.stalls.last()
@@ -119,6 +131,15 @@ impl<'c> BlockedPath<'c> {
                 periods.push(Period::new(stall.start, stall.end));
             }
         }
-        Some(BlockedPath { host, server, attempts, stalled, periods, may_be_planned: false })
+        Some(BlockedPath {
+            host,
+            server,
+            attempts,
+            stalled,
+            reset,
+            periods,
+            may_be_planned: false,
+            is_listed: false,
+        })
     }
 }

@@ -46,7 +46,7 @@ fn is_broker_serving(
 }
 
 /// The paths on which the attempts of `outage` failed. One firewall rule usually covers all controllers,
-/// so the stalled connections are those to any of them.
+/// so the stalled connections of a controller's path are those to any of them.
 pub(super) fn paths<'c>(
     outage: &Outage<'c>,
     by_server: &ByServer<'c>,
@@ -58,7 +58,7 @@ pub(super) fn paths<'c>(
         && outage.interrupted.iter().all(|it| it.info.n_exchanges == 0)
         && !is_broker_serving(outage, by_server, identities);
     let mut affected = outage.interrupted.clone();
-    if !is_refused {
+    if !is_refused && outage.is_of_controller() {
         let to_controllers = by_server.values().flatten().filter(|it| it.is_to_controller);
         affected.extend(
             to_controllers.filter(|it| it.is_established() && was_retransmitting(it, period)),
@@ -76,6 +76,8 @@ pub(super) fn paths<'c>(
             stalled: affected.iter().copied().filter(|it| it.host() == first.host()).collect(),
             periods: vec![period],
             may_be_planned,
+            is_listed: !outage.is_of_controller(),
+            reset: Vec::new(),
         })
     });
     paths.collect()

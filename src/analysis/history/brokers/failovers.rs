@@ -7,7 +7,7 @@
 
 use std::{collections::BTreeMap, net::IpAddr};
 
-use super::outages::Outage;
+use super::{outages::Outage, verdicts::Verdict};
 use crate::analysis::history::{
     History,
     defaults::{BROKER_SESSION_TIMEOUT, RECONNECT_BACKOFF_MAX, REQUEST_TIMEOUT},
@@ -48,6 +48,8 @@ pub(super) fn harmful<'a>(
             || has_requested_shutdown(&shutdowns, &outage);
         if is_proven(&outage, &failover, topology) {
             failover.was_leading |= !failover.is_planned && has_served_to_the_end(history, &outage);
+            let is_replaced = failover.moves().next().is_some();
+            failover.verdict = Verdict::of_outage(&outage, is_replaced, topology);
             proven.push((outage, failover));
         }
     }
@@ -111,6 +113,7 @@ pub(crate) struct Failover {
     /// Whether it was seen to stop without handing over.
     pub(crate) was_leading: bool,
     pub(crate) down_until: i64,
+    pub(crate) verdict: Verdict,
 }
 
 impl Failover {

@@ -8,12 +8,13 @@ mod failovers;
 mod identities;
 mod outages;
 mod silences;
+mod verdicts;
 
 use std::collections::BTreeMap;
 
 use super::{
     History,
-    defaults::{BROKER_HEARTBEAT_INTERVAL, BROKER_SESSION_TIMEOUT, RETRY_BACKOFF_MAX},
+    defaults::{BROKER_HEARTBEAT_INTERVAL, BROKER_SESSION_TIMEOUT},
     endings::{MAX_HANDOVER, TcpConnection},
     is_redirect,
     periods::{Period, Periods},
@@ -25,11 +26,14 @@ pub(crate) use events::{Broker, BrokerEvent, BrokerState};
 pub(crate) use failovers::Failover;
 use identities::Identities;
 pub(crate) use outages::{Outage, unanswered};
-use silences::Silence;
+pub(crate) use verdicts::{Fault, Listing, Reaction, Stoppage, Verdict};
 
 /// The shortest time in which the controller can fence a broker that has fallen silent:
 /// `broker.session.timeout.ms` less `broker.heartbeat.interval.ms`.
 pub(crate) const MIN_FAILOVER: i64 = BROKER_SESSION_TIMEOUT - BROKER_HEARTBEAT_INTERVAL;
+
+/// With default settings, KRaft has dropped a failed broker from Metadata after this long.
+const MAX_FAILOVER: i64 = BROKER_SESSION_TIMEOUT + BROKER_HEARTBEAT_INTERVAL;
 
 /// The connections to each server, in the order in which they were opened.
 type ByServer<'a> = BTreeMap<Endpoint, Vec<&'a TcpConnection<'a>>>;
@@ -43,21 +47,14 @@ pub(crate) struct BrokerHistory<'a> {
     pub(crate) blocked_paths: Vec<BlockedPath<'a>>,
     /// The brokers at the servers that failed, even if Metadata does not list those listeners.
     pub(crate) failed_nodes: BTreeMap<Endpoint, Node>,
-    /// Sorted by server and time.
-    freezes: Vec<Freeze>,
+    /// Sorted by server and time, and disjoint.
+    stoppages: Vec<Stoppage>,
     /// Around the controlled restarts.
     restarts: ClusterPeriods,
     /// Around the moves of leaders that no failure forced.
     handovers: ClusterPeriods,
     /// The instants at which any leader or coordinator was seen to change.
     changes: ClusterPeriods,
-}
-
-/// A silence during which the broker lost its partitions or groups.
-pub(crate) struct Freeze {
-    silence: Silence,
-    /// Whether Metadata showed that.
-    pub(crate) is_fenced: bool,
 }
 
 #[derive(Default)]
@@ -76,21 +73,23 @@ impl<'a> BrokerHistory<'a> {
         let outages =
             outages::find(&by_server, &silences, &identities, &blocked_paths, &history.topology);
         let mut outages = failovers::harmful(history, outages);
-        let of_controllers = outages.extract_if(.., |(it, _)| {
-            it.is_of_controller()
-                && !controllers::has_broker_failed(it, &by_server, &identities, &history.topology)
+        let of_paths = outages.extract_if(.., |(it, failover)| {
+            if it.is_of_controller() {
+                !controllers::has_broker_failed(it, &by_server, &identities, &history.topology)
+            } else {
+                !it.attempts.is_empty() && failover.verdict.fault() == Fault::Path
+            }
         });
-        blocked_paths.extend(
-            of_controllers.flat_map(|(it, _)| controllers::paths(&it, &by_server, &identities)),
-        );
+        blocked_paths
+            .extend(of_paths.flat_map(|(it, _)| controllers::paths(&it, &by_server, &identities)));
         blocked_paths.sort_by_key(|path| (path.server, path.host));
         let mut brokers = BrokerHistory {
             outages,
             blocked_paths,
-            freezes: silences
-                .into_iter()
+            stoppages: silences
+                .iter()
                 .filter(|it| !it.waiting.iter().any(|it| is_to_controller(history, it)))
-                .filter_map(|it| Freeze::of(history, &identities, it))
+                .filter_map(|it| Stoppage::of_silence(history, &identities, it.clone()))
                 .collect(),
             ..BrokerHistory::default()
         };
@@ -98,12 +97,27 @@ impl<'a> BrokerHistory<'a> {
             .outages
             .iter()
             .flat_map(|(it, _)| it.servers.iter().map(|&server| (server, it.start)));
-        let frozen = brokers.freezes.iter().map(|it| (it.silence.server, it.silence.period.start));
+        let silent = brokers.failed_over().map(|it| (it.server, it.period.start));
         brokers.failed_nodes = stopped
-            .chain(frozen)
+            .chain(silent)
             .filter_map(|(server, time)| Some((server, identities.at(server, time)?)))
             .collect();
         brokers.events = events::join(brokers.signs(history, &identities), &history.topology);
+        let cut_off = brokers.events.iter().flat_map(|event| {
+            Stoppage::of_omission(event, &by_server, &identities, &history.topology)
+        });
+        for stoppage in Vec::from_iter(cut_off) {
+            let Stoppage { server, period, .. } = stoppage;
+            let lost = Period::new(period.start, period.start + MAX_FAILOVER);
+            if brokers.stoppage(server, period).is_none()
+                && !silences.iter().any(|it| it.server == server && it.period.overlaps(lost))
+            {
+                let idx = brokers
+                    .stoppages
+                    .partition_point(|it| (it.server, it.period) < (server, period));
+                brokers.stoppages.insert(idx, stoppage);
+            }
+        }
         brokers.date_handovers(history);
         brokers
     }
@@ -123,18 +137,25 @@ impl<'a> BrokerHistory<'a> {
         self.changes.overlap(cluster, period)
     }
 
-    /// The first freeze of `server` that overlaps `period`.
-    pub(crate) fn freeze(&self, server: Endpoint, period: Period) -> Option<&Freeze> {
+    /// The first stoppage of `server` that overlaps `period`.
+    pub(crate) fn stoppage(&self, server: Endpoint, period: Period) -> Option<&Stoppage> {
         let server = canonical_server(server);
-        let idx = self.freezes.partition_point(|it| {
-            (it.silence.server, it.silence.period.end) < (server, period.start)
-        });
-        self.freezes
-            .get(idx)
-            .filter(|it| it.silence.server == server && it.silence.period.overlaps(period))
+        let idx = self
+            .stoppages
+            .partition_point(|it| (it.server, it.period.end) < (server, period.start));
+        self.stoppages.get(idx).filter(|it| it.server == server && it.period.overlaps(period))
     }
 
-    /// An event for each shutdown, outage and freeze of each server.
+    /// The stoppages in which packets to a broker were lost, but it is not known to have failed.
+    pub(crate) fn unreachable(&self) -> impl Iterator<Item = &Stoppage> {
+        self.stoppages.iter().filter(|it| !it.verdict.has_failed_over())
+    }
+
+    fn failed_over(&self) -> impl Iterator<Item = &Stoppage> {
+        self.stoppages.iter().filter(|it| it.verdict.has_failed_over())
+    }
+
+    /// An event for each shutdown, outage and failover of a silent server.
     fn signs(&self, history: &History<'_>, identities: &Identities<'_, '_>) -> Vec<BrokerEvent> {
         let topology = &history.topology;
         let sign = |servers: &[Endpoint], states: &[(BrokerState, i64)], back: Option<i64>| {
@@ -165,14 +186,14 @@ impl<'a> BrokerHistory<'a> {
                 it.recovered,
             )
         });
-        let freezes = self.freezes.iter().map(|Freeze { silence: it, .. }| {
+        let silences = self.failed_over().map(|it| {
             sign(
                 &[it.server],
                 &[(BrokerState::Silent, it.period.start)],
                 it.is_over.then_some(it.period.end),
             )
         });
-        shutdowns.chain(outages).chain(freezes).flatten().collect()
+        shutdowns.chain(outages).chain(silences).flatten().collect()
     }
 
     fn date_handovers(&mut self, history: &History<'_>) {
@@ -206,28 +227,6 @@ impl<'a> BrokerHistory<'a> {
         let changes = moves.map(|moved| (moved.from.cluster, moved.time)).chain(redirects);
         self.changes =
             ClusterPeriods::of(changes.map(|(cluster, time)| (cluster, Period::at(time))));
-    }
-}
-
-impl Freeze {
-    fn of(
-        history: &History<'_>,
-        identities: &Identities<'_, '_>,
-        silence: Silence,
-    ) -> Option<Freeze> {
-        let waited = Period::new(silence.period.start, silence.last_wait);
-        let node = identities.at(silence.server, waited.start);
-        let omission =
-            node.and_then(|node| history.topology.brokers.first_omission(node, waited.start));
-        let is_fenced = omission.is_some_and(|time| time <= waited.end + RETRY_BACKOFF_MAX);
-        let mut waiting = silence.waiting.iter();
-        let has_lost_work = if waited.length() >= MIN_FAILOVER {
-            is_fenced || waiting.any(|exchange| is_redirected(history, exchange))
-        } else {
-            // A broker that shuts down also leaves Metadata, but never answers the waiting requests.
-            is_fenced && waiting.any(|exchange| exchange.response.is_some())
-        };
-        has_lost_work.then_some(Freeze { silence, is_fenced })
     }
 }
 

@@ -272,7 +272,7 @@ impl<'c> Outage<'c> {
         self.silence.as_ref().map_or(!self.interrupted.is_empty(), |it| it.shows_start)
     }
 
-    pub(crate) fn is_fenced(&self, topology: &Topology) -> bool {
+    pub(super) fn is_fenced(&self, topology: &Topology) -> bool {
         self.node.is_some_and(|node| topology.brokers.first_omission(node, self.start).is_some())
     }
 

@@ -11,10 +11,14 @@ use crate::analysis::history::{
     periods::Period,
     waits::{UnintendedWait, WaitPart},
 };
-use crate::source::session::{Endpoint, Exchange};
+use crate::protocol::event::SECOND;
+use crate::source::session::{Endpoint, Exchange, StallCause};
 
 /// A shorter silence costs no member a heartbeat.
 const MIN_SILENCE: i64 = CLASSIC_HEARTBEAT_INTERVAL;
+
+/// A segment that is unacknowledged for this long was lost several times in a row.
+const MIN_LOSS: i64 = SECOND;
 
 #[derive(Clone)]
 pub(crate) struct Silence {
@@ -29,6 +33,8 @@ pub(crate) struct Silence {
     pub(crate) last_wait: i64,
     /// Whether the server's kernel acknowledged a request meanwhile, so that host and path were sound.
     pub(crate) is_acknowledged: bool,
+    /// Whether a client retransmitted in vain meanwhile, on a connection that had been served.
+    pub(super) has_loss: bool,
     pub(crate) waiting: Vec<Exchange>,
 }
 
@@ -77,6 +83,7 @@ pub(super) fn find(history: &History<'_>, connections: &[&TcpConnection<'_>]) ->
             is_over: gap.end < i64::MAX,
             last_wait: overdue.end,
             is_acknowledged: false,
+            has_loss: false,
             waiting: Vec::new(),
         });
         silence.period.start = silence.period.start.min(overdue.start);
@@ -86,5 +93,22 @@ pub(super) fn find(history: &History<'_>, connections: &[&TcpConnection<'_>]) ->
             part == WaitPart::Broker && exchange.time().saturating_sub(gap.start) >= MIN_SILENCE;
         silence.waiting.push(exchange);
     }
+    for (gap, silence) in &mut silences {
+        silence.has_loss = connections.iter().any(|connection| has_loss(connection, *gap));
+    }
     silences.into_values().collect()
+}
+
+/// A frozen broker drops the segments of new connections once its listen queue is full, so only older
+/// ones count.
+fn has_loss(connection: &TcpConnection<'_>, gap: Period) -> bool {
+    let is_old = connection.tcp.start <= gap.start || !connection.info.from_start;
+    let stalls = &connection.tcp.stalls;
+    let later = stalls.iter().skip(stalls.partition_point(|stall| stall.end < gap.start));
+    is_old
+        && later.take_while(|stall| stall.start <= gap.end).any(|stall| {
+            (stall.cause, stall.sender)
+                == (StallCause::Retransmission, connection.info.client_end())
+                && Period::new(stall.start, stall.end).intersection(gap).length() >= MIN_LOSS
+        })
 }

@@ -320,7 +320,15 @@ pub(super) fn answer_sync(
 /// Counts a Heartbeat, which is on the timeline only if it fails.
 pub(super) fn heartbeat(group: &mut GroupBuilder, heartbeat: &GroupExchange<'_>) {
     group.group.heartbeats += 1;
-    let member = group.sender(heartbeat.member_id(), heartbeat);
+    // librdkafka forgets its member id when it finds that its own session has expired.
+    let forgotten = heartbeat.member_id().is_empty().then(|| {
+        let connection = heartbeat.exchange.connection;
+        let mut members = group.group.members.iter();
+        members
+            .rfind(|it| it.left.is_none() && it.last_request.is_some_and(|(n, _)| n == connection))
+    });
+    let forgotten = forgotten.flatten().map(|member| member.id.clone());
+    let member = group.sender(forgotten.as_deref().unwrap_or(heartbeat.member_id()), heartbeat);
     group.errors(heartbeat, member, &heartbeat.errors);
     let number = heartbeat.request.int("GenerationId");
     // This generation began before the capture, or in a gap of it.

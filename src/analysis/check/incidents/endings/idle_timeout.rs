@@ -4,6 +4,8 @@
 //! other connections. If a client survived 40 s of silence and failed after 70 s, the limit lies
 //! between the two.
 
+use foldhash::HashSet;
+
 use super::{group, incident};
 use crate::analysis::check::{
     evidence::{SegmentRef, Sign},
@@ -19,7 +21,13 @@ use crate::protocol::schema::Direction;
 use crate::source::session::Close;
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Vec<Incident> {
+    let blocked = traffic.history.brokers().blocked_paths.iter();
+    let cut: HashSet<u32> =
+        blocked.flat_map(|it| it.stalled.iter().chain(&it.reset)).map(|it| it.n).collect();
     let by_host = group(connections, |connection| {
+        if cut.contains(&connection.n) {
+            return None;
+        }
         let is_suspect = connection.ending.reason == Some(Reason::Stale)
             || connection.ending.reason.is_none()
                 && connection.ending.outcome == Outcome::Abandoned;

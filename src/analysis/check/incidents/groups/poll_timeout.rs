@@ -11,10 +11,15 @@ use crate::analysis::check::incidents::{
     traffic::Traffic,
 };
 use crate::analysis::history::{
+    defaults::RETRY_BACKOFF_MAX,
     groups::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign},
     periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, Text, duration, times};
+use crate::protocol::schema::{
+    ApiKey,
+    error_codes::{UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION},
+};
 
 pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
     let group = analysis.group;
@@ -83,8 +88,26 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
             })
             .collect(),
         explained_exchanges,
+        awaits_topic: timeouts.iter().all(|timeout| awaits_topic(traffic, timeout)),
         ..Incident::new(IncidentKind::PollTimeout, subject, evidence.collect())
     })
+}
+
+/// Whether commits for an unknown topic were refused throughout the later half of the poll interval.
+fn awaits_topic(traffic: &Traffic<'_>, timeout: &PollTimeout) -> bool {
+    let exchange = traffic.index.exchange(timeout.n as usize);
+    let connection = exchange.and_then(|it| traffic.endings.connection(it.connection));
+    let Some((connection, ms)) = connection.zip(timeout.interval_ms) else { return false };
+    let interval = ms.saturating_mul(MILLISECOND);
+    let later_half = Period::new(timeout.time.saturating_sub(interval / 2), timeout.time);
+    let is_unknown = |&code: &i16| matches!(code, UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID);
+    let refused = connection.exchanges().filter(|it| {
+        it.api_key() == ApiKey::OFFSET_COMMIT
+            && later_half.contains(it.time())
+            && traffic.index.sent_errors(it).iter().any(is_unknown)
+    });
+    // Automatic commits do not block the consumer, and come less often than retries.
+    refused.count() as i64 > later_half.length() / (2 * RETRY_BACKOFF_MAX)
 }
 
 fn detail(analysis: &GroupAnalysis<'_>, timeout: &PollTimeout) -> Text {

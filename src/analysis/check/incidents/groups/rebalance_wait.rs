@@ -6,6 +6,7 @@ use super::evidence::{
     REBALANCE_NOTICE, consequences, departure, library, scope, sender, session_timeout_setting,
     silence, static_membership,
 };
+use super::session_timeout::may_have_other_coordinator;
 use crate::analysis::check::{
     Who,
     evidence::{Evidence, FieldRef},
@@ -17,6 +18,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     Absence, Subject,
     groups::{GroupAnalysis, GroupKind, Holdup, Member, MemberWait},
+    offsets::latest,
     periods::Period,
     waits::allowed_wait,
 };
@@ -35,12 +37,20 @@ pub(super) fn incident(
         analysis.poll_timeouts.iter().map(|timeout| timeout.member).chain(evicted).collect();
     let mut waits = analysis.waits(traffic.index);
     waits.retain(|wait| {
-        let is_silence = matches!(wait.holdup, Holdup::Session | Holdup::Takeover);
+        let is_silence =
+            matches!(wait.holdup, Holdup::Session | Holdup::Takeover | Holdup::Vanished(_));
         let member = wait.member.and_then(|member_idx| group.members.get(member_idx));
         let has_moved = member.is_some_and(|member| has_lost_coordinator(traffic, member));
         let is_explained = wait.member.is_some_and(|member_idx| timed_out.contains(&member_idx))
             || (is_silence && (has_moved || analysis.is_in_loop(wait.period.end)));
-        !is_explained && !is_overdue(traffic, wait)
+        let is_harmful = match &wait.holdup {
+            Holdup::Vanished(partitions) => {
+                has_kept_coordinator(traffic, analysis, wait)
+                    && has_grown(traffic, partitions, wait)
+            }
+            _ => true,
+        };
+        !is_explained && is_harmful && !is_overdue(traffic, wait)
     });
     let longest = waits.iter().max_by_key(|wait| wait.duration())?;
     let member = longest.member.and_then(|member_idx| group.members.get(member_idx));
@@ -92,7 +102,9 @@ fn cite(traffic: &Traffic<'_>, wait: &MemberWait, detail: impl Into<Text>) -> Op
     let exchange = traffic.index.exchange(wait.n as usize)?;
     let field = match wait.holdup {
         Holdup::Topics(_) => FieldRef::response(&["StatusDetail", "Status"]),
-        Holdup::Takeover | Holdup::Revocation => return departure(traffic, wait.n, detail),
+        Holdup::Takeover | Holdup::Vanished(_) | Holdup::Revocation => {
+            return departure(traffic, wait.n, detail);
+        }
         _ if exchange.response.is_some() || exchange.api_key() != ApiKey::JOIN_GROUP => {
             return Some(Evidence::wait(&exchange, detail));
         }
@@ -109,6 +121,39 @@ fn has_lost_coordinator(traffic: &Traffic<'_>, member: &Member) -> bool {
         matches!(*code, NOT_COORDINATOR | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS)
     };
     last.is_some_and(|last| traffic.index.sent_errors(&last).iter().any(is_move))
+}
+
+/// Whether the coordinator that last heard the member of a wait is the one that ended the wait.
+fn has_kept_coordinator(
+    traffic: &Traffic<'_>,
+    analysis: &GroupAnalysis<'_>,
+    wait: &MemberWait,
+) -> bool {
+    let group = analysis.group;
+    let server = |n: u32| Some(traffic.index.exchange(n as usize)?.server());
+    let last = wait.member.and_then(|member_idx| group.members.get(member_idx)?.last_request);
+    last.is_some_and(|(_, n)| server(n) == server(wait.n))
+        && !may_have_other_coordinator(traffic, &group.id, wait.n, wait.period)
+}
+
+/// Whether records were written to any of `partitions` during a wait. If their producers are not
+/// captured, the first fetch afterwards shows that.
+fn has_grown(traffic: &Traffic<'_>, partitions: &[(Box<str>, i32)], wait: &MemberWait) -> bool {
+    let offsets = traffic.history.offsets();
+    let Period { start, end } = wait.period;
+    let mut logs = offsets.logs.iter().filter(|&(&(_, partition), _)| {
+        let topic = offsets.reader.topic(partition);
+        partitions.iter().any(|(other, index)| *index == partition.index && **other == *topic)
+    });
+    logs.any(|(_, log)| {
+        let first_after =
+            |time| log.watermarks.get(log.watermarks.partition_point(|it| it.time < time));
+        let before =
+            log.watermarks.iter().take_while(|it| it.time < start + REBALANCE_NOTICE).last();
+        let is_written =
+            latest(&log.appends, end).is_some_and(|it| it.time > start + REBALANCE_NOTICE);
+        is_written || before.zip(first_after(end)).is_some_and(|(old, new)| old.high < new.high)
+    })
 }
 
 /// Whether a JoinGroup has outlasted its rebalance timeout, so that the coordinator is at fault.
@@ -140,7 +185,9 @@ fn absence(traffic: &Traffic<'_>, wait: &MemberWait, member: Option<&Member>) ->
             let start = harmless.map_or(last, |gap| last.max(gap.end().saturating_add(1)));
             silence(traffic, member?, Period::new(start, last.saturating_add(REBALANCE_NOTICE)))
         }
-        Holdup::Takeover | Holdup::Revocation => silence(traffic, member?, wait.period),
+        Holdup::Takeover | Holdup::Vanished(_) | Holdup::Revocation => {
+            silence(traffic, member?, wait.period)
+        }
         Holdup::Rejoin | Holdup::Sync | Holdup::Unseen | Holdup::Topics(_) => None,
     }
 }
@@ -165,6 +212,10 @@ fn describe(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>, wait: &MemberWa
         Holdup::Takeover => {
             timed("partitions went unread for") + ", until " + session() + ", had passed"
         }
+        Holdup::Vanished(_) => {
+            let silence = super::evidence::describe_silence(traffic, member);
+            timed("partitions went unread for up to") + ", after " + name + " " + silence
+        }
         Holdup::Rejoin => waited + name + " to rejoin",
         Holdup::Sync => waited + "the assignment from its leader, " + name,
         Holdup::Revocation => timed("partitions waited") + " for " + name + " to give them up",
@@ -178,7 +229,7 @@ fn describe(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>, wait: &MemberWa
 
 fn advice(holdup: &Holdup, kind: Option<GroupKind>, library: Library) -> String {
     match holdup {
-        Holdup::Session | Holdup::Takeover => alternatives(&[
+        Holdup::Session | Holdup::Takeover | Holdup::Vanished(_) => alternatives(&[
             "close the consumer before its process ends so that it leaves the group",
             &static_membership("let its successor take its place with ", kind, library),
             &session_timeout_setting("lower ", kind, library),

@@ -42,15 +42,24 @@ pub(super) fn evictions<'g>(
         let GroupEventKind::Gone { since, timeout_ms: Some(_) } = event.what else {
             return None;
         };
-        let (connection, n) = group.members.get(event.member?)?.last_request?;
+        let member = group.members.get(event.member?)?;
+        let (connection, n) = member.last_request?;
         let connection = traffic.endings.connection(connection)?;
         let close = connection.client_close().or(connection.server_close().map(|(time, _)| time));
         // In a crash loop, the connections of dead members can stay open.
         let is_used_again = connection.last_exchange().is_some_and(|last| last.time() > event.time);
         let is_open = close.is_none_or(|time| time > event.time);
-        let is_running = (is_used_again || is_open && analysis.loops.is_empty())
-            && traffic.index.exchange(n as usize)?.response.is_some();
-        is_running.then_some((event.member?, event.n, Period::new(since, event.time)))
+        let is_running = is_used_again || is_open && analysis.loops.is_empty();
+        let answered = traffic.index.exchange(n as usize)?.response?.time;
+        let mut silence = Period::new(since, event.time);
+        if member.silence_before_eviction.is_none() {
+            // A member is not silent while it waits for a response, or joins under a new member id.
+            let mut later = connection.exchanges().filter(|it| it.n > n);
+            let rejoined = later.find(|it| it.api_key() == ApiKey::JOIN_GROUP);
+            let unheard = Period::new(answered, rejoined.map_or(i64::MAX, |it| it.time()));
+            silence = silence.intersection(unheard);
+        }
+        is_running.then_some((event.member?, event.n, silence))
     });
     let members = group.members.iter().enumerate();
     let rejected = members.filter_map(|(member_idx, member)| {
@@ -73,17 +82,17 @@ pub(super) fn evictions<'g>(
     evictions
 }
 
-/// Whether the group may have moved to an uncaptured broker during the silence: the cluster changed,
-/// and no other member was heard in its middle half.
-fn may_have_other_coordinator(
+/// Whether the group may have moved to an uncaptured broker during the silence that exchange `n`
+/// ends: the cluster changed, and no other member was heard in its middle half.
+pub(super) fn may_have_other_coordinator(
     traffic: &Traffic<'_>,
     group_id: &str,
-    eviction: &Eviction<'_>,
+    n: u32,
+    silence: Period,
 ) -> bool {
-    let (brokers, silence) = (traffic.history.brokers(), eviction.silence);
-    let has_changed =
-        traffic.cluster_at(eviction.n).is_some_and(|it| brokers.has_change(it, silence))
-            || brokers.events.iter().any(|event| event.absence().overlaps(silence));
+    let brokers = traffic.history.brokers();
+    let has_changed = traffic.cluster_at(n).is_some_and(|it| brokers.has_change(it, silence))
+        || brokers.events.iter().any(|event| event.absence().overlaps(silence));
     if !has_changed || traffic.history.reach().served.has_all_brokers() {
         return false;
     }
@@ -102,7 +111,7 @@ pub(super) fn incident(
 ) -> Option<Incident> {
     let group = analysis.group;
     let mut evictions = BTreeMap::from_iter(evictions);
-    evictions.retain(|_, eviction| !may_have_other_coordinator(traffic, &group.id, eviction));
+    evictions.retain(|_, it| !may_have_other_coordinator(traffic, &group.id, it.n, it.silence));
     let members = || evictions.values().map(|eviction| eviction.member);
     let longest = evictions.values().map(|eviction| eviction.silence.length()).max()?;
     let timeout_ms = members().filter_map(|member| member.session_timeout_ms).min();

@@ -1,5 +1,5 @@
 //! `network-stall` on a blocked path: a host cannot connect to a controller, or to a broker that serves
-//! other hosts.
+//! other hosts or stays in its cluster.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -13,7 +13,10 @@ use crate::analysis::check::incidents::{
     phrases::list,
     traffic::Traffic,
 };
-use crate::analysis::history::{brokers::BlockedPath, periods::Period};
+use crate::analysis::history::{
+    brokers::{BlockedPath, unanswered},
+    periods::Period,
+};
 use crate::protocol::event::{MILLISECOND, counted, duration};
 
 /// Returns one incident for the brokers of a cluster that the same hosts cannot reach, and one for its
@@ -36,7 +39,8 @@ pub(super) fn detect(
         let attempt = to_server.iter().find_map(|path| path.attempts.first());
         let cluster = attempt.map(|attempt| cluster_of(traffic, attempt));
         for path in to_server {
-            by_hosts.entry((cluster, hosts.clone(), path.may_be_planned)).or_default().push(path);
+            let key = (cluster, hosts.clone(), path.may_be_planned, path.is_listed);
+            by_hosts.entry(key).or_default().push(path);
         }
     }
     by_hosts.values().filter_map(|paths| incident(traffic, paths)).collect()
@@ -82,16 +86,20 @@ fn incident(traffic: &Traffic<'_>, paths: &[&BlockedPath<'_>]) -> Option<Inciden
         (format!("{noun} {}", list(routes)), "a controller".to_owned())
     } else {
         let target = if servers.len() == 1 { "a broker" } else { "brokers" };
-        (
-            path_name(traffic, hosts, &servers, whole.start),
-            format!("{target} that kept serving other hosts"),
-        )
+        let proof = if paths.iter().all(|path| path.is_listed) {
+            advice = format!("it probably kept running, so {advice}");
+            "the cluster still listed"
+        } else {
+            "kept serving other hosts"
+        };
+        (path_name(traffic, hosts, &servers, whole.start), format!("{target} that {proof}"))
     };
     // A connection between controllers has the errors of every election, of which most are unrelated.
     let (explained, explained_exchanges) = if is_controller {
         (&attempts, open_during(&stalled, &periods))
     } else {
-        (&connections, Vec::new())
+        let reset = paths.iter().flat_map(|path| &path.reset).flat_map(|it| unanswered(it));
+        (&connections, reset.map(|exchange| exchange.n).collect())
     };
     let evidence = attempts.iter().map(|attempt| attempt.failed_attempt());
     Some(Incident {

@@ -21,17 +21,15 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     ErrorClass,
-    brokers::{Broker, Failover, Outage, unanswered},
+    brokers::{Broker, Failover, Fault, Listing, Outage, Reaction, Verdict, unanswered},
     defaults::{RECONNECT_BACKOFF_MAX, REQUEST_TIMEOUT},
     periods::{Period, during},
-    topology::Topology,
 };
 use crate::protocol::event::{MILLISECOND, Text, counted, duration};
 use crate::protocol::schema::error_codes::KAFKA_STORAGE_ERROR;
-use crate::source::session::{Close, Handshake};
+use crate::source::session::Close;
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
-    let topology = &traffic.history.topology;
     let outages = &traffic.history.brokers().outages;
     if outages.is_empty() {
         return Vec::new();
@@ -49,7 +47,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
         let sole_host = *sole_hosts
             .entry(outage.servers.clone())
             .or_insert_with(|| sole(connections.hosts_of(&outage.servers)));
-        let sole_witness = sole_host.filter(|_| may_be_path_failure(outage, failover, topology));
+        let may_be_path = Verdict { reaction: Reaction::Ignores, listing: Listing::Unknown };
+        let sole_witness = sole_host.filter(|_| failover.verdict == may_be_path);
         let mut incident = incident(traffic, outage, failover, sole_witness);
         let end =
             incident.period().map_or(outage.start, |Period { end, .. }| end) + REQUEST_TIMEOUT;
@@ -79,14 +78,6 @@ pub(super) fn is_affected(traffic: &Traffic<'_>, scope: &Scope, n: u32) -> bool 
             || traffic.index.used_topics(&exchange).any(was_led)
             || traffic.index.sent_errors(&exchange).iter().copied().any(lacks_replicas)
     })
-}
-
-/// Whether packets merely went unanswered, and the cluster was not seen to miss the broker.
-fn may_be_path_failure(outage: &Outage<'_>, failover: &Failover, topology: &Topology) -> bool {
-    outage.attempts.iter().all(|attempt| attempt.tcp.handshake == Handshake::TimedOut)
-        && failover.moves().next().is_none()
-        && !outage.is_fenced(topology)
-        && !outage.silence.as_ref().is_some_and(|silence| silence.is_acknowledged)
 }
 
 /// The response times and numbers of the exchanges with errors that a failover can cause.
@@ -143,7 +134,9 @@ fn incident(
     let what = match sole_witness {
         Some(host) => format!("was unreachable from {host}"),
         None if outage.silence.is_some() => "stopped answering".to_owned(),
-        None if outage.has_survivor => "accepted no connections".to_owned(),
+        None if outage.has_survivor || failover.verdict.fault() == Fault::Listener => {
+            "accepted no connections".to_owned()
+        }
         None if downtime.is_some() => "went down".to_owned(),
         None => "went down and was not seen again".to_owned(),
     };
@@ -264,34 +257,59 @@ fn lost_earlier(
     closed.flat_map(unanswered).map(|exchange| exchange.n).collect()
 }
 
-/// A host that refuses connections is running, but the broker's process is not.
+/// The advice for a verdict, unless the connections of the outage say more.
 fn advice(outage: &Outage<'_>, failover: &Failover) -> &'static str {
-    if failover.is_planned {
-        return "it was shut down while no other broker served, so start it again, and keep another \
-                broker running during a restart";
-    }
-    if outage.silence.as_ref().is_some_and(|silence| silence.is_acknowledged) {
-        return "its host acknowledged requests meanwhile, so look for a pause of the whole process: in its \
-                garbage collection log first, then on its host; check any proxy in front of it";
-    }
-    let has =
-        |handshake| outage.attempts.iter().any(|connection| connection.tcp.handshake == handshake);
-    match (has(Handshake::Refused), has(Handshake::TimedOut)) {
-        (false, true) => "its host does not answer, so check that host and the network path to it",
-        (false, false) => {
+    match (failover.verdict.reaction, failover.verdict.fault()) {
+        _ if failover.is_planned => {
+            "it was shut down while no other broker served, so start it again, and keep another \
+             broker running during a restart"
+        }
+        (Reaction::Acknowledges, _)
+            if !outage.silence.as_ref().is_some_and(|it| it.is_acknowledged) =>
+        {
             "it stopped serving although its port accepts connections, so look in its log for a \
              crash or a pause, and check any proxy in front of it"
         }
-        (true, _) if outage.has_survivor => {
+        (Reaction::Refuses, _) if outage.has_survivor => {
             "it kept serving older connections, so check its listener, and any firewall or proxy in \
              front of it"
         }
-        (true, _) if !failover.was_leading => {
+        (Reaction::Refuses, Fault::Broker | Fault::Unsettled) if !failover.was_leading => {
             "the capture does not show how it stopped, so read its log, unless it was stopped on purpose"
         }
-        (true, _) => {
+        _ => remedy(failover.verdict),
+    }
+}
+
+pub(super) fn remedy(verdict: Verdict) -> &'static str {
+    match (verdict.fault(), verdict.reaction) {
+        (Fault::Process, _) => {
+            "its host acknowledged requests meanwhile, so look for a pause of the whole process: in its \
+             garbage collection log first, then on its host; check any proxy in front of it"
+        }
+        (Fault::ClusterLink, _) => {
+            "it kept answering clients, so check its connections to the controllers and to the other \
+             brokers"
+        }
+        (Fault::Listener, _) => {
+            "the cluster still listed it, so it probably kept running: look for a firewall or proxy \
+             that refuses connections on its behalf, then check its listener and its log"
+        }
+        (Fault::Broker, Reaction::Refuses) => {
             "its process ended without handing over its partitions, so look in its log and that of \
              its host for a crash or a kill; SIGTERM moves the leaders first"
+        }
+        (Fault::Broker, _) => {
+            "its host does not answer, and the cluster lost it too, so check that host and its \
+             network link"
+        }
+        (Fault::Path | Fault::Unsettled, Reaction::Refuses) => {
+            "its process ended without handing over its partitions, unless a firewall or proxy \
+             refused on its behalf, so look in its log and that of its host for a crash or a kill; \
+             SIGTERM moves the leaders first"
+        }
+        (Fault::Path | Fault::Unsettled, _) => {
+            "its host does not answer, so check that host and the network path to it"
         }
     }
 }

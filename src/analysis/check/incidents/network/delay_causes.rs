@@ -3,14 +3,14 @@
 //! A broker is at fault if requests that need no other node wait for it: ApiVersions, Metadata,
 //! Produce with `acks=1`, or a fetch beyond `MaxWaitMs`. Replication is at fault if no broker is,
 //! and Produce with `acks=all`, offset commits or transaction requests wait while their leader
-//! answers other requests.
+//! answers other requests. Neither is at fault while packets to a broker are lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{connections::Connections, delays::Delay};
 use crate::analysis::check::incidents::{kind::IncidentKind, traffic::Traffic};
 use crate::analysis::history::{
-    brokers::MIN_FAILOVER,
+    brokers::{MIN_FAILOVER, Verdict, may_be_same_cluster},
     defaults::{CLASSIC_HEARTBEAT_INTERVAL, RETRY_BACKOFF},
     periods::{Period, Periods},
     waits::{RequestClass, WaitPart},
@@ -101,33 +101,52 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
             && self.traffic.history.brokers().has_change(cluster, around)
     }
 
+    /// The verdict on the broker of a delay, if the cluster went on without that broker meanwhile.
+    pub(super) fn failover(&self, delay: &Delay) -> Option<Verdict> {
+        let stoppage = self.traffic.history.brokers().stoppage(delay.server, delay.period)?;
+        let is_failure = stoppage.verdict.has_failed_over()
+            && (stoppage.waiting.is_empty()
+                || self.was_serving(delay.server, stoppage.period.start));
+        is_failure.then_some(stoppage.verdict)
+    }
+
+    /// A broker that was not yet serving any connection is starting up, rather than slow.
+    fn was_serving(&self, server: Endpoint, time: i64) -> bool {
+        self.serving.get(&server).is_some_and(|serving| serving.contains(time))
+    }
+
     /// Finds the cause of an episode, and keeps only the delays that show that cause.
     pub(super) fn attribute(&self, episode: &mut Episode<'_>) -> Option<IncidentKind> {
         if episode.delays.first()?.part != WaitPart::Broker {
             return None;
         }
+        let history = &self.traffic.history;
         let mut by_server: BTreeMap<Endpoint, Vec<&Delay>> = BTreeMap::new();
         for &delay in &episode.delays {
-            by_server.entry(delay.server).or_default().push(delay);
-        }
-        let faults: BTreeMap<_, _> = by_server
-            .into_iter()
-            .filter_map(|(server, delays)| {
-                Some((server, self.fault_of(server, &delays, episode.period)?))
-            })
-            .collect();
-        for kind in [IncidentKind::BrokerUnavailable, IncidentKind::SlowBroker] {
-            if faults.values().any(|&fault| fault == kind) {
-                episode.delays.retain(|delay| faults.get(&delay.server) == Some(&kind));
-                return Some(kind);
+            // A host acknowledges the last requests before its packets are lost.
+            if history.brokers().stoppage(delay.server, delay.period).is_none() {
+                by_server.entry(delay.server).or_default().push(delay);
             }
+        }
+        by_server.retain(|&server, delays| self.is_slow(server, delays, episode.period));
+        if !by_server.is_empty() {
+            episode.delays.retain(|delay| by_server.contains_key(&delay.server));
+            return Some(IncidentKind::SlowBroker);
+        }
+        let cluster = self.traffic.cluster(&episode.delays.first()?.exchange);
+        // The follower for which writes wait may be the broker that cannot be reached.
+        if history.brokers().unreachable().any(|it| {
+            let own = history.topology.instances.cluster_of(it.server, it.period.start);
+            may_be_same_cluster(own, cluster)
+                && it.period.intersection(episode.period).length() > episode.period.length() / 2
+        }) {
+            return None;
         }
         let is_write = |delay: &&Delay| delay.class == RequestClass::Replicated;
         let has_responsive_leader =
             episode.delays.iter().any(|delay| is_write(delay) && self.is_responsive(delay));
         // Replication is not blamed if dropped packets may hide the requests to a stalled broker.
-        if !has_responsive_leader || self.traffic.history.capture_gaps().has_dropped(episode.period)
-        {
+        if !has_responsive_leader || history.capture_gaps().has_dropped(episode.period) {
             return None;
         }
         // The followers may then have left the ISR, so that none of them lags in it.
@@ -140,28 +159,14 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
         Some(IncidentKind::SlowReplication)
     }
 
-    /// Whether the delays at one server show that its broker was slow or fenced during an episode.
-    fn fault_of(
-        &self,
-        server: Endpoint,
-        delays: &[&Delay],
-        episode: Period,
-    ) -> Option<IncidentKind> {
-        // A broker that was not yet serving any connection is starting up, rather than slow.
-        if !self.serving.get(&server)?.contains(episode.start) {
-            return None;
-        }
+    /// Whether the delays at one server show that its broker was slow during an episode.
+    fn is_slow(&self, server: Endpoint, delays: &[&Delay], episode: Period) -> bool {
         let local = delays.iter().copied().filter(|delay| delay.class == RequestClass::Local);
         let local_time = total_length(&episodes(local));
-        let is_silent =
-            !self.is_responsive(delays.iter().max_by_key(|delay| delay.period.length())?);
-        let is_slow = local_time * 2 >= episode.length() || local_time > 0 && is_silent;
-        let waited = delays.iter().map(|delay| delay.period).reduce(Period::union)?;
-        if (is_slow || is_silent) && self.traffic.history.brokers().freeze(server, waited).is_some()
-        {
-            return Some(IncidentKind::BrokerUnavailable);
-        }
-        is_slow.then_some(IncidentKind::SlowBroker)
+        let longest = delays.iter().max_by_key(|delay| delay.period.length());
+        let is_silent = || longest.is_some_and(|delay| !self.is_responsive(delay));
+        self.was_serving(server, episode.start)
+            && (local_time * 2 >= episode.length() || local_time > 0 && is_silent())
     }
 
     /// Whether the server answered any request in the middle half of a delay.

@@ -27,7 +27,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{
-    defaults::CLASSIC_HEARTBEAT_INTERVAL, endings::Reason, periods::Period,
+    brokers::Fault, defaults::CLASSIC_HEARTBEAT_INTERVAL, endings::Reason, periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration, times};
 use crate::protocol::schema::Direction;
@@ -68,6 +68,10 @@ impl Delay<'_> {
         self.stall.end.saturating_sub(self.stall.start)
     }
 
+    fn period(&self) -> Period {
+        Period::new(self.stall.start, self.stall.end)
+    }
+
     /// The segment that shows a stall: the retransmission, the zero window or the late
     /// acknowledgment.
     fn segment(&self) -> SegmentRef {
@@ -101,7 +105,9 @@ pub(super) fn detect(
         let exchanges: Vec<Exchange> =
             connection.exchanges().filter(|exchange| exchange.request.is_some()).collect();
         let is_frozen = |time| {
-            traffic.history.brokers().freeze(connection.server(), Period::at(time)).is_some()
+            let stoppage =
+                traffic.history.brokers().stoppage(connection.server(), Period::at(time));
+            stoppage.is_some_and(|it| it.verdict.fault() == Fault::Process)
         };
         for &stall in &connection.tcp.stalls {
             // The kernel of a frozen broker drops new connections once the listen queue is full.
@@ -297,6 +303,21 @@ fn incident(
         advice += "; data was lost after a pause, so also check the idle timeout of any load \
                    balancer, firewall or NAT on the path";
     }
+    let lost = delays.iter().filter(|_| cause == StallCause::Retransmission);
+    let stoppage =
+        |it: &Delay<'_>| traffic.history.brokers().stoppage(it.connection.server(), it.period());
+    let mut stoppages = Vec::from_iter(lost.clone().filter_map(stoppage));
+    stoppages.sort_by_key(|it| (it.server, it.period));
+    stoppages.dedup_by_key(|it| (it.server, it.period));
+    // Encryption hides whether the broker answered anybody, and whether it was listed.
+    let is_hidden =
+        |it: &Delay<'_>| it.nanos() >= BLOCKING_STALL && it.connection.info.n_exchanges == 0;
+    if sole(connections.iter().map(|it| it.server().addr)).is_some()
+        && (stoppages.iter().any(|it| it.verdict.fault() == Fault::Unsettled)
+            || lost.clone().any(is_hidden))
+    {
+        advice += "; the broker's host may also have been down or paused";
+    }
     let is_capped = connections.iter().any(|connection| connection.tcp.stalls.len() == MAX_STALLS);
     let at_least = if is_capped { "at least " } else { "" };
     let evidence = delays.iter().map(|delay| Evidence {
@@ -340,10 +361,8 @@ fn incident(
             ("longest_ms", longest / MILLISECOND),
         ],
         primary: delays.iter().position(|delay| delay.nanos() == longest),
-        periods: delays
-            .iter()
-            .map(|delay| Period::new(delay.stall.start, delay.stall.end))
-            .collect(),
+        periods: delays.iter().map(Delay::period).collect(),
+        explained_exchanges: stoppages.iter().flat_map(|it| &it.waiting).map(|it| it.n).collect(),
         end: delays.iter().map(|delay| delay.stall.end).max(),
         impact: match cause {
             StallCause::Retransmission if longest >= BLOCKING_STALL => Impact::Outage,

@@ -1,5 +1,5 @@
-//! Attributes long waits to a broker (`slow-broker`, or `broker-unavailable` if it is fenced), to
-//! replication (`slow-replication`), or to nothing that the capture shows (`long-wait`).
+//! Attributes long waits to a broker (`slow-broker`, or `broker-unavailable` if the cluster lost it),
+//! to replication (`slow-replication`), or to nothing that the capture shows (`long-wait`).
 //!
 //! Neither a broker nor replication is blamed for the waits of one host while others were served.
 
@@ -9,7 +9,7 @@ use std::{
 };
 
 use super::{
-    broker_unavailable::{failover_errors, is_affected},
+    broker_unavailable::{failover_errors, is_affected, remedy},
     connections::{Connections, broker_names, path_name, sole},
     delay_causes::{BrokerActivity, Episode, LONG_DELAY, episodes, total_length},
     delays::{Delay, MIN_DELAY},
@@ -28,7 +28,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     Subject,
-    brokers::{Broker, BrokerState, MIN_FAILOVER, unanswered},
+    brokers::{Broker, BrokerState, Fault, Listing, MIN_FAILOVER, Verdict, unanswered},
     defaults::OFFSETS_COMMIT_TIMEOUT,
     periods::{Period, Periods},
     waits::WaitPart,
@@ -94,6 +94,17 @@ struct ClusterDelays {
     symptoms: Vec<(u32, Period)>,
 }
 
+/// What the episodes of one incident have in common.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Cause {
+    kind: IncidentKind,
+    part: WaitPart,
+    /// The host that waited, if other hosts did not.
+    lone_host: Option<IpAddr>,
+    /// The verdict on a broker that is unavailable.
+    verdict: Option<Verdict>,
+}
+
 /// Adds an incident for each cause of the long waits in one cluster.
 fn add_incidents(
     traffic: &Traffic<'_>,
@@ -106,31 +117,43 @@ fn add_incidents(
     let ClusterDelays { delays, mut symptoms } = delayed;
     let waits = BTreeSet::from_iter(delays.iter().map(|delay| delay.exchange.n));
     symptoms.extend(delays.iter().map(|delay| (delay.exchange.n, delay.period)));
-    let mut by_cause: BTreeMap<_, Vec<Episode<'_>>> = BTreeMap::new();
+    let mut by_verdict: BTreeMap<_, Vec<&Delay>> = BTreeMap::new();
+    for delay in &delays {
+        by_verdict.entry(activity.failover(delay)).or_default().push(delay);
+    }
+    let others = by_verdict.remove(&None).unwrap_or_default();
+    let mut by_cause = BTreeMap::from_iter(by_verdict.into_iter().map(|(verdict, own)| {
+        let cause =
+            Cause { kind: BrokerUnavailable, part: WaitPart::Broker, lone_host: None, verdict };
+        (cause, episodes(own.into_iter()))
+    }));
     for (part, ..) in WaitPart::ALL {
-        for mut episode in episodes(delays.iter().filter(|delay| delay.part == part)) {
-            let is_planned = activity.is_planned_restart(cluster, &episode);
+        for mut episode in episodes(others.iter().copied().filter(|delay| delay.part == part)) {
+            if activity.is_planned_restart(cluster, &episode) {
+                continue;
+            }
             let lone_host = other_hosts.lone_sufferer(&episode.delays);
             let kind = match lone_host {
                 Some(_) => LongWait,
                 None => activity.attribute(&mut episode).unwrap_or(LongWait),
             };
-            if kind == BrokerUnavailable || !is_planned {
-                by_cause.entry((kind, part, lone_host)).or_default().push(episode);
-            }
+            by_cause
+                .entry(Cause { kind, part, lone_host, verdict: None })
+                .or_default()
+                .push(episode);
         }
     }
     let mut explained = BTreeSet::new();
     // A wait in a queue may be explained by the transfer that it followed, so those come last.
     let mut by_cause = Vec::from_iter(by_cause);
-    by_cause.sort_by_key(|&((kind, part, _), _)| (kind, part == WaitPart::Queue));
-    for ((kind, part, lone_host), mut episodes) in by_cause {
-        if kind == LongWait {
+    by_cause.sort_by_key(|(cause, _)| (cause.kind, cause.part == WaitPart::Queue));
+    for (cause @ Cause { kind, part, .. }, mut episodes) in by_cause {
+        if kind != BrokerUnavailable {
             episodes.retain(|episode| {
                 episode.delays.iter().any(|delay| !explained.contains(&delay.exchange.n))
             });
         }
-        let Some(mut incident) = incident(traffic, activity, kind, lone_host, &episodes) else {
+        let Some(mut incident) = incident(traffic, activity, cause, &episodes) else {
             continue;
         };
         if incident.kind != LongWait {
@@ -203,13 +226,11 @@ fn possible_symptoms(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
     errors.chain(open).collect()
 }
 
-/// The incident for the episodes of one cause, if their delays are long or sustained. `lone_host`
-/// is the host that waited, if other hosts did not.
+/// The incident for the episodes of one cause, if their delays are long or sustained.
 fn incident(
     traffic: &Traffic<'_>,
     activity: &BrokerActivity<'_, '_>,
-    mut kind: IncidentKind,
-    lone_host: Option<IpAddr>,
+    Cause { mut kind, lone_host, verdict, .. }: Cause,
     episodes: &[Episode<'_>],
 ) -> Option<Incident> {
     let topology = &traffic.history.topology;
@@ -232,12 +253,13 @@ fn incident(
     // routinely spend a second or two in transit or in the queue.
     let is_harmful = is_sustained && worst.part == WaitPart::Broker
         || longest >= if kind == LongWait { LONG_WAIT } else { LONG_DELAY };
-    if !is_harmful && kind != BrokerUnavailable {
+    let was_silent = verdict.is_some_and(|it| it.fault() != Fault::ClusterLink);
+    if !is_harmful && !was_silent {
         return None;
     }
     let servers: BTreeSet<_> = delays.iter().map(|delay| delay.server).collect();
     let node = |&server: &Endpoint| topology.broker_at(server, first);
-    let transfer = SlowTransfer::of(traffic, worst);
+    let transfer = SlowTransfer::of(traffic, worst).filter(|_| verdict.is_none());
     let brokers = broker_names(traffic, &servers, first);
     let subject = match (lone_host, transfer.as_ref().map(SlowTransfer::suspect)) {
         (None, _) | (_, Some(Suspect::Broker)) => brokers,
@@ -254,10 +276,13 @@ fn incident(
         None => "",
     };
     let occasions = occasions(&lengths);
-    let mut freezes =
-        delays.iter().filter_map(|it| traffic.history.brokers().freeze(it.server, it.period));
-    let is_fenced = freezes.any(|freeze| freeze.is_fenced);
+    let is_fenced = verdict.is_some_and(|it| it.listing == Listing::Dropped);
     let what = match kind {
+        BrokerUnavailable if !was_silent => {
+            format!(
+                "was dropped by its cluster while it answered, and held up requests {occasions}"
+            )
+        }
         BrokerUnavailable if is_fenced => format!("stopped answering {occasions}, and was fenced"),
         BrokerUnavailable => {
             format!("stopped answering {occasions}, and then sent its clients elsewhere")
@@ -275,9 +300,10 @@ fn incident(
             counted(delays.len(), "request"),
             cite(worst).detail,
         ),
-        advice: match &transfer {
-            Some(transfer) => transfer.advice(traffic),
-            None => advice(activity, kind, lone_host, &delays, worst).to_owned(),
+        advice: match (verdict, &transfer) {
+            (Some(verdict), _) => remedy(verdict).to_owned(),
+            (_, Some(transfer)) => transfer.advice(traffic),
+            _ => advice(activity, kind, lone_host, &delays, worst).to_owned(),
         },
         scope: traffic.scope(delays.iter().map(|delay| &delay.exchange)),
         figures: vec![

@@ -2,14 +2,25 @@
 
 mod classic;
 mod heartbeats;
+mod moves;
+mod vanished;
 
 use super::{Group, GroupKind};
-use crate::analysis::history::{defaults::CONSUMER_HEARTBEAT_INTERVAL, periods::Period};
+use crate::analysis::history::{
+    defaults::{
+        CONSUMER_HEARTBEAT_INTERVAL, CONSUMER_MAX_HEARTBEAT_INTERVAL, CONSUMER_MAX_SESSION_TIMEOUT,
+    },
+    periods::Period,
+};
 use crate::source::session::Index;
 
 /// The shortest wait for a member that is reported. A healthy rebalance takes one heartbeat
 /// interval to announce and another to hand over. KIP-848 groups have the longest default interval.
 const MIN_WAIT: i64 = 2 * CONSUMER_HEARTBEAT_INTERVAL;
+
+/// The longest time from a member's last heartbeat until another member has its partitions: the
+/// longest session timeout, plus the wait for the heartbeat that delivers the assignment.
+const MAX_TAKEOVER: i64 = CONSUMER_MAX_SESSION_TIMEOUT + CONSUMER_MAX_HEARTBEAT_INTERVAL;
 
 /// A period in which members waited unusually long for their assignments.
 #[derive(Clone, Debug, PartialEq)]
@@ -33,6 +44,9 @@ pub(crate) enum Holdup {
     /// The partitions of a member that fell silent without leaving went unread until its session
     /// expired. The rest of the group kept working.
     Takeover,
+    /// These partitions of a member that fell silent without leaving had no reader for a whole session
+    /// timeout. No member waited long for them, so that did harm only if they had records.
+    Vanished(Vec<(Box<str>, i32)>),
     /// A rebalance waited for a running member's JoinGroup.
     Rejoin,
     /// A rebalance waited for the leader's SyncGroup.
@@ -58,6 +72,7 @@ pub(super) fn waits(group: &Group, index: &Index) -> Vec<MemberWait> {
         Some(_) => heartbeats::waits(group, index),
         None => Vec::new(),
     };
+    waits.extend(vanished::waits(group, &waits));
     waits.sort_by_key(|wait| (wait.period.start, wait.n));
     waits
 }

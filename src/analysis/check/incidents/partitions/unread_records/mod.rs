@@ -25,7 +25,7 @@ use crate::analysis::history::{
     Absence, PartitionOwners, Subject,
     defaults::AUTO_COMMIT_INTERVAL,
     endings::TcpConnection,
-    groups::{Group, GroupAnalysis, LogEnds, Member},
+    groups::{Group, GroupAnalysis, Holdup, LogEnds, Member},
     offsets::{ClientKey, Offsets, latest},
     periods::Period,
 };
@@ -262,10 +262,9 @@ fn lacks_offset(traffic: &Traffic<'_>, owners: &PartitionOwners<'_>, wait: &Wait
 
 /// The member for which a rebalance was waiting.
 fn awaited<'g>(traffic: &Traffic<'_>, group: &'g Group, wait: &Wait) -> Option<&'g Member> {
-    let mut holdups = GroupAnalysis::of(group)
-        .waits(traffic.index)
-        .into_iter()
-        .filter(|holdup| holdup.period.start < wait.period.end);
+    let mut holdups = GroupAnalysis::of(group).waits(traffic.index).into_iter().filter(|it| {
+        it.period.start < wait.period.end && !matches!(it.holdup, Holdup::Vanished(_))
+    });
     let holdup = holdups.find(|holdup| wait.period.start < holdup.period.end)?;
     group.members.get(holdup.member?)
 }
