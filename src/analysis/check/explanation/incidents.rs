@@ -60,8 +60,8 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
             "The idle column has the silence before each failure.",
         ),
         IncidentKind::BrokerUnavailable => Explanation::new(
-            "A broker stopped serving without handing over its partitions. Its clients wait \
-             until others take over.",
+            "A broker stopped serving without handing over its partitions, or was cut off from \
+             its cluster. Its clients wait until others take over.",
             Some("stats --timeline"),
             "The timeline shows when the broker left and its leaders moved.",
         ),
@@ -216,8 +216,8 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
             "The group's timeline shows how long the member was silent.",
         ),
         IncidentKind::RebalanceWait => Explanation::new(
-            "A rebalance waited for one member, which had stopped without leaving or was slow \
-             to take part. Partitions had no owner meanwhile.",
+            "Partitions waited for one member, which had stopped without leaving or was slow \
+             to take part in a rebalance. Nobody read them meanwhile.",
             Some("stats --groups"),
             "The group's timeline has the duration of the rebalance.",
         ),

@@ -129,8 +129,11 @@ impl Incident {
         if effect.figure("allowed_ms").is_some() {
             // A timeout that is shorter than the request allows is wrong whatever delays the response.
             self.advice += &format!("; also {}", effect.advice);
-        } else if matches!(effect.kind, IncidentKind::NoProgress | IncidentKind::IdleTimeout) {
-            // The cause already says that the client got nothing done, and it sets no idle limit.
+        } else if effect.kind == IncidentKind::NoProgress
+            || (self.kind, effect.kind)
+                == (IncidentKind::BrokerUnavailable, IncidentKind::IdleTimeout)
+        {
+            // The cause already says that the client got nothing done, and an outage has no idle limit.
             self.explained_connections.extend(effect.explained_connections);
             return None;
         }

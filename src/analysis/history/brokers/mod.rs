@@ -146,9 +146,9 @@ impl<'a> BrokerHistory<'a> {
         self.stoppages.get(idx).filter(|it| it.server == server && it.period.overlaps(period))
     }
 
-    /// The stoppages in which packets to a broker were lost, but it is not known to have failed.
+    /// The stoppages in which packets to a broker were lost, and nothing shows whether it had failed.
     pub(crate) fn unreachable(&self) -> impl Iterator<Item = &Stoppage> {
-        self.stoppages.iter().filter(|it| !it.verdict.has_failed_over())
+        self.stoppages.iter().filter(|it| it.verdict.fault() == Fault::Unsettled)
     }
 
     fn failed_over(&self) -> impl Iterator<Item = &Stoppage> {

@@ -7,18 +7,14 @@ use super::outages::unanswered;
 use crate::analysis::history::{
     History,
     defaults::CLASSIC_HEARTBEAT_INTERVAL,
-    endings::TcpConnection,
-    periods::Period,
+    endings::{Outcome, Reason, TcpConnection},
+    periods::{Period, Periods},
     waits::{UnintendedWait, WaitPart},
 };
-use crate::protocol::event::SECOND;
 use crate::source::session::{Endpoint, Exchange, StallCause};
 
 /// A shorter silence costs no member a heartbeat.
 const MIN_SILENCE: i64 = CLASSIC_HEARTBEAT_INTERVAL;
-
-/// A segment that is unacknowledged for this long was lost several times in a row.
-const MIN_LOSS: i64 = SECOND;
 
 #[derive(Clone)]
 pub(crate) struct Silence {
@@ -33,7 +29,7 @@ pub(crate) struct Silence {
     pub(crate) last_wait: i64,
     /// Whether the server's kernel acknowledged a request meanwhile, so that host and path were sound.
     pub(crate) is_acknowledged: bool,
-    /// Whether a client retransmitted in vain meanwhile, on a connection that had been served.
+    /// Whether clients retransmitted in vain meanwhile.
     pub(super) has_loss: bool,
     pub(crate) waiting: Vec<Exchange>,
 }
@@ -94,21 +90,37 @@ pub(super) fn find(history: &History<'_>, connections: &[&TcpConnection<'_>]) ->
         silence.waiting.push(exchange);
     }
     for (gap, silence) in &mut silences {
-        silence.has_loss = connections.iter().any(|connection| has_loss(connection, *gap));
+        let waited = Period::new(silence.period.start, silence.last_wait);
+        silence.has_loss = has_loss(connections, gap.start, waited);
     }
     silences.into_values().collect()
 }
 
-/// A frozen broker drops the segments of new connections once its listen queue is full, so only older
-/// ones count.
-fn has_loss(connection: &TcpConnection<'_>, gap: Period) -> bool {
-    let is_old = connection.tcp.start <= gap.start || !connection.info.from_start;
-    let stalls = &connection.tcp.stalls;
-    let later = stalls.iter().skip(stalls.partition_point(|stall| stall.end < gap.start));
-    is_old
-        && later.take_while(|stall| stall.start <= gap.end).any(|stall| {
-            (stall.cause, stall.sender)
+/// Whether clients retransmitted for half of the time that they `waited`, or until they gave up. A frozen
+/// broker drops the segments of new connections once its listen queue is full, so only connections count
+/// that were open at its last response, and that the path had not forgotten.
+fn has_loss(connections: &[&TcpConnection<'_>], last_response: i64, waited: Period) -> bool {
+    let mut lost = Vec::new();
+    for connection in connections {
+        let is_new = connection.info.from_start && connection.tcp.start > last_response;
+        if is_new
+            || matches!(connection.ending.reason, Some(Reason::Stale | Reason::IdleTimeout(_)))
+        {
+            continue;
+        }
+        let stalls = &connection.tcp.stalls;
+        let later = stalls.iter().skip(stalls.partition_point(|stall| stall.end < waited.start));
+        for stall in later.take_while(|stall| stall.start <= waited.end) {
+            if (stall.cause, stall.sender)
                 == (StallCause::Retransmission, connection.info.client_end())
-                && Period::new(stall.start, stall.end).intersection(gap).length() >= MIN_LOSS
-        })
+            {
+                let is_final =
+                    connection.ending.outcome == Outcome::Abandoned && Some(stall) == stalls.last();
+                lost.push(Period::new(stall.start, if is_final { i64::MAX } else { stall.end }));
+            }
+        }
+    }
+    let lost =
+        Periods::from_iter(lost).within(waited).map(Period::length).fold(0, i64::saturating_add);
+    lost >= waited.length() / 2
 }

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::analysis::history::{
     History,
-    defaults::RETRY_BACKOFF_MAX,
+    defaults::{BROKER_HEARTBEAT_INTERVAL, RETRY_BACKOFF_MAX},
     endings::{MAX_HANDOVER, TcpConnection},
     periods::Period,
     topology::{Node, Topology},
@@ -109,12 +109,15 @@ impl Verdict {
         } else {
             Reaction::Acknowledges
         };
-        let absence = Period::new(outage.start, outage.recovered.unwrap_or(i64::MAX));
         let certain = Period::new(outage.start, outage.last_failure());
+        let is_kept = outage.node.is_some_and(|node| is_kept(topology, node, certain));
+        // A broker that was kept and is dropped much later has failed anew.
+        let limit = if is_kept { certain.end + MAX_FAILOVER } else { i64::MAX };
+        let absence = Period::new(outage.start, outage.recovered.unwrap_or(limit));
         let listing = match outage.node {
             Some(node) if is_dropped(topology, node, absence) => Listing::Dropped,
+            _ if is_kept => Listing::Kept,
             _ if is_replaced => Listing::Replaced,
-            Some(node) if is_kept(topology, node, certain) => Listing::Kept,
             _ => Listing::Unknown,
         };
         Verdict { reaction, listing }
@@ -135,15 +138,15 @@ impl Stoppage {
         let is_unplanned = is_long || waiting.iter().any(|it| it.response.is_some());
         let noticed = Period::new(waited.start, waited.end.saturating_add(RETRY_BACKOFF_MAX));
         let topology = &history.topology;
+        let is_ignored = silence.has_loss && !silence.is_acknowledged;
         let listing = match identities.at(server, waited.start) {
             Some(node) if is_unplanned && is_dropped(topology, node, noticed) => Listing::Dropped,
+            Some(node) if is_ignored && is_kept(topology, node, waited) => Listing::Kept,
             _ if is_long && waiting.iter().any(|it| is_redirected(history, it)) => {
                 Listing::Replaced
             }
-            Some(node) if is_kept(topology, node, waited) => Listing::Kept,
             _ => Listing::Unknown,
         };
-        let is_ignored = silence.has_loss && !silence.is_acknowledged;
         let reaction = if is_ignored { Reaction::Ignores } else { Reaction::Acknowledges };
         let verdict = Verdict { reaction, listing };
         (is_ignored || verdict.has_failed_over()).then_some(Stoppage {
@@ -156,7 +159,8 @@ impl Stoppage {
     }
 
     /// The periods in which the broker of `event` was cut off from its cluster. It answered when the
-    /// controller had already lost it, and unlike a broker that shuts down, it ended no connection.
+    /// controller had already lost it, and unlike a broker that shuts down, it ended no connection and went
+    /// on answering.
     pub(super) fn of_omission(
         event: &BrokerEvent,
         by_server: &ByServer<'_>,
@@ -172,16 +176,22 @@ impl Stoppage {
             return Vec::new();
         }
         let back = event.time_of(BrokerState::Back);
-        let end = back.or(topology.brokers.last_omission(node)).unwrap_or(omitted);
-        let period = Period::new(omitted - MAX_FAILOVER, end);
+        let later = topology.snapshots_from(omitted).iter();
+        let omissions = later
+            .take_while(|it| back.is_none_or(|back| it.time < back))
+            .filter(|it| it.omits(node));
+        let last_omission = omissions.last().map_or(omitted, |it| it.time);
+        let period = Period::new(omitted - MAX_FAILOVER, back.unwrap_or(last_omission));
         let lost = Period::new(omitted - MIN_FAILOVER, omitted);
         let around = Period::new(lost.start, omitted + MAX_HANDOVER);
-        let has_answered = |connection: &&TcpConnection<'_>| {
-            !connection.is_to_controller
-                && connection
-                    .exchanges()
-                    .filter_map(|it| it.response)
-                    .any(|it| lost.contains(it.time))
+        let has_answered = |connection: &TcpConnection<'_>, period: Period| {
+            let mut responses = connection.exchanges().filter_map(|it| it.response);
+            !connection.is_to_controller && responses.any(|it| period.contains(it.time))
+        };
+        // A new connection may be to a new process, but not before that is listed again.
+        let has_gone_on = |connection: &&TcpConnection<'_>| {
+            let until = if connection.tcp.start < omitted { i64::MAX } else { last_omission };
+            has_answered(connection, Period::new(omitted + BROKER_HEARTBEAT_INTERVAL, until))
         };
         let has_ended = |connection: &&TcpConnection<'_>| {
             connection.server_close().is_some_and(|(time, _)| around.contains(time))
@@ -190,7 +200,8 @@ impl Stoppage {
         let listeners = by_server.iter().filter(|&(&server, connections)| {
             identities.at(server, period.start) == Some(node)
                 && !connections.iter().any(has_ended)
-                && connections.iter().any(has_answered)
+                && connections.iter().any(|it| has_answered(it, lost))
+                && connections.iter().any(has_gone_on)
         });
         let verdict = Verdict { reaction: Reaction::Answers, listing: Listing::Dropped };
         let is_over = back.is_some();

@@ -299,7 +299,7 @@ pub(super) fn remedy(verdict: Verdict) -> &'static str {
             "its process ended without handing over its partitions, so look in its log and that of \
              its host for a crash or a kill; SIGTERM moves the leaders first"
         }
-        (Fault::Broker, _) => {
+        (Fault::Broker, _) if verdict.listing == Listing::Dropped => {
             "its host does not answer, and the cluster lost it too, so check that host and its \
              network link"
         }
@@ -308,7 +308,7 @@ pub(super) fn remedy(verdict: Verdict) -> &'static str {
              refused on its behalf, so look in its log and that of its host for a crash or a kill; \
              SIGTERM moves the leaders first"
         }
-        (Fault::Path | Fault::Unsettled, _) => {
+        (Fault::Broker | Fault::Path | Fault::Unsettled, _) => {
             "its host does not answer, so check that host and the network path to it"
         }
     }

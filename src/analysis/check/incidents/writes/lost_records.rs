@@ -91,11 +91,10 @@ fn truncated(traffic: &Traffic<'_>, truncations: &[&Truncation]) -> Option<Incid
         );
     }
     // A log also holds transaction markers, and batches that its leader never acknowledged.
-    let n_lost =
-        |it: &Truncation| if it.was_committed { it.n_offsets() } else { it.n_acknowledged };
+    let is_counted = |it: &Truncation| !it.was_committed && it.n_acknowledged > 0;
+    let n_lost = |it: &Truncation| if is_counted(it) { it.n_acknowledged } else { it.n_offsets() };
     let inexact = || truncations.iter().filter(|it| it.n_acknowledged < it.n_offsets());
-    let bound = match (inexact().any(|it| it.was_committed), inexact().any(|it| !it.was_committed))
-    {
+    let bound = match (inexact().any(|it| !is_counted(it)), inexact().any(|it| is_counted(it))) {
         (false, false) => "",
         (true, false) => "up to ",
         (false, true) => "at least ",
