@@ -27,6 +27,7 @@ mod survival;
 mod symptoms;
 mod throughput;
 mod topology;
+mod verdicts;
 mod who;
 mod writes;
 

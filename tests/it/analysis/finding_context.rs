@@ -84,7 +84,7 @@ fn the_context_of_a_warning_is_from_its_own_cluster() {
 fn lost_records_lead_the_finding_that_caused_them() {
     let path = format!("{DIRECTORY}/{UNCLEAN_ELECTION}");
     let text = kafscope(&["check", &path], "").stdout;
-    let headline = "warning [broker-unavailable] 355 records of ops.logins were lost when broker 2 at 10.0.1.2:22092 left clients unserved (#1)";
+    let headline = "warning [broker-unavailable] up to 355 records of ops.logins were lost when broker 2 at 10.0.1.2:22092 left clients unserved (#1)";
     assert_eq!(text.lines().nth(1), Some(headline));
     assert_eq!(text.matches("was truncated").count(), 1, "{text}");
     assert!(text.lines().find(|line| line.starts_with("  see:")).unwrap().ends_with("EndOffset"));

@@ -192,7 +192,7 @@ impl Network {
     pub(crate) fn only(&self, kind: &str) -> Json {
         let mut findings = self.findings();
         assert_eq!(findings.len(), 1, "{findings:#?}");
-        assert_eq!(findings[0]["kind"], kind);
+        assert_eq!(findings[0]["kind"], kind, "{findings:#?}");
         findings.remove(0)
     }
 

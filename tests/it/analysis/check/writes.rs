@@ -561,7 +561,7 @@ fn the_first_finding_of_a_recording_names_its_harm_and_remedy() {
     for (name, text) in [
         ("kafkajs-4.4.0-duplicate-writes", "which needs acks=all"),
         ("kafkago-4.4.0-lost-records-acks-zero", "max.message.bytes"),
-        ("java-4.4.0-broker-unavailable-unclean-election", "lost 355 records"),
+        ("java-4.4.0-broker-unavailable-unclean-election", "lost up to 355 records"),
         // The broker acknowledges writes with acks=1 when it wakes, although it has been replaced.
         ("java-4.4.0-broker-unavailable-frozen", "lost 23 records"),
     ] {
