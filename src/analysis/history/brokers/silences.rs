@@ -90,16 +90,17 @@ pub(super) fn find(history: &History<'_>, connections: &[&TcpConnection<'_>]) ->
         silence.waiting.push(exchange);
     }
     for (gap, silence) in &mut silences {
-        let waited = Period::new(silence.period.start, silence.last_wait);
-        silence.has_loss = has_loss(connections, gap.start, waited);
+        silence.has_loss = has_loss(connections, gap.start, silence);
     }
     silences.into_values().collect()
 }
 
-/// Whether clients retransmitted for half of the time that they `waited`, or until they gave up. A frozen
+/// Whether clients retransmitted for half of the time that they waited, or until all gave up. A frozen
 /// broker drops the segments of new connections once its listen queue is full, so only connections count
 /// that were open at its last response, and that the path had not forgotten.
-fn has_loss(connections: &[&TcpConnection<'_>], last_response: i64, waited: Period) -> bool {
+fn has_loss(connections: &[&TcpConnection<'_>], last_response: i64, silence: &Silence) -> bool {
+    let waited = Period::new(silence.period.start, silence.last_wait);
+    let have_given_up = silence.waiting.iter().all(|exchange| exchange.response.is_none());
     let mut lost = Vec::new();
     for connection in connections {
         let is_new = connection.info.from_start && connection.tcp.start > last_response;
@@ -114,8 +115,9 @@ fn has_loss(connections: &[&TcpConnection<'_>], last_response: i64, waited: Peri
             if (stall.cause, stall.sender)
                 == (StallCause::Retransmission, connection.info.client_end())
             {
-                let is_final =
-                    connection.ending.outcome == Outcome::Abandoned && Some(stall) == stalls.last();
+                let is_final = have_given_up
+                    && connection.ending.outcome == Outcome::Abandoned
+                    && Some(stall) == stalls.last();
                 lost.push(Period::new(stall.start, if is_final { i64::MAX } else { stall.end }));
             }
         }

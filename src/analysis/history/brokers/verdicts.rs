@@ -112,7 +112,7 @@ impl Verdict {
         let certain = Period::new(outage.start, outage.last_failure());
         let is_kept = outage.node.is_some_and(|node| is_kept(topology, node, certain));
         // A broker that was kept and is dropped much later has failed anew.
-        let limit = if is_kept { certain.end + MAX_FAILOVER } else { i64::MAX };
+        let limit = if is_kept { certain.end.saturating_add(MAX_FAILOVER) } else { i64::MAX };
         let absence = Period::new(outage.start, outage.recovered.unwrap_or(limit));
         let listing = match outage.node {
             Some(node) if is_dropped(topology, node, absence) => Listing::Dropped,
@@ -183,7 +183,7 @@ impl Stoppage {
         let last_omission = omissions.last().map_or(omitted, |it| it.time);
         let period = Period::new(omitted - MAX_FAILOVER, back.unwrap_or(last_omission));
         let lost = Period::new(omitted - MIN_FAILOVER, omitted);
-        let around = Period::new(lost.start, omitted + MAX_HANDOVER);
+        let around = Period::new(lost.start, omitted.saturating_add(MAX_HANDOVER));
         let has_answered = |connection: &TcpConnection<'_>, period: Period| {
             let mut responses = connection.exchanges().filter_map(|it| it.response);
             !connection.is_to_controller && responses.any(|it| period.contains(it.time))
@@ -191,7 +191,10 @@ impl Stoppage {
         // A new connection may be to a new process, but not before that is listed again.
         let has_gone_on = |connection: &&TcpConnection<'_>| {
             let until = if connection.tcp.start < omitted { i64::MAX } else { last_omission };
-            has_answered(connection, Period::new(omitted + BROKER_HEARTBEAT_INTERVAL, until))
+            has_answered(
+                connection,
+                Period::new(omitted.saturating_add(BROKER_HEARTBEAT_INTERVAL), until),
+            )
         };
         let has_ended = |connection: &&TcpConnection<'_>| {
             connection.server_close().is_some_and(|(time, _)| around.contains(time))
