@@ -75,7 +75,7 @@ const PROOFS: &[(&str, Proof)] = &[
     ("librdkafka-4.4.0-offline-partition", Int("LeaderId", -1)),
     ("librdkafka-4.4.0-offset-rewind", Named("CommittedOffset")),
     ("librdkafka-4.4.0-rebalance-loop-kip848", Int("MemberEpoch", -1)),
-    ("librdkafka-4.4.0-session-timeout", Named("Members")),
+    ("librdkafka-4.4.0-session-timeout", Int("ErrorCode", 25)),
     ("librdkafka-4.4.0-slow-replication", Segment("server", "\"exchange\":80")),
     ("minimal-3.9.2-network-stall-delayed-ack", Segment("server", "\"delta_ms\":48.")),
     ("minimal-4.4.0-stale-leader-fetch", Int("ErrorCode", 74)),
