@@ -170,14 +170,18 @@ impl TruncationSearch<'_, '_> {
     /// The records that a truncation removed after `reports` had acknowledged them.
     fn count_acknowledged(&mut self, truncation: &Truncation, reports: &[ReportedOffset]) -> i64 {
         let &Truncation { partition, resumed, reached, .. } = truncation;
-        let earlier = reports.iter().take_while(|it| it.at.time < resumed.time);
-        let lost = earlier
-            .filter(|it| it.is_ack && (resumed.offset..reached.offset).contains(&it.at.offset));
+        let removed = resumed.offset..reached.offset;
         // The retry of an idempotent producer is acknowledged with the same offset.
-        let batches = BTreeMap::from_iter(lost.map(|ack| (ack.at.offset, ack)));
-        let counts =
-            batches.into_values().map(|ack| self.sent(partition, ack).map_or(1, |it| it.n_records));
-        counts.fold(0, i64::saturating_add).min(truncation.n_offsets())
+        let mut counted = BTreeSet::new();
+        let mut n_records: i64 = 0;
+        for report in reports.iter().take_while(|report| report.at.time < resumed.time) {
+            let offset = report.at.offset;
+            if report.is_ack && removed.contains(&offset) && counted.insert(offset) {
+                let batch = self.sent(partition, report);
+                n_records = n_records.saturating_add(batch.map_or(1, |batch| batch.n_records));
+            }
+        }
+        n_records.min(truncation.n_offsets())
     }
 
     /// Decides whether an offset that is lower than `earlier` ones proves a truncation. An
