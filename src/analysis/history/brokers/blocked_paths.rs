@@ -1,8 +1,9 @@
-//! Finds the hosts that could not connect to a broker while it served others. That is no outage.
+//! Finds the hosts that could not connect to a broker while it served others or stayed in its
+//! cluster. That is no outage.
 
 use std::{collections::BTreeMap, net::IpAddr};
 
-use super::{ByServer, is_broker};
+use super::{ByServer, Identities, controllers::is_broker_serving, is_broker, outages::Outage};
 use crate::analysis::history::{
     defaults::{BROKER_SESSION_TIMEOUT, RECONNECT_BACKOFF_MAX},
     endings::TcpConnection,
@@ -53,6 +54,51 @@ pub(super) fn find<'c>(by_server: &ByServer<'c>) -> Vec<BlockedPath<'c>> {
         }
     }
     paths
+}
+
+/// The paths on which the attempts of `outage` failed. One firewall rule usually covers all controllers,
+/// so the stalled connections of a controller's path are those to any of them.
+pub(super) fn of_outage<'c>(
+    outage: &Outage<'c>,
+    by_server: &ByServer<'c>,
+    identities: &Identities<'_, '_>,
+) -> Vec<BlockedPath<'c>> {
+    let period = Period::new(outage.start, outage.last_failure());
+    let is_refused = outage.attempts.iter().all(|it| it.tcp.handshake == Handshake::Refused);
+    let may_be_planned = is_refused
+        && outage.interrupted.iter().all(|it| it.info.n_exchanges == 0)
+        && !is_broker_serving(outage, by_server, identities);
+    let mut affected = outage.interrupted.clone();
+    if !is_refused && outage.is_of_controller() {
+        let to_controllers = by_server.values().flatten().filter(|it| it.is_to_controller);
+        affected.extend(
+            to_controllers.filter(|it| it.is_established() && was_retransmitting(it, period)),
+        );
+    }
+    let mut attempts = outage.attempts.clone();
+    attempts.sort_by_key(|it| (it.server(), it.host()));
+    let by_path = attempts.chunk_by(|a, b| (a.server(), a.host()) == (b.server(), b.host()));
+    let paths = by_path.filter_map(|attempts| {
+        let first = attempts.first()?;
+        Some(BlockedPath {
+            host: first.host(),
+            server: first.server(),
+            attempts: attempts.to_vec(),
+            stalled: affected.iter().copied().filter(|it| it.host() == first.host()).collect(),
+            periods: vec![period],
+            may_be_planned,
+            is_listed: !outage.is_of_controller(),
+            reset: Vec::new(),
+        })
+    });
+    paths.collect()
+}
+
+fn was_retransmitting(connection: &TcpConnection<'_>, period: Period) -> bool {
+    let mut stalls = connection.tcp.stalls.iter();
+    stalls.any(|it| {
+        it.cause == StallCause::Retransmission && Period::new(it.start, it.end).overlaps(period)
+    })
 }
 
 /// When a broker was serving a connection: at each response or, if responses are encrypted, for as

@@ -26,6 +26,7 @@ pub(crate) use events::{Broker, BrokerEvent, BrokerState};
 pub(crate) use failovers::Failover;
 use identities::Identities;
 pub(crate) use outages::{Outage, unanswered};
+use silences::Silence;
 pub(crate) use verdicts::{Fault, Listing, Reaction, Stoppage, Verdict};
 
 /// The shortest time in which the controller can fence a broker that has fallen silent:
@@ -80,8 +81,9 @@ impl<'a> BrokerHistory<'a> {
                 !it.attempts.is_empty() && failover.verdict.fault() == Fault::Path
             }
         });
-        blocked_paths
-            .extend(of_paths.flat_map(|(it, _)| controllers::paths(&it, &by_server, &identities)));
+        blocked_paths.extend(
+            of_paths.flat_map(|(it, _)| blocked_paths::of_outage(&it, &by_server, &identities)),
+        );
         blocked_paths.sort_by_key(|path| (path.server, path.host));
         let mut brokers = BrokerHistory {
             outages,
@@ -107,19 +109,22 @@ impl<'a> BrokerHistory<'a> {
             Stoppage::of_omission(event, &by_server, &identities, &history.topology)
         });
         for stoppage in Vec::from_iter(cut_off) {
-            let Stoppage { server, period, .. } = stoppage;
-            let lost = Period::new(period.start, period.start + MAX_FAILOVER);
-            if brokers.stoppage(server, period).is_none()
-                && !silences.iter().any(|it| it.server == server && it.period.overlaps(lost))
-            {
-                let idx = brokers
-                    .stoppages
-                    .partition_point(|it| (it.server, it.period) < (server, period));
-                brokers.stoppages.insert(idx, stoppage);
-            }
+            brokers.add_cut_off(stoppage, &silences);
         }
         brokers.date_handovers(history);
         brokers
+    }
+
+    /// Adds the stoppage of a broker that was cut off from its cluster, unless it fell silent too.
+    fn add_cut_off(&mut self, stoppage: Stoppage, silences: &[Silence]) {
+        let Stoppage { server, period, .. } = stoppage;
+        let until_dropped = Period::new(period.start, period.start + MAX_FAILOVER);
+        let mut own = silences.iter().filter(|silence| silence.server == server);
+        let was_silent = own.any(|silence| silence.period.overlaps(until_dropped));
+        if !was_silent && self.stoppage(server, period).is_none() {
+            let is_earlier = |other: &Stoppage| (other.server, other.period) < (server, period);
+            self.stoppages.insert(self.stoppages.partition_point(is_earlier), stoppage);
+        }
     }
 
     /// Whether leaders may move at `time` because of a controlled restart.
