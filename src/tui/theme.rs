@@ -175,18 +175,6 @@ impl Theme {
         }
     }
 
-    /// The bytes of a long selection, which keep their colours. Bold and underlined alone are a fault.
-    pub(super) fn long_selection(self) -> Style {
-        match self {
-            Theme::Dark => Style::new().bg(Color::Indexed(18)),
-            Theme::Light => Style::new().bg(Color::Indexed(189)),
-            Theme::Sixteen => {
-                Style::new().add_modifier(Modifier::BOLD | Modifier::UNDERLINED | Modifier::ITALIC)
-            }
-            Theme::Plain => Style::new().add_modifier(Modifier::REVERSED),
-        }
-    }
-
     /// Paints all cells of `row` as selected. Call it after drawing the row's text.
     pub(super) fn paint_selection(self, focused: bool, row: Rect, buffer: &mut Buffer) {
         buffer.set_style(row, self.selection(focused));
@@ -213,7 +201,7 @@ impl Theme {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use super::*;
 
     #[test]
@@ -231,31 +219,26 @@ mod tests {
     /// Uses the WCAG 2 contrast ratio and the standard 256-colour cube.
     #[test]
     fn section_colours_contrast_with_the_background() {
-        let sections = [
-            Section::Frame,
-            Section::Header,
-            Section::Request,
-            Section::Response,
-            Section::RecordBatch,
-            Section::Record,
-            Section::TaggedFields,
-        ];
-        for (theme, background) in [(Theme::Dark, 0.0), (Theme::Light, 1.0)] {
-            let styles = sections.map(|section| theme.section(section)).into_iter().chain([
-                theme.dim(),
-                theme.error(),
-                theme.warning(),
-            ]);
-            for style in styles {
-                let Some(Color::Indexed(index)) = style.fg else {
-                    panic!("{style:?}");
-                };
-                let light = luminance(index);
-                let contrast =
-                    (f64::max(light, background) + 0.05) / (f64::min(light, background) + 0.05);
-                assert!(contrast >= 4.0, "{theme:?} {index}: {contrast}");
+        for (theme, background) in [(Theme::Dark, 16), (Theme::Light, 231)] {
+            for style in text_styles(theme) {
+                let contrast = contrast(style.bg(Color::Indexed(background)));
+                assert!(contrast >= 4.0, "{theme:?} {style:?}: {contrast}");
             }
         }
+    }
+
+    pub(crate) fn text_styles(theme: Theme) -> Vec<Style> {
+        let sections = crate::output::render::LEGEND.map(|section| theme.section(section));
+        [&sections[..], &[theme.dim(), theme.error(), theme.warning()]].concat()
+    }
+
+    pub(crate) fn contrast(style: Style) -> f64 {
+        let (Some(Color::Indexed(text)), Some(Color::Indexed(ground))) = (style.fg, style.bg)
+        else {
+            panic!("{style:?}");
+        };
+        let (text, ground) = (luminance(text), luminance(ground));
+        (text.max(ground) + 0.05) / (text.min(ground) + 0.05)
     }
 
     fn luminance(index: u8) -> f64 {

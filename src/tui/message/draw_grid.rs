@@ -11,7 +11,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    grid_shades::byte_style,
+    grid_shades::{self, byte_style},
     hex_editor::{Digit, EditCursor},
     leaf_index::ByteOwner,
     open_message::OpenMessage,
@@ -19,7 +19,7 @@ use super::{
 };
 use crate::analysis::model::range_in;
 use crate::output::render::{BYTES_PER_ROW, LEGEND, UNCAPTURED_BYTE, ascii, label_width};
-use crate::protocol::event::Section;
+use crate::protocol::{event::Section, wire::Span};
 use crate::tui::{
     Pane,
     keys::Action,
@@ -33,9 +33,6 @@ use crate::tui::{
 
 /// Stands between two bytes, like a proofreader's caret.
 const MISSING_BYTES: &str = "^";
-
-/// A longer selection is tinted instead of reversed, so that it does not outshine the focused pane.
-const MAX_REVERSED_BYTES: usize = BYTES_PER_ROW;
 
 /// The width of a full grid for a buffer of `len` bytes.
 pub(super) const fn width(len: usize) -> u16 {
@@ -74,7 +71,8 @@ pub(super) fn scroll_to_selection(message: &mut OpenMessage, area: Rect) {
         top = cursor.saturating_sub(height.saturating_sub(1) / 2);
     }
     if !message.follows_byte
-        && let Some(span) = message.highlighted_span()
+        && let Some(span) = message.marked_span()
+        && !message.is_at_opening_struct()
         && cursor < span.at / per_row + height
     {
         top = scroll_to_show(top, span.end().saturating_sub(1) / per_row, height, n_rows);
@@ -188,7 +186,8 @@ pub(super) fn draw(
     let len = message.bytes().len();
     let layout = RowLayout::of(len, body.width);
     draw_scrollbar(ui, message, layout, body, buffer);
-    let grid = Grid { ui, message, edit_cursor, body, layout };
+    let selected = selected_span(message, ui.focus).unwrap_or_default();
+    let grid = Grid { ui, message, edit_cursor, selected, body, layout };
     grid.draw_column_numbers(buffer);
     for y in 1..body.height {
         let start = (message.grid_scroll + usize::from(y) - 1) * layout.bytes;
@@ -197,6 +196,13 @@ pub(super) fn draw(
             Some(bytes) => grid.row(y, start, bytes, buffer),
         }
     }
+}
+
+/// The bytes that look selected. While a list has the focus, the tree's selection yields to the
+/// segment or difference that the list marks, and a struct that the user has not chosen is unmarked.
+fn selected_span(message: &OpenMessage, focus: Pane) -> Option<Span> {
+    let yields = message.is_at_opening_struct() || message.highlights.is_linked();
+    if focus == Pane::Exchanges && yields { message.range() } else { message.marked_span() }
 }
 
 /// Draws the scrollbar directly next to the bytes, even in a wider pane.
@@ -227,6 +233,7 @@ struct Grid<'a> {
     ui: DrawContext<'a>,
     edit_cursor: Option<EditCursor>,
     message: &'a OpenMessage,
+    selected: Span,
     body: Rect,
     layout: RowLayout,
 }
@@ -287,33 +294,33 @@ impl Grid<'_> {
         continues: bool,
         buffer: &mut Buffer,
     ) {
-        let Grid { ui, message, body, .. } = *self;
-        let in_buffer = message.buffer();
-        let selected = message.highlighted_span().unwrap_or_default();
+        let Grid { ui, message, selected, body, .. } = *self;
+        let (theme, in_buffer) = (ui.theme, message.buffer());
         let is_selected = selected.contains(in_buffer, at);
-        let mut style = byte_style(ui.theme, message, at, owner);
         let is_highlighted = message.highlights.has_byte(in_buffer, at);
-        if is_highlighted {
-            style = style.patch(ui.theme.matching_row());
-        }
-        let unselected = style;
-        let reversed = Style::new().add_modifier(Modifier::REVERSED);
-        let is_long = selected.len > MAX_REVERSED_BYTES;
-        let mark = if is_long { ui.theme.long_selection() } else { reversed };
-        if is_selected && ui.focus == Pane::Grid && at == message.byte {
-            style = style.patch(reversed).add_modifier(Modifier::UNDERLINED | Modifier::BOLD);
-        } else if is_selected && !(is_long && is_highlighted) {
-            style = style.patch(mark);
-        }
+        let marked = |style, is_selected| {
+            if is_selected {
+                grid_shades::selected(theme, style)
+            } else if is_highlighted {
+                grid_shades::highlighted(theme, style)
+            } else {
+                style
+            }
+        };
+        let own = byte_style(theme, message, at, owner);
+        let style = if ui.focus == Pane::Grid && at == message.byte {
+            own.add_modifier(Modifier::REVERSED | Modifier::UNDERLINED | Modifier::BOLD)
+        } else {
+            marked(own, is_selected)
+        };
         let column = self.column(at);
         let x = self.layout.hex + 3 * column;
-        // Highlight the gap between two selected bytes, so that the selection is one block.
-        let joined = is_selected && column > 0 && selected.contains(in_buffer, at - 1);
-        let gap = match (continues, joined) {
-            (true, true) => style,
-            (true, false) => unselected,
-            (false, true) => ui.theme.section(owner.section).patch(mark),
-            (false, false) if column > 0 && is_highlighted => ui.theme.matching_row(),
+        // Mark the gap between two selected bytes, so that the selection is one block.
+        let is_joined = is_selected && column > 0 && selected.contains(in_buffer, at - 1);
+        let gap = match (continues, is_joined) {
+            (true, _) => marked(own, is_joined),
+            (false, true) => marked(theme.section(owner.section), true),
+            (false, false) if column > 0 && is_highlighted => theme.matching_row(),
             (false, false) => Style::new(),
         };
         if message.highlights.shows_segment_starts && message.starts_packet(at) {

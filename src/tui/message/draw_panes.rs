@@ -134,8 +134,7 @@ impl MessagePanes {
                 let height = TreeWindow::new(options, message, tree).area.height.into();
                 message.start_at_subject(height);
                 message.fold_long_key(height);
-                // The focused grid has a cursor to show.
-                if focus == Pane::Grid || !message.is_at_opening_struct() {
+                if focus != Pane::Exchanges || !message.is_at_opening_struct() {
                     draw_grid::scroll_to_selection(message, grid);
                 }
                 message.scroll = TreeWindow::new(options, message, tree).scroll_to_cursor();

@@ -1,4 +1,5 @@
-//! The alternating styles that distinguish neighbouring fields in the hex grid.
+//! The styles of the bytes in the hex grid: bands that distinguish neighbouring fields, and the marks
+//! on top of them.
 
 use ratatui::style::{Color, Modifier, Style};
 
@@ -26,6 +27,32 @@ pub(super) fn byte_style(
     } else {
         style
     }
+}
+
+/// A byte of the selection, at any length. It keeps its hue, in a shade that is legible there.
+pub(super) fn selected(theme: Theme, style: Style) -> Style {
+    match theme {
+        Theme::Dark => legible(theme, style).bg(Color::Indexed(24)),
+        Theme::Light => legible(theme, style).bg(Color::Indexed(117)),
+        Theme::Sixteen | Theme::Plain => style.add_modifier(Modifier::REVERSED),
+    }
+}
+
+/// A byte of a TCP segment, or one that differs from another message.
+pub(super) fn highlighted(theme: Theme, style: Style) -> Style {
+    legible(theme, style).patch(theme.matching_row())
+}
+
+/// The colour of `style` for a tinted background. That of a fault is the weakest, and takes two steps.
+fn legible(theme: Theme, style: Style) -> Style {
+    let shade = match theme {
+        Theme::Dark => lighter,
+        Theme::Light => darker,
+        Theme::Sixteen | Theme::Plain => return style,
+    };
+    let is_fault = [theme.error().fg, theme.warning().fg].contains(&style.fg);
+    let once = shaded(style, shade);
+    if is_fault { shaded(once, shade) } else { once }
 }
 
 /// Gives every other field a stronger shade on a band, or an underline in a theme without shades.
@@ -59,4 +86,23 @@ fn darker(index: u8) -> u8 {
 fn in_cube(index: u8, change: fn(u8) -> u8) -> Option<u8> {
     let n = index.checked_sub(16).filter(|&n| n < 216)?;
     Some(16 + 36 * change(n / 36) + 6 * change(n / 6 % 6) + change(n % 6))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tui::theme::tests::{contrast, text_styles};
+
+    #[test]
+    fn the_selection_is_stronger_than_a_band_and_its_digits_are_legible() {
+        let odd = ByteOwner { ordinal: 1, ..ByteOwner::default() };
+        for (theme, ground) in [(Theme::Dark, 16), (Theme::Light, 231)] {
+            let strength = |style: Style| contrast(style.fg(Color::Indexed(ground)));
+            for plain in text_styles(theme) {
+                let band = banded(theme, plain, odd);
+                assert!(strength(selected(theme, band)) > 1.2 * strength(band));
+                assert!(contrast(selected(theme, plain)) >= 3.7, "{theme:?} {plain:?}");
+            }
+        }
+    }
 }

@@ -23,6 +23,11 @@ impl Highlights {
         Highlights { nodes, spans, ..Highlights::default() }
     }
 
+    /// Whether a list of segments or differences marks the bytes.
+    pub(super) fn is_linked(&self) -> bool {
+        self.shows_segment_starts || !self.spans.is_empty()
+    }
+
     pub(super) fn renumber(&mut self, ids: &Renumbering) {
         let nodes = self.nodes.iter_mut().chain(self.linked.iter_mut().flatten());
         nodes.for_each(|id| *id = ids.of(*id));

@@ -41,7 +41,7 @@ fn marked_digits(tui: &Tui) -> (usize, usize) {
     let digits = cells.filter(|cell| cell.symbol().chars().all(|it| it.is_ascii_hexdigit()));
     digits.fold((0, 0), |(n_reversed, n_tinted), cell| {
         let is_reversed = cell.modifier.contains(Modifier::REVERSED);
-        let is_tinted = cell.bg == Color::Indexed(18);
+        let is_tinted = cell.bg == Color::Indexed(24);
         (n_reversed + usize::from(is_reversed), n_tinted + usize::from(is_tinted))
     })
 }
@@ -82,8 +82,12 @@ fn a_struct_that_opens_selected_leaves_the_grid_alone() {
             assert_eq!(marked_digits(&tui), (0, 0), "{}", tui.text());
         }
         // The body of 30 bytes, and then a string of 6.
-        assert_eq!(marked_digits(tui.run("1").press("<enter> j k")), (0, 60));
-        assert_eq!(marked_digits(tui.press("j j")), (12, 0));
+        assert!(matches!(marked_digits(tui.run("1").press("<tab>")), (0, 54..)));
+        assert_eq!(marked_digits(tui.press("j k")), (0, 60));
+        assert_eq!(marked_digits(tui.press("j j")), (0, 12));
+        // Only the cursor is reversed, and the root is not marked.
+        assert_eq!(marked_digits(tui.press("<tab>")), (2, 10));
+        assert_eq!(marked_digits(tui.press("<esc> <tab> g")), (0, 0));
     }
 }
 

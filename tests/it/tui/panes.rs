@@ -58,8 +58,7 @@ fn grid(tui: &Tui) -> BTreeMap<usize, bool> {
             let x = (found[1].len() + 2 + 3 * column) as u16;
             let cell = &buffer[(x, y)];
             let is_marked = cell.modifier.contains(Modifier::REVERSED)
-                || [Color::Indexed(18), Color::Indexed(189)].contains(&cell.bg)
-                || cell.modifier.contains(Modifier::BOLD | Modifier::UNDERLINED | Modifier::ITALIC);
+                || [Color::Indexed(24), Color::Indexed(117)].contains(&cell.bg);
             bytes.insert(start + column, is_marked);
         }
     }
@@ -82,21 +81,25 @@ fn walk(name: &str, size: (u16, u16), random: &mut Random, n_keys: usize) {
             continue;
         }
         let (span, bytes) = (selected_span(&tui), grid(&tui));
+        let stays_in_list = tui.line("▌").contains(": exchange ");
+        let is_root = span.start == 0 && span.len() > 4;
+        // From the list, a message may open on a struct, which is not marked.
+        if (stays_in_list || is_root) && !bytes.values().any(|&is_marked| is_marked) {
+            continue;
+        }
         let may_be_new = is_in_list || ["n", "p", "r"].contains(&key);
         // A pane that shrinks can move the opening selection to the subject.
         let is_kept = opening.is_some_and(|before| before == span || key == "<tab>");
         opening = (may_be_new || is_kept).then(|| span.clone());
-        // A message may open on a struct, which is not marked until it is selected.
-        if opening.is_some() && !bytes.values().any(|&is_marked| is_marked) {
-            continue;
-        }
         for (at, &is_marked) in &bytes {
             assert_eq!(is_marked, span.contains(at), "{key}, byte {at:x}\n{text}");
         }
         let follows_cursor = text.contains("▌bytes") || text.contains("▌decompressed");
         let is_whole = span.clone().all(|at| bytes.contains_key(&at));
         let starts_on_top = bytes.keys().next() == Some(&(span.start & !15));
-        assert!(is_whole || starts_on_top || follows_cursor, "{key}\n{text}");
+        // The grid keeps the header in view for a struct on which the message has opened.
+        let shows_start = opening.is_some() && bytes.contains_key(&span.start);
+        assert!(is_whole || starts_on_top || follows_cursor || shows_start, "{key}\n{text}");
     }
 }
 

@@ -203,7 +203,7 @@ impl ValueText {
         }
         let kept = names.fit(&self.kept, width.saturating_sub(EQUALS.len() + 1));
         let room = width.saturating_sub(kept.width()).max(EQUALS.len() + 1);
-        cut_between_facts(&(names.fit(&self.start, room) + &kept), width)
+        cut_between_facts(&(cut_between_facts(&self.start, room) + &kept), width)
     }
 }
 
