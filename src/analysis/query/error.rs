@@ -50,6 +50,17 @@ impl QueryError {
         QueryError { correction, ..QueryError::new(word, 0..word.chars().count(), message) }
     }
 
+    /// The same error in an input that has other text `before` and `after` this one's.
+    pub(super) fn between(self, before: &str, after: &str) -> QueryError {
+        let (n_before, whole) = (before.chars().count(), |part| format!("{before}{part}{after}"));
+        QueryError {
+            at: self.at.start + n_before..self.at.end + n_before,
+            text: whole(self.text),
+            correction: self.correction.map(whole),
+            message: self.message,
+        }
+    }
+
     /// Offers `correction`, and drops a hint that it replaces or contradicts.
     pub(super) fn with_correction(mut self, correction: String) -> QueryError {
         let agrees = self.suggested_name().is_some_and(|name| correction.contains(name));

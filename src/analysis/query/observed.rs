@@ -49,7 +49,9 @@ impl ObservedValues {
     pub(crate) fn for_word(session: &Session, word: &str) -> ObservedValues {
         let mut values = ObservedValues::of_index(session);
         let groups = values.of(Entity::Group.name()).unwrap_or_default();
-        if word.contains(WILDCARDS) || groups.contains(&text_literal(word)) {
+        let mut names = word.split([' ', '&']).chain([word]);
+        let names_group = names.any(|name| groups.contains(&text_literal(name)));
+        if word.contains(WILDCARDS) || names_group {
             values.add_fetches(session, &session.index(), &|_| true);
         }
         values

@@ -1,8 +1,9 @@
 //! Expands a bare word into one filter condition for each kind of name that it is in the capture.
 //! `orders-37` is a partition unless it is such a name, and an IP address is either end of a connection.
-//! A valid filter, such as `routine`, keeps its meaning.
+//! Several words must all match. A valid filter, such as `routine`, keeps its meaning.
 
 mod pattern;
+mod words;
 
 use std::{
     collections::BTreeSet,
@@ -12,6 +13,7 @@ use std::{
 use super::{
     Column, Filter, ObservedValues, QueryError, RecordFilter, observed::WILDCARDS, text_literal,
 };
+use crate::analysis::model::RecordField;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 
@@ -65,7 +67,7 @@ impl Shorthand {
             Vec::new()
         };
         if is_unknown && patterns.is_empty() && has_syntax(word) {
-            return None;
+            return Shorthand::expand_each(word, rows, known);
         }
         let mut partition = split_partition(word).filter(|_| names.is_empty());
         match (known, rows) {
@@ -101,6 +103,18 @@ impl Shorthand {
         (!filter.is_empty()).then(|| Shorthand { word: word.to_owned(), filter })
     }
 
+    /// Expands `text` if it is several words, each of which selects some of the `rows`.
+    fn expand_each(text: &str, rows: Rows, known: KnownNames<'_>) -> Option<Shorthand> {
+        let words = words::split(text, rows)?.into_iter();
+        let conditions = words.map(|word| Some(Shorthand::expand(word, rows, known)?.filter));
+        let mut filter = words::all_of(conditions.collect::<Option<_>>()?);
+        // A key may have spaces.
+        if rows == Rows::Records {
+            filter = format!("key == {} || {filter}", text_literal(text));
+        }
+        Some(Shorthand { word: text.to_owned(), filter })
+    }
+
     /// Expands the word again, within the `filter` that has the earlier expansion.
     ///
     /// # Errors
@@ -131,7 +145,7 @@ impl Shorthand {
 
     /// The word in place of an expansion with a pattern or several conditions; otherwise `filter` itself.
     pub(crate) fn abbreviate<'a>(&'a self, filter: &'a str) -> &'a str {
-        let is_long = filter.contains(" || ") || is_pattern(&self.word);
+        let is_long = filter.contains(" || ") || is_pattern(&self.word) || has_syntax(&self.word);
         if filter == self.filter && is_long { &self.word } else { filter }
     }
 }
@@ -148,6 +162,15 @@ impl Rows {
         match self {
             Rows::Exchanges => Filter::parse(filter).map(drop),
             Rows::Records => RecordFilter::parse(filter).map(drop),
+        }
+    }
+
+    /// Whether `word` is a variable or one of its members. `topic` is meant as one for exchanges too.
+    fn is_variable(self, word: &str) -> bool {
+        let is_in_records = || RecordField::ALL.iter().any(|field| field.name() == word);
+        match word.split_once('.') {
+            Some(_) => self.validate(&format!("has({word})")).is_ok(),
+            None => is_variable(word) || is_in_records(),
         }
     }
 
@@ -222,6 +245,9 @@ fn has_syntax(text: &str) -> bool {
 /// An error for a `word` that is no name, which offers the names that contain it; `None` if there are
 /// none, and the word is no pattern either.
 pub(crate) fn similar_names(word: &str, observed: &ObservedValues) -> Option<QueryError> {
+    if let Some(words) = words::split(word, Rows::Exchanges) {
+        return unknown_among(word, &words, observed);
+    }
     let wanted = word.trim_end_matches('?').to_lowercase();
     if has_syntax(word) || Column::named(word).is_ok() || wanted.chars().count() < MIN_SOUGHT_CHARS
     {
@@ -247,6 +273,20 @@ pub(crate) fn similar_names(word: &str, observed: &ObservedValues) -> Option<Que
             .find(|wider| !pattern::conditions(wider, KnownNames::All(observed)).is_empty()),
     };
     Some(QueryError::unknown_name(word, &names, correction))
+}
+
+/// An error for the first of the `words` of `text` that is no name, if another one is.
+fn unknown_among(text: &str, words: &[&str], observed: &ObservedValues) -> Option<QueryError> {
+    let known = KnownNames::All(observed);
+    let is_name = |word: &str| Shorthand::expand(word, Rows::Exchanges, known).is_some();
+    if !words.iter().any(|word| is_name(word)) {
+        return None;
+    }
+    let unknown = words.iter().find(|word| !is_name(word))?;
+    let error = similar_names(unknown, observed)
+        .unwrap_or_else(|| QueryError::unknown_name(unknown, &[], None));
+    let (before, rest) = text.split_at_checked(unknown.as_ptr().addr() - text.as_ptr().addr())?;
+    Some(error.between(before, rest.strip_prefix(unknown)?))
 }
 
 /// Whether `name` has the parts of the lower-case `pattern` in their order.

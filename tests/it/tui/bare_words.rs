@@ -227,3 +227,34 @@ fn a_label_from_the_screen_selects_its_pod_or_topic() {
     assert!(numbers("…fraud…1@…18.134").is_empty());
     assert_eq!(numbers("…captures.v2?"), numbers("prod.eu-west-1.payments.captures.v2"));
 }
+
+#[test]
+fn several_names_select_what_all_of_them_do() {
+    const WORDS: [&str; 7] =
+        ["Produce", "Fetch", "orders", "orders-2", "billing", "aud*", "NOT_LEADER_OR_FOLLOWER"];
+    let (traffic, mut random) = (shop(), Random(6));
+    for _ in 0..8 {
+        let [first, second] = [(); 2].map(|()| WORDS[random.below(WORDS.len())]);
+        let (mut both, others) = (printed(&traffic, first), printed(&traffic, second));
+        both.retain(|n| others.contains(n));
+        let text = [first, second].join([" ", " && ", "&&"][random.below(3)]);
+        assert_eq!(printed(&traffic, &text), both, "{text}");
+        assert_eq!(listed(&traffic, "1", &text), both, "{text}");
+    }
+    assert_eq!(listed(&traffic, "2", "audit order-17"), [4]);
+}
+
+#[test]
+fn a_variable_or_an_operator_among_names_is_an_error() {
+    let traffic = shop();
+    for (text, expected) in [
+        ("topic orders", "expected an operator"),
+        ("Produce or Fetch", "expected ||"),
+        ("Produce && latency", "unknown variable Produce"),
+        ("Produce &&", "expected"),
+        ("Produce order", "try: Produce orders"),
+    ] {
+        let run = run(&traffic, "list", &["--filter", text]);
+        assert!(run.status == 2 && run.stderr.contains(expected), "{text}: {}", run.stderr);
+    }
+}
