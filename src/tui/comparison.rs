@@ -5,7 +5,6 @@ use std::collections::HashSet;
 use super::{
     DecodedMessage, Side,
     message::{Highlights, MessageId, MessagePanes, OpenMessage},
-    reference::LayoutId,
     source::tables::{
         differences::{MAX_DIFFERENCES, differences_table},
         model::TableData,
@@ -21,8 +20,6 @@ use crate::protocol::wire::Span;
 pub(super) struct Operand {
     /// For example `exchange 18`.
     pub label: String,
-    /// The layout of the reference, unless it is an example or has been edited.
-    pub layout: Option<LayoutId>,
     /// `None` if the message is pasted, edited or from the reference.
     captured: Option<MessageId>,
     content: Content,
@@ -52,7 +49,6 @@ impl Operand {
     pub(super) fn captured(noun: &str, (idx, side): MessageId) -> Operand {
         Operand {
             label: format!("{noun} {}", idx + 1),
-            layout: None,
             captured: Some((idx, side)),
             content: Content::Pending,
         }
@@ -66,12 +62,7 @@ impl Operand {
             origins: Vec::new(),
             files: Vec::new(),
         };
-        Operand {
-            label,
-            layout: None,
-            captured: None,
-            content: Content::Decoded(Box::new(message)),
-        }
+        Operand { label, captured: None, content: Content::Decoded(Box::new(message)) }
     }
 
     fn exchange(&self) -> Option<usize> {
@@ -94,7 +85,6 @@ impl Comparison {
     pub(super) fn of_other_side(&self) -> Option<Comparison> {
         let operands = self.operands.each_ref().map(|operand| Operand {
             label: operand.label.clone(),
-            layout: None,
             captured: operand.exchange().map(|idx| (idx, self.side.other())),
             content: Content::Pending,
         });

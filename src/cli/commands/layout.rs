@@ -1,5 +1,7 @@
 //! `layout`: prints the documented layout of one version of an API.
 
+use std::fmt::Write;
+
 use crate::analysis::model::{Truncation, Wording, hex};
 use crate::cli::{
     Outcome,
@@ -7,8 +9,8 @@ use crate::cli::{
     support::{output::Output, screen},
 };
 use crate::output::render::{
-    Nesting, Palette, Prose, WireDiagram, fitted_grid, layout, notations, object_tree, reflowed,
-    schema_text, smallest_tree, wire_text,
+    Palette, Prose, WireBoxes, fitted_grid, fitted_width, notations, object_tree, reflowed,
+    schema_text, smallest_tree, wire,
 };
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 
@@ -18,14 +20,12 @@ pub(super) fn run(args: &LayoutArgs, output: &mut Output) -> anyhow::Result<Outc
     let cut = screen::truncation(args.wide);
     let palette = output.palette();
     let mut text = String::new();
+    let prose = Prose::new(cut, palette);
     let Some(part) = args.only else {
-        layout(&mut text, api, version, directions, cut, palette)?;
-        output.text(text)?;
+        prose.layout(&mut text, (api, version), directions, cut, screen::marks(), palette)?;
+        output.stream(|out| reflowed(out, cut, |out| out.write_str(&text)))?;
         return Ok(Outcome::Success);
     };
-    let prose = Prose::new(cut, palette);
-    // Redirected, the diagram on its own has exactly the documented rows.
-    let nesting = if output.is_terminal() { Nesting::Labelled } else { Nesting::Indented };
     match part {
         LayoutPart::About => {
             prose.purpose(&mut text, api)?;
@@ -38,7 +38,7 @@ pub(super) fn run(args: &LayoutArgs, output: &mut Output) -> anyhow::Result<Outc
                 if idx > 0 {
                     text.push('\n');
                 }
-                message_part(&mut text, part, (api, direction, version), nesting, cut, palette)?;
+                message_part(&mut text, part, (api, direction, version), cut, palette)?;
             }
         }
     }
@@ -51,7 +51,6 @@ fn message_part(
     text: &mut String,
     part: LayoutPart,
     (api, direction, version): (ApiKey, Direction, i16),
-    nesting: Nesting,
     cut: Truncation,
     palette: Palette,
 ) -> anyhow::Result<()> {
@@ -64,11 +63,13 @@ fn message_part(
                 text.push_str(&schema_text(catalogue, &definition.name));
             }
         }
-        (LayoutPart::Wire, _) => {
-            let diagram = WireDiagram::of_message(catalogue, api, direction, version);
-            let diagram = diagram.unwrap_or_default();
-            reflowed(text, cut, |out| wire_text(out, &diagram, nesting, palette))?;
-        }
+        (LayoutPart::Wire, _) => match fitted_width(cut) {
+            Some(columns) => {
+                let boxes = WireBoxes { columns, glyphs: screen::marks(), palette };
+                reflowed(text, cut, |out| boxes.message(out, api, direction, version))?;
+            }
+            None => wire(text, catalogue, api, direction, version, palette)?,
+        },
         (LayoutPart::Notation, _) => {
             if let Some(plan) = plan {
                 notations(text, plan, palette)?;

@@ -32,12 +32,12 @@ pub(crate) use message::{
     number_line, problem_label, reading_lines, receiver_lines,
 };
 pub(crate) use names::{CellRoom, ColumnContent, NameScan, NameSets, Names};
-pub(crate) use reference::{Nesting, Prose, layout_tree, wire_text};
 pub use reference::{
     PlanPair, VersionDiff, VersionDiffPart, WireDiagram, WireField, WireGroup, definition_text,
     framed_tree, layout, layout_facts, layout_intro, notations, schema_notation, schema_text,
     smallest_frame, smallest_tree, value_notation, version_fact, wire,
 };
+pub(crate) use reference::{Prose, WireBoxes, layout_tree};
 pub(crate) use report::stats::{
     AccountTable, Fit, clients, codecs_table, host_json, host_table_text, marked_totals,
     marked_transactions_json, named_transactions_text, timeline,

@@ -309,7 +309,8 @@ impl App {
         scope.ok_or("select an exchange, a record or a connection to list its TCP segments")
     }
 
-    /// Marks the open message, or compares it with the marked one. In a comparison, shows the other.
+    /// Marks the open message, or compares it with the marked one. Without a mark, a layout shows its
+    /// changes. In a comparison, shows the other message.
     fn compare_selection(&mut self) -> Effect {
         if matches!(self.subject(), Some(Subject::Comparison(_))) {
             self.switch_side();
@@ -319,21 +320,29 @@ impl App {
             self.notify("select a message to compare it with another");
             return Effect::None;
         };
-        // A layout stays marked after its changes are shown, but only for other versions of its API.
-        let is_related = |first: &Operand| match (first.layout, second.layout) {
-            (Some(first), Some(second)) => first.api == second.api,
-            _ => true,
+        let Some(first) = self.marked.take() else {
+            let is_unmodified = self.panes.message().is_some_and(|it| it.is_unmodified());
+            match self.subject() {
+                Some(&Subject::Layout(id, _)) if !id.is_example && is_unmodified => {
+                    return self.show_changes(id);
+                }
+                _ => self.marked = Some(second),
+            }
+            return Effect::None;
         };
-        let Some(first) = self.marked.take().filter(is_related) else {
-            let changes = second.layout.and_then(|id| id.changes(id));
-            self.marked = Some(second);
-            return changes.map_or(Effect::None, |changes| self.open_view(changes));
-        };
-        match first.layout.zip(second.layout).and_then(|(first, second)| first.changes(second)) {
-            Some(changes) => return self.open_view(changes),
-            None if first.label == second.label => self.notify("comparison cancelled"),
-            None => self.open_comparison(Comparison::new([first, second])),
+        if first.label == second.label {
+            self.notify("comparison cancelled");
+        } else {
+            self.open_comparison(Comparison::new([first, second]));
         }
+        Effect::None
+    }
+
+    fn show_changes(&mut self, id: LayoutId) -> Effect {
+        if let Some(changes) = id.changes() {
+            return self.open_view(changes);
+        }
+        self.notify(format!("{} has only this version", id.api));
         Effect::None
     }
 
@@ -356,11 +365,7 @@ impl App {
         if !message?.is_unmodified() {
             label.push_str(" (edited)");
         }
-        let mut operand = Operand::snapshot(label, message?);
-        if let Some(&Subject::Layout(id, _)) = self.subject() {
-            operand.layout = (!id.is_example && message?.is_unmodified()).then_some(id);
-        }
-        Some(operand)
+        Some(Operand::snapshot(label, message?))
     }
 }
 

@@ -6,13 +6,13 @@ mod draw;
 use std::collections::HashMap;
 
 use super::{
-    DecodedMessage, Side, TextLine, ViewText,
+    DecodedMessage, Side, ViewText,
     message::{MessagePanes, OpenMessage},
     source::reference_view,
 };
 use crate::analysis::model::Wording;
 use crate::output::render::{
-    Nesting, Palette, WireDiagram, framed_tree, layout_tree, notations, schema_text, wire_text,
+    Glyphs, Palette, WireBoxes, framed_tree, layout_tree, notations, schema_text,
 };
 use crate::protocol::encode::example_frame;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
@@ -64,12 +64,11 @@ impl LayoutId {
         exists.then_some(LayoutId { version, ..self })
     }
 
-    /// The changes between this version and `other`, if that is a layout of the same API and
-    /// direction. A version is compared with its predecessor in place of itself.
-    pub(super) fn changes(self, other: LayoutId) -> Option<View> {
-        let other = if other == self { self.at_version(self.version - 1)? } else { other };
-        let (from, to) = (self.version.min(other.version), self.version.max(other.version));
-        (self.api == other.api && self.side == other.side).then_some(View::Diff(self.api, from, to))
+    /// The changes in this version. For the first, they are those in the next.
+    pub(super) fn changes(self) -> Option<View> {
+        let from = self.at_version(self.version - 1).unwrap_or(self);
+        let to = from.at_version(from.version + 1)?;
+        Some(View::Diff(self.api, from.version, to.version))
     }
 
     pub(super) fn kind(self) -> &'static str {
@@ -84,27 +83,22 @@ impl LayoutId {
         let (catalogue, direction) = (Catalogue::current(), self.direction());
         let plan = catalogue.api_plan(self.api, direction, self.version);
         let mut text = String::new();
+        let title = |name| format!("{} v{} {}: {name}", self.api, self.version, self.side.name());
         // Writing to a `String` cannot fail.
-        let name = match (page, plan) {
-            (Page::About, _) | (_, None) => {
-                return reference_view(&self.view(), width).unwrap_or_default();
-            }
+        match (page, plan) {
+            (Page::About, _) | (_, None) => reference_view(&self.view(), width).unwrap_or_default(),
             (Page::WireDiagram, _) => {
-                let diagram = WireDiagram::of_message(catalogue, self.api, direction, self.version);
-                let diagram = diagram.unwrap_or_default();
-                let _ = wire_text(&mut text, &diagram, Nesting::Labelled, Palette::Ansi);
-                "wire diagram"
+                let columns = ViewText::line_width(width);
+                let boxes = WireBoxes { columns, glyphs: Glyphs::Unicode, palette: Palette::Ansi };
+                let _ = boxes.message(&mut text, self.api, direction, self.version);
+                ViewText::wrapped(title("wire diagram"), &text, width)
             }
             (Page::Schema, Some(plan)) => {
                 let _ = notations(&mut text, plan, Palette::Ansi);
                 text.push('\n');
                 text.push_str(&schema_text(catalogue, plan.name));
-                "schema"
+                ViewText::plain(title("schema"), &text)
             }
-        };
-        ViewText {
-            title: format!("{} v{} {}: {name}", self.api, self.version, self.side.name()),
-            lines: text.lines().map(TextLine::plain).collect(),
         }
     }
 

@@ -41,7 +41,7 @@ pub(crate) fn capture_view(
         return text;
     }
     let View::Occurrences(kind, subject, detail) = view else {
-        return notes(session);
+        return notes(session, width);
     };
     let options = Options { extent: Extent::All, slow: None };
     let mut found = build::with_input(session, members, stop, progress, |input| {
@@ -63,20 +63,20 @@ pub(crate) fn capture_view(
     page
 }
 
-fn notes(session: &Session) -> ViewText {
+fn notes(session: &Session, width: usize) -> ViewText {
     let index = session.index();
     let left_out = session.capture().skipped_inputs();
     let left_out = left_out.iter().map(Error::skip_note);
     let notes = index.notes().iter().map(ToString::to_string);
-    let mut lines: Vec<TextLine> = left_out
+    let mut text: String = left_out
         .chain(unresolved_note(&index))
         .chain(session.relays(&index).note(&index, &|_| true))
         .chain(notes)
         .take(MAX_NOTES)
-        .map(|note| TextLine::plain(escape_user_input(&note)))
+        .map(|note| escape_user_input(&note) + "\n")
         .collect();
-    if lines.is_empty() {
-        lines.push(TextLine::plain("no remarks; tab 3 has the findings"));
+    if text.is_empty() {
+        text.push_str("no remarks; tab 3 has the findings");
     }
-    ViewText { title: "remarks about the capture".to_owned(), lines }
+    ViewText::wrapped("remarks about the capture", &text, width)
 }

@@ -10,7 +10,7 @@ use super::{
     view::{Link, TextLine, View, ViewText},
 };
 use crate::analysis::model::Truncation;
-use crate::output::render::{Palette, Prose, VersionDiff, wrap};
+use crate::output::render::{Glyphs, Palette, Prose, VersionDiff, wrap};
 use crate::protocol::explain::{ErrorCode, version_notes};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 
@@ -21,14 +21,14 @@ pub(crate) fn reference_view(view: &View, width: usize) -> Option<ViewText> {
         View::Layout(api, version) => {
             let mut text = String::new();
             let both = [Direction::Request, Direction::Response];
-            let fitted = Truncation::Fit(width.saturating_sub(4).max(20));
+            let fitted = Truncation::Fit(ViewText::line_width(width));
             // Writing to a `String` cannot fail.
             let _ = Prose::new(fitted, Palette::Ansi).layout(
                 &mut text,
-                api,
-                version,
+                (api, version),
                 &both,
                 fitted,
+                Glyphs::Unicode,
                 Palette::Ansi,
             );
             let mut page = ViewText::plain(format!("{api} v{version}"), &text);
@@ -37,8 +37,9 @@ pub(crate) fn reference_view(view: &View, width: usize) -> Option<ViewText> {
         }
         View::Diff(api, from, to) => {
             let mut text = String::new();
-            let _ = VersionDiff::of_api(api, from, to).text(&mut text, None, Palette::Ansi);
-            ViewText::plain(format!("{api} v{from} -> v{to}"), &text)
+            let (diff, columns) = (VersionDiff::of_api(api, from, to), ViewText::line_width(width));
+            let _ = diff.fitted_text(&mut text, None, Some(columns), Palette::Ansi);
+            ViewText::wrapped(format!("{api} v{from} -> v{to}"), &text, width)
         }
         View::Error(code) => error(ErrorCode(code), width),
         _ => return None,
@@ -69,7 +70,7 @@ fn adjacent_versions(api: ApiKey, version: i16) -> Vec<TextLine> {
 
 fn error(code: ErrorCode, width: usize) -> ViewText {
     let mut text = String::new();
-    let width = width.saturating_sub(4).clamp(20, 96);
+    let width = ViewText::line_width(width).min(96);
     let mut part = |heading: &str, body: &str| {
         if !body.is_empty() {
             let _ = writeln!(text, "\x1b[1m{heading}\x1b[0m");

@@ -1,7 +1,10 @@
 //! Identifies the views that open in the pager, and holds their rendered text and links.
 
+use std::fmt::Write;
+
 use super::exchanges::Side;
-use crate::analysis::check::Kind;
+use crate::analysis::{check::Kind, model::Truncation};
+use crate::output::render::reflowed;
 use crate::protocol::schema::ApiKey;
 
 /// A view that opens in the pager.
@@ -77,6 +80,20 @@ impl ViewText {
     /// Splits `text` into lines without links.
     pub(crate) fn plain(title: impl Into<String>, text: &str) -> ViewText {
         ViewText { title: title.into(), lines: text.lines().map(TextLine::plain).collect() }
+    }
+
+    /// Like [`Self::plain`], wrapped for a screen of `width` columns.
+    pub(crate) fn wrapped(title: impl Into<String>, text: &str, width: usize) -> ViewText {
+        let mut lines = String::new();
+        let fitted = Truncation::Fit(ViewText::line_width(width));
+        // Writing to a `String` cannot fail.
+        let _ = reflowed(&mut lines, fitted, |out| out.write_str(text));
+        ViewText::plain(title, &lines)
+    }
+
+    /// The cells between the margins of the pager, on a screen of `width` columns.
+    pub(crate) fn line_width(width: usize) -> usize {
+        width.saturating_sub(4).max(20)
     }
 }
 

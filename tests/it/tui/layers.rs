@@ -126,10 +126,11 @@ fn comparing_layouts_shows_the_version_diff() {
     let mut session = start_screen();
     session.enter(":", "layout Fetch:12");
     assert_shows(&session, "X changes");
-    for keys in ["X", "p X"] {
+    for (keys, changes) in [("X", "Fetch v11 -> v12"), ("p X", "Fetch v10 -> v11")] {
         session.press(keys);
-        assert_shows(&session, "Fetch v11 -> v12");
+        assert_shows(&session, changes);
         session.press("<esc>");
+        assert!(!session.screen(120, 40).contains("compares it with"));
     }
     assert_shows(&session, "Fetch v11 request");
     let screen = session.screen(120, 40);

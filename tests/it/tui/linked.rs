@@ -63,7 +63,7 @@ fn five_keys_show_a_layout_and_one_more_its_pages() {
     tui.press("<enter> p").find("DeleteTopics v5 request");
     assert!(tui.press("G").line("TimeoutMs").contains("[0x0011, 4B]"));
     tui.find("0000  00 00 00 12 00 14 00 05");
-    tui.press("W").find("TopicNames array of string");
+    tui.press("W").find("│ array of string (compact) │");
     tui.press("n").find("v6 request: wire diagram");
     tui.press("r Z").find("v6 response: schema");
     tui.press("N").find("What is DeleteTopics?");
@@ -100,8 +100,8 @@ fn the_example_can_be_edited_and_copied_and_keeps_its_edits() {
 #[test]
 fn two_keys_find_the_retransmitted_packet() {
     let mut tui = cluster(80, 24);
-    tui.press("7 K").assert_selected("239 13:07:54.946175");
-    assert!(tui.line("239 13:07:54.946175").contains("retransmission"));
+    tui.press("7 K").assert_selected("239  10.2 ms");
+    assert!(tui.line("239  10.2 ms").contains("retransmission response 45 010c-010e"));
     // It carries the last three bytes of a response.
     tui.find("00 00│00 00 00");
     tui.press("q").find("connections");
@@ -110,12 +110,12 @@ fn two_keys_find_the_retransmitted_packet() {
 #[test]
 fn a_segment_marks_its_bytes_and_a_byte_selects_its_segment() {
     let mut tui = cluster(80, 24);
-    tui.press("7 K k k k").assert_selected("234 13:07");
+    tui.press("7 K k k k").assert_selected("234 323.5 ms");
     assert_eq!(marked_bytes(&tui, 0).len(), 16);
     tui.press("<tab>").run("offset 0x50");
-    tui.press("<esc> <esc>").assert_selected("235 13:07");
+    tui.press("<esc> <esc>").assert_selected("235 0.068 ms");
     tui.press("<enter>").find("response: FetchResponse");
-    tui.press("K").find("234 13:07");
+    tui.press("K").find("response 45 0000-0049");
     tui.press("K").find("42 segments of connection 11");
 }
 

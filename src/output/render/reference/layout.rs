@@ -6,6 +6,7 @@ use super::{
     api_facts::Prose,
     notation::notations,
     sample::{smallest_frame, smallest_tree},
+    wire_boxes::WireBoxes,
     wire_diagram::WireDiagram,
     wire_text::{Nesting, wire_text},
 };
@@ -13,7 +14,8 @@ use crate::analysis::model::{Truncation, Wording};
 use crate::message::tree::Tree;
 use crate::output::render::{
     message::{fitted_grid, legend, object_tree},
-    text::{Palette, reflowed},
+    report::Glyphs,
+    text::{Palette, fitted_width, reflowed},
 };
 use crate::protocol::schema::{
     ApiKey, Catalogue, Definition, Direction, request_header_version, response_header_version,
@@ -27,6 +29,8 @@ struct Page {
     version: i16,
     /// The smallest legal messages, decoded; one direction or both.
     trees: Vec<(Direction, Tree)>,
+    /// `None` to list the fields of the wire diagrams.
+    boxes: Option<WireBoxes>,
 }
 
 /// Writes the page of one version of an API, with the messages of `directions`.
@@ -39,20 +43,26 @@ pub fn layout(
     palette: Palette,
 ) -> fmt::Result {
     let mut text = String::new();
-    Prose::new(truncation, palette)
-        .layout(&mut text, api, version, directions, truncation, palette)?;
+    Prose::new(truncation, palette).layout(
+        &mut text,
+        (api, version),
+        directions,
+        truncation,
+        Glyphs::Ascii,
+        palette,
+    )?;
     reflowed(out, truncation, |out| out.write_str(&text))
 }
 
 impl Prose {
-    /// Like [`layout`], but `truncation` applies only to the grids and trees.
+    /// Like [`layout`], but `truncation` applies only to the grids, trees and wire diagrams.
     pub(crate) fn layout(
         self,
         out: &mut String,
-        api: ApiKey,
-        version: i16,
+        (api, version): (ApiKey, i16),
         directions: &[Direction],
         truncation: Truncation,
+        glyphs: Glyphs,
         palette: Palette,
     ) -> fmt::Result {
         let catalogue = Catalogue::current();
@@ -65,6 +75,7 @@ impl Prose {
             api,
             version,
             trees: directions.iter().copied().filter_map(tree).collect(),
+            boxes: fitted_width(truncation).map(|columns| WireBoxes { columns, glyphs, palette }),
         };
         write_page(out, &page, self, truncation, palette)
     }
@@ -138,6 +149,10 @@ fn write_appendix(out: &mut String, page: &Page, prose: Prose, palette: Palette)
     writeln!(out, "\n{title}Wire Diagram{title:#}")?;
     for (direction, _) in &page.trees {
         writeln!(out)?;
+        if let Some(boxes) = page.boxes {
+            boxes.message(out, page.api, *direction, page.version)?;
+            continue;
+        }
         let diagram = WireDiagram::of_message(page.catalogue, page.api, *direction, page.version);
         wire_text(out, &diagram.unwrap_or_default(), Nesting::Labelled, palette)?;
     }

@@ -7,6 +7,7 @@ mod layout;
 mod notation;
 mod sample;
 mod version_diff;
+mod wire_boxes;
 mod wire_diagram;
 mod wire_text;
 
@@ -18,6 +19,6 @@ pub use notation::{notations, schema_notation, value_notation};
 pub(crate) use sample::layout_tree;
 pub use sample::{framed_tree, smallest_frame, smallest_tree};
 pub use version_diff::{PlanPair, VersionDiff, VersionDiffPart};
+pub(crate) use wire_boxes::WireBoxes;
 pub use wire_diagram::{WireDiagram, WireField, WireGroup};
 pub use wire_text::wire;
-pub(crate) use wire_text::{Nesting, wire_text};

@@ -151,14 +151,8 @@ impl WireDiagram {
                 }
                 None => section,
             };
-            let mark = if field.nullable { "?" } else { "" };
-            let name = format!("{}{mark}", field.node.name);
-            fields.push(WireField::new(section, &name, &type_label(field)));
-            let element = match &field.ty {
-                TypePlan::Array(element) => &element.ty,
-                ty => ty,
-            };
-            if let TypePlan::Struct(plan) = element {
+            fields.push(WireField::of(field, section));
+            if let Some(plan) = nested_struct(field) {
                 inner.push((plan, section));
             }
         }
@@ -173,7 +167,12 @@ impl WireDiagram {
 }
 
 impl WireField {
-    fn new(section: Section, name: &str, ty: &str) -> WireField {
+    pub(super) fn of(field: &FieldPlan, section: Section) -> WireField {
+        let mark = if field.nullable { "?" } else { "" };
+        WireField { section, name: format!("{}{mark}", field.node.name), ty: type_label(field) }
+    }
+
+    pub(super) fn new(section: Section, name: &str, ty: &str) -> WireField {
         WireField { section, name: name.to_owned(), ty: ty.to_owned() }
     }
 
@@ -190,6 +189,15 @@ impl WireField {
     /// The tagged fields at the end of a flexible struct.
     fn tagged() -> WireField {
         WireField::new(Section::TaggedFields, "tagged", "var")
+    }
+}
+
+/// The struct that a field is, or is an array of.
+pub(super) fn nested_struct(field: &FieldPlan) -> Option<&StructPlan> {
+    match &field.ty {
+        TypePlan::Array(element) => nested_struct(element),
+        TypePlan::Struct(plan) => Some(plan),
+        _ => None,
     }
 }
 

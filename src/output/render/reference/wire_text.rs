@@ -1,4 +1,4 @@
-//! The wire diagram as text: the header, then each struct, with nested structs indented.
+//! The wire diagram as a list, for redirected output: the header, then each struct, with nested structs indented.
 
 use std::fmt::{self, Write};
 
@@ -8,7 +8,7 @@ use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 
 /// Whether a nested struct is introduced by a line that names the field it belongs to.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Nesting {
+pub(super) enum Nesting {
     /// Only if the indentation leaves it open: some struct contains several others.
     Indented,
     Labelled,
@@ -28,7 +28,7 @@ pub fn wire(
 }
 
 /// Writes a diagram.
-pub(crate) fn wire_text(
+pub(super) fn wire_text(
     out: &mut impl Write,
     diagram: &WireDiagram,
     nesting: Nesting,

@@ -15,16 +15,16 @@ use crate::source::session::{AnalysisFlag, Session, TcpFlags, TcpSegment, Window
 pub(crate) const COLUMNS: [TableColumn; 12] = [
     number_column("packet", "packet", 0),
     text_column("file", 16, 11),
-    text_column("time", 15, 8),
-    number_column("delta", "delta", 3),
+    text_column("time", 15, 9),
+    number_column("delta", "delta", 4),
     text_column("dir", 3, 2),
     text_column("flags", 11, 5),
-    number_column("seq", "seq", 6),
-    number_column("ack", "ack", 9),
-    number_column("len", "len", 4),
-    number_column("window", "window", 7),
+    number_column("seq", "seq", 7),
+    number_column("ack", "ack", 10),
+    number_column("len", "len", 6),
+    number_column("window", "window", 8),
     text_column("analysis", 23, 1),
-    text_column("carries", 24, 10),
+    text_column("carries", 22, 3),
 ];
 
 /// Explains the mark on a window whose scale is unknown.
