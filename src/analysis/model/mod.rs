@@ -11,6 +11,7 @@ mod field_context;
 mod hex;
 mod json;
 mod json_item;
+mod length_note;
 mod node_text;
 mod range;
 mod record;
@@ -32,9 +33,10 @@ pub(crate) use json::{
 };
 pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_position};
 pub(crate) use json_item::ItemLine;
+pub(crate) use length_note::length_note_of;
 pub(crate) use node_text::{
     MAX_VALUE_CHARS, MAX_WHOLE_STRING_BYTES, MAX_WIDE_VALUE_BYTES, fault_note, full_meaning,
-    is_quoted, length_note_of, named_value, scalar_text, value_label,
+    is_quoted, named_value, scalar_text, value_label,
 };
 pub use node_text::{NodeText, Truncation, Wording, node_text};
 pub use range::range;

@@ -6,6 +6,7 @@ use super::{
     escape::{escape, escape_str},
     field_context::context_note,
     hex::{hex, push_hex},
+    length_note::{COMPACT_SIZE_NOTE, length_note, length_note_of},
     range::range_in,
 };
 use crate::message::tree::{NodeId, Tree};
@@ -64,10 +65,29 @@ pub(crate) const MAX_VALUE_CHARS: usize = 64;
 pub(crate) const MAX_WHOLE_STRING_BYTES: usize = 255;
 const MAX_HEX_BYTES: usize = 16;
 
-const COMPACT_SIZE_NOTE: &str = " (compact, len+1)";
-
 /// The display text of node `id`, or `None` if it does not exist.
 pub fn node_text(
+    tree: &Tree,
+    id: NodeId,
+    wording: Wording,
+    truncation: Truncation,
+) -> Option<NodeText> {
+    let text = stored_node_text(tree, id, wording, truncation)?;
+    let Some(cut) = tree.cut_string(id) else {
+        return Some(text);
+    };
+    let mut value = text.value;
+    if !tree.is_hidden(id) {
+        let start = string(complete_characters(tree.bytes(cut.text)), Prefix::None, truncation);
+        value =
+            Some(format!("{start} ({} of {})", cut.text.len, counted(cut.declared_len, "byte")));
+    }
+    let index = cut.node.index.map(|index| format!("[{index}]")).unwrap_or_default();
+    Some(NodeText { name: cut.node.name.to_owned() + &index, ty: ty(&cut.node), value, ..text })
+}
+
+/// Like [`node_text`], but a string whose end is missing stays undecoded bytes, as it is in the tree.
+pub(super) fn stored_node_text(
     tree: &Tree,
     id: NodeId,
     wording: Wording,
@@ -180,6 +200,9 @@ pub(crate) fn full_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<
     }
     if id == NodeId::ROOT && tree.is_guess() {
         return Some("this reading is a guess".to_owned());
+    }
+    if let Some(cut) = tree.cut_string(id) {
+        return Some(format!("the start of {}; the rest is missing", cut.path));
     }
     let is_embedded = tree
         .parent(id)
@@ -381,30 +404,6 @@ fn is_text(bytes: &[u8]) -> bool {
         None => bytes,
     };
     !bytes.is_empty() && as_text(bytes).is_some()
-}
-
-/// The note on the length prefix in the displayed value of node `id`; empty if there is none.
-pub(crate) fn length_note_of(tree: &Tree, id: NodeId) -> String {
-    match tree.node(id).map(|node| node.role).zip(tree.value(id)) {
-        Some((Role::Size { .. }, Value::Uvarint(_))) => COMPACT_SIZE_NOTE.to_owned(),
-        Some((_, Value::Null(prefix))) => length_note(prefix, None),
-        Some((_, Value::String(bytes, prefix) | Value::Bytes(bytes, prefix))) => {
-            length_note(prefix, Some(bytes.len()))
-        }
-        _ => String::new(),
-    }
-}
-
-/// Describes the length prefix, e.g. ` (compact, len+1=7)`.
-fn length_note(prefix: Prefix, len: Option<usize>) -> String {
-    let stored = len.map_or(-1, |len| len as i64);
-    match prefix {
-        Prefix::None => String::new(),
-        Prefix::Int16 => format!(" (int16 len={stored})"),
-        Prefix::Int32 => format!(" (int32 len={stored})"),
-        Prefix::Varint => format!(" (varint len={stored})"),
-        Prefix::Compact => format!(" (compact, len+1={})", stored + 1),
-    }
 }
 
 fn meaning(node: &Node, value: Option<Value<'_>>, wording: Wording) -> String {

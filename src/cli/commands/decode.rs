@@ -34,6 +34,7 @@ pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outc
         totals.add(&item);
     } else if let Some(mut input) = PasteInput::read(&args.input, options, args.json, output)? {
         input.topic = segment_input::paste_topic(args);
+        input.reading = reading_idx(args).unwrap_or(0);
         input.visit(&input.paste.best, output, &mut |mut item, output| {
             prepare(args, &mut item);
             print_item(args, &item, totals.n_items == 0, output)?;
@@ -78,6 +79,7 @@ fn repair(
             Paste::parse(Catalogue::current(), &paste_input::content(&args.input)?, options);
         let input = PasteInput {
             is_redacted: false,
+            reading: reading_idx(args).unwrap_or(0),
             name: name.clone(),
             paste: paste.with_context(|| name.clone())?,
             topic: segment_input::paste_topic(args),
@@ -185,7 +187,11 @@ fn alternative_json(
 
 /// Applies `--reading`, and returns whether the item has that reading.
 fn choose_reading(args: &DecodeArgs, item: &mut PasteItem) -> bool {
-    args.reading.is_some_and(|number| item.choose_reading(usize::from(number) - 1))
+    reading_idx(args).is_some_and(|idx| item.choose_reading(idx))
+}
+
+fn reading_idx(args: &DecodeArgs) -> Option<usize> {
+    args.reading.map(|number| usize::from(number) - 1)
 }
 
 fn prepare(args: &DecodeArgs, item: &mut PasteItem) {

@@ -94,6 +94,8 @@ pub(in crate::cli) struct PasteInput {
     pub topic: Option<String>,
     /// Whether notes must not quote the bytes.
     pub is_redacted: bool,
+    /// The index of the reading that is printed.
+    pub reading: usize,
 }
 
 impl PasteInput {
@@ -107,7 +109,9 @@ impl PasteInput {
     ) -> anyhow::Result<Option<PasteInput>> {
         let name = name(path);
         match Paste::parse(Catalogue::current(), &content(path)?, options) {
-            Ok(paste) => Ok(Some(PasteInput { name, paste, topic: None, is_redacted: false })),
+            Ok(paste) => {
+                Ok(Some(PasteInput { name, paste, topic: None, is_redacted: false, reading: 0 }))
+            }
             Err(PasteError::LogNumbers(numbers)) => {
                 for number in &numbers {
                     if json {
@@ -171,11 +175,16 @@ struct NotePrinter<'a, 'h> {
 impl PasteVisitor for NotePrinter<'_, '_> {
     type Error = anyhow::Error;
 
-    fn item(&mut self, mut item: PasteItem) -> anyhow::Result<()> {
-        if let Some(topic) = &self.input.topic {
-            item.apply_topic(topic);
-        }
+    fn item(&mut self, item: PasteItem) -> anyhow::Result<()> {
         (self.handle)(item, self.output)
+    }
+
+    fn chosen_reading(&self) -> usize {
+        self.input.reading
+    }
+
+    fn topic(&self) -> Option<&str> {
+        self.input.topic.as_deref()
     }
 
     fn note(&mut self, note: PasteNote) {

@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use uuid::Uuid;
 
-use super::{Buffer, Entry, NodeId, NodeProblem, Secrecy, Stored, Tree, budget::weight, secrets};
+use super::{
+    Buffer, CutString, Entry, NodeId, NodeProblem, Secrecy, Stored, Tree, budget::weight, secrets,
+};
 use crate::protocol::event::{
     Code, Descend, FieldRef, Node, Problem, RecordSet, RejectedAt, Role, Section, Severity, Shape,
     Sink, Value,
@@ -68,6 +70,7 @@ impl Builder {
                 causes: Default::default(),
                 secrets: Vec::new(),
                 gaps: Vec::new(),
+                cut_string: None,
                 secrecy: Secrecy::default(),
                 notes: Vec::new(),
                 own_cluster: Arc::default(),
@@ -309,6 +312,15 @@ impl Sink for Builder {
             && secret_fields(self.body.0).is_none()
         {
             self.skipped.fields.push((field, describe()));
+        }
+    }
+
+    fn short_string(&mut self, node: &Node, text: Span, declared_len: usize) {
+        if text.buffer == BufferId::FRAME {
+            let parent = self.open.last().map_or(NodeId::ROOT, |&(id, _)| id);
+            let path = self.tree.path_within(parent, node.into());
+            self.tree.cut_string =
+                Some(Box::new(CutString { node: *node, path, text, declared_len }));
         }
     }
 

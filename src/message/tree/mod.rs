@@ -9,6 +9,7 @@ mod budget;
 mod builder;
 mod causes;
 mod compat;
+mod cut_string;
 mod misread_text;
 mod outline;
 mod path;
@@ -24,6 +25,7 @@ pub(crate) use assigned_offsets::AssignedOffset;
 pub(crate) use budget::TreeBudget;
 pub use builder::Builder;
 pub use compat::*;
+pub(crate) use cut_string::CutString;
 pub(crate) use outline::{Batch, BatchTree, Renumbering};
 pub(crate) use readings::{MAX_READINGS, Reading, ReadingType, TypeGuess};
 pub(crate) use recovered::Recovery;
@@ -88,6 +90,7 @@ pub struct Tree {
     secrets: Vec<Span>,
     /// Byte ranges that were not captured, in order.
     gaps: Vec<Range<usize>>,
+    cut_string: Option<Box<CutString>>,
     secrecy: Secrecy,
     /// Remarks on how the bytes were obtained or identified, which are not problems.
     notes: Vec<String>,

@@ -49,23 +49,26 @@ impl Tree {
 
     /// The path of the field that a problem refers to.
     pub fn problem_path(&self, found: &NodeProblem) -> String {
-        if let Some(path) = self.deferred_path(found) {
-            return path;
-        }
+        self.deferred_path(found)
+            .unwrap_or_else(|| self.path_within(found.node, found.problem.place))
+    }
+
+    /// The path of a field of the compound `parent`. The field need not have a node.
+    pub(super) fn path_within(&self, parent: NodeId, place: FieldRef) -> String {
         let is_tag_wrapper = |id: NodeId| {
             self.node(id).is_some_and(|node| {
                 matches!(node.shape, Shape::TaggedFields { .. } | Shape::TaggedField { .. })
             })
         };
-        let mut path = self.path(found.node);
-        match found.problem.place {
+        let mut path = self.path(parent);
+        match place {
             FieldRef::Here => {}
             FieldRef::Element(index) => {
                 let _ = write!(path, "[{index}]");
             }
             FieldRef::Field(name) => {
                 // Skip the wrappers around a tagged field, as `path` does.
-                let owner = std::iter::successors(Some(found.node), |&id| self.parent(id))
+                let owner = std::iter::successors(Some(parent), |&id| self.parent(id))
                     .find(|&id| !is_tag_wrapper(id));
                 path = owner.map_or(String::new(), |id| self.path(id));
                 join(&mut path, name);

@@ -24,6 +24,8 @@ pub(crate) struct Reading {
     pub tree: Tree,
     /// `None` if all readings have the same type.
     pub ty: Option<ReadingType>,
+    /// The note on why it has that type, which the tree has while this reading is chosen.
+    pub note: Option<String>,
 }
 
 #[derive(Clone, Debug)]
@@ -69,7 +71,7 @@ impl Reading {
             Some((kept, [_, ..])) => kept.join(" ") + "...",
             _ => summary.to_owned(),
         };
-        Reading { summary, tree, ty }
+        Reading { summary, tree, ty, note: None }
     }
 
     /// Whether it has a fault that a repair would leave, even if the user chose it.
@@ -156,6 +158,10 @@ impl Tree {
             tree.keep_secrets_of(self);
             tree.secrecy = self.secrecy;
             tree.notes = std::mem::take(&mut self.notes);
+            let outdated = choice.readings.get(self.choice.idx).and_then(|it| it.note.as_ref());
+            if let Some(note) = tree.notes.iter_mut().find(|note| Some(&**note) == outdated) {
+                *note = reading.note.clone().unwrap_or_default();
+            }
             tree.decode_payloads_like(self);
             *self = tree;
         }

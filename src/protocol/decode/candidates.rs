@@ -35,7 +35,7 @@ impl Candidate {
     }
 
     /// Whether every value is valid and few are unusual.
-    fn is_plausible(self) -> bool {
+    pub(crate) fn is_plausible(self) -> bool {
         self.implausibility == 0 && self.unusual < IMPLAUSIBLE
     }
 

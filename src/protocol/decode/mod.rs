@@ -15,6 +15,7 @@ mod framing;
 mod identify;
 mod limits;
 mod message;
+mod own_version;
 mod search;
 mod trial;
 
@@ -49,5 +50,6 @@ pub(crate) use message::{
     StoredEntry, control_value_format, has_response_context, other_field, response_context,
     response_given, resume_entry, topic_log,
 };
+pub(crate) use own_version::exceeds_own_maximum;
 pub(crate) use search::{Anchors, uuid_as_text};
 pub(crate) use trial::is_plausible_value;

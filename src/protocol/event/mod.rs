@@ -82,6 +82,12 @@ pub trait Sink {
     fn record_set(&mut self, describe: &dyn Fn() -> RecordSet) {
         let _ = describe;
     }
+    /// The string `node` has only the bytes `text` of the `len` that it declares. They and its length
+    /// follow later as undecoded bytes.
+    #[doc(hidden)]
+    fn short_string(&mut self, node: &Node, text: Span, len: usize) {
+        let _ = (node, text, len);
+    }
     /// Whether to decode the content of bytes fields. If not, they are delivered as plain values.
     fn wants_content(&self) -> bool {
         true

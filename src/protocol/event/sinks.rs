@@ -114,6 +114,10 @@ impl Sink for DynSink<'_> {
         self.0.buffer(buffer, source, bytes);
     }
 
+    fn short_string(&mut self, node: &Node, text: Span, len: usize) {
+        self.0.short_string(node, text, len);
+    }
+
     fn wants_content(&self) -> bool {
         self.0.wants_content()
     }

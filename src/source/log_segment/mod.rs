@@ -14,8 +14,8 @@ mod validate;
 pub(crate) use batch_index::BatchIndex;
 pub(crate) use batch_scan::find_batches;
 pub(crate) use name::{
-    DirName, is_redpanda_name, is_snapshot_name, is_topic_name, segment_base_offset,
-    topic_partition_of,
+    DirName, METADATA_TOPIC, is_redpanda_name, is_snapshot_name, is_topic_name,
+    segment_base_offset, topic_partition_of,
 };
 pub(crate) use partition::{Logs, Partition, SegmentFile, StoredBatch};
 pub(crate) use recording::Recording;

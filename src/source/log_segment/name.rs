@@ -5,7 +5,7 @@ use std::path::Path;
 use crate::traffic::capture::Codec;
 
 /// The topic of the KRaft log.
-const METADATA_TOPIC: &str = "__cluster_metadata";
+pub(crate) const METADATA_TOPIC: &str = "__cluster_metadata";
 
 /// Number of digits to which a broker pads a base offset.
 pub(super) const OFFSET_DIGITS: usize = 20;

@@ -7,7 +7,7 @@ use super::{
         evidence::POSSIBLE,
         frame_type::{FrameType, Scored},
         raw_evidence::first_credential,
-        verdict::describe,
+        verdict::{describe, rival_hint},
     },
     item::{ItemKind, PasteItem, SourceMap},
     options::Controls,
@@ -203,21 +203,23 @@ impl FrameDecoder {
     }
 
     /// Makes the closest types in `ranking` the readings of `item`, whose type is a guess. They are
-    /// diagnosed if `diagnoses` is set, and masked as for the `awaited` response.
+    /// diagnosed if `diagnoses` is set, and masked as for the `awaited` response. `hint` is the note on
+    /// the type of `item` itself.
     pub(super) fn add_rival_types(
         &self,
         item: &mut PasteItem,
-        ranking: &[Scored],
+        (ranking, hint): (&[Scored], Option<String>),
         bytes: &[u8],
         diagnoses: bool,
         awaited: Awaited,
     ) {
-        let as_reading = |item: &PasteItem, scored| {
+        let as_reading = |item: &PasteItem, scored, note| {
             let mut summary = describe(scored, ranking).what;
             let faults =
                 item.tree.problems().iter().flat_map(|it| item.tree.faults_of(&it.problem));
             faults.for_each(|fault| summary += &format!("; {}", fault.message));
-            Some(tree::Reading::new(&summary, item.tree.clone(), Some(item.reading_type()?)))
+            let ty = Some(item.reading_type()?);
+            Some(tree::Reading { note, ..tree::Reading::new(&summary, item.tree.clone(), ty) })
         };
         let others = rivals(ranking).filter_map(|scored| {
             let mut other = self.item(scored.ty, bytes, &item.source);
@@ -226,9 +228,9 @@ impl FrameDecoder {
             if diagnoses && other.tree.needs_diagnosis() {
                 self.diagnose_as(scored.ty, Premises::default(), bytes, &mut other.tree);
             }
-            as_reading(&other, scored)
+            as_reading(&other, scored, Some(rival_hint(scored, ranking, self.controls)))
         });
-        let first = ranking.first().and_then(|best| as_reading(item, best));
+        let first = ranking.first().and_then(|best| as_reading(item, best, hint));
         let readings =
             first.map(|first| Vec::from_iter([first].into_iter().chain(others).take(MAX_READINGS)));
         if let Some(readings) = readings.filter(|readings| readings.len() > 1) {

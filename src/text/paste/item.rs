@@ -43,6 +43,16 @@ pub(crate) trait PasteVisitor {
         true
     }
 
+    /// The index of the reading that the visitor will show, and which the notes must describe.
+    fn chosen_reading(&self) -> usize {
+        0
+    }
+
+    /// The topic of record batches, if the user has named it.
+    fn topic(&self) -> Option<&str> {
+        None
+    }
+
     /// What the notes may tell the user to use.
     fn controls(&self) -> Controls {
         Controls::Flags
@@ -128,7 +138,7 @@ impl PasteItem {
 
     /// Decodes record batches again with the key and value formats of `topic`. Other items are
     /// unchanged.
-    pub(crate) fn apply_topic(&mut self, topic: &str) {
+    pub(super) fn apply_topic(&mut self, topic: &str) {
         if matches!(self.kind, ItemKind::Records) {
             let bytes = self.tree.buffers().first().map(|frame| frame.bytes.to_vec());
             let secrecy = self.tree.secrecy();

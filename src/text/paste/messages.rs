@@ -277,8 +277,12 @@ impl MessageDecoder<'_> {
             }
             if identity.is_guess {
                 let diagnoses = !frame.ends_at_gap && self.n_malformed <= MAX_GUESSED;
-                let (ranking, awaited) = (&identity.ranking, self.awaited(way));
-                self.frames.add_rival_types(&mut item, ranking, bytes, diagnoses, awaited);
+                let ranked = (identity.ranking.as_slice(), hints.first().cloned());
+                self.frames.add_rival_types(&mut item, ranked, bytes, diagnoses, self.awaited(way));
+                let chosen = item.tree.readings().get(visitor.chosen_reading());
+                if let Some(note) = chosen.and_then(|reading| reading.note.clone()) {
+                    hints.splice(..hints.len().min(1), [note]);
+                }
             }
         }
         visitor.item(item)?;

@@ -24,6 +24,7 @@ mod join;
 mod leftovers;
 mod log_numbers;
 mod messages;
+mod metadata_log;
 mod options;
 mod packets;
 mod pairing;

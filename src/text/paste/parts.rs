@@ -6,8 +6,9 @@ use super::{
     error::PasteError,
     frame,
     gaps::{remaining_after_gap, split_at, split_at_gaps},
-    item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
+    item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
     messages::MessageDecoder,
+    metadata_log::{METADATA_NOTE, is_metadata_log},
     options::{Controls, DecodeMode, PasteOptions, Purpose},
     pairing::LookAhead,
     salvage::salvage_batches,
@@ -17,6 +18,7 @@ use super::{
 use crate::message::tree::Secrecy;
 use crate::protocol::decode::Requests;
 use crate::protocol::schema::{Catalogue, connect_secrets::is_config_fragment};
+use crate::source::log_segment::METADATA_TOPIC;
 use crate::text::hextext::Part;
 
 /// Label of undecodable bytes after a gap. It appears as `name` in the JSON output.
@@ -26,7 +28,7 @@ const AFTER_GAP: &str = "bytes behind a gap";
 pub(super) struct PartDecoder<'v, V> {
     mode: DecodeMode,
     messages: MessageDecoder<'v>,
-    visitor: WithSecrecy<'v, V>,
+    visitor: WithOptions<'v, V>,
 }
 
 impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
@@ -41,7 +43,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         PartDecoder {
             mode: options.mode,
             messages,
-            visitor: WithSecrecy {
+            visitor: WithOptions {
                 inner: visitor,
                 show_secrets: options.show_secrets,
                 last_had_secrets: false,
@@ -173,22 +175,41 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     }
 }
 
-/// Applies the `show_secrets` option to every item on its way to the caller's visitor.
-struct WithSecrecy<'v, V> {
+/// Applies the topic of batches and the `show_secrets` option to every item on its way to the caller's
+/// visitor.
+struct WithOptions<'v, V> {
     inner: &'v mut V,
     show_secrets: bool,
     last_had_secrets: bool,
 }
 
-impl<V: PasteVisitor> PasteVisitor for WithSecrecy<'_, V> {
+impl<V: PasteVisitor> PasteVisitor for WithOptions<'_, V> {
     type Error = V::Error;
 
     fn item(&mut self, mut item: PasteItem) -> Result<(), V::Error> {
         self.last_had_secrets = item.tree.has_secrets();
+        let mut note = None;
+        if let Some(topic) = self.inner.topic() {
+            item.apply_topic(topic);
+        } else if self.purpose() == Purpose::Display
+            && matches!(item.kind, ItemKind::Records)
+            && is_metadata_log(&item.tree)
+        {
+            item.apply_topic(METADATA_TOPIC);
+            note = Some(PasteNote::hint(&item.source, METADATA_NOTE.to_owned()));
+        }
         if self.show_secrets {
             item.tree.set_secrecy(Secrecy::Show);
         }
-        self.inner.item(item)
+        self.inner.item(item)?;
+        if let Some(note) = note {
+            self.inner.note(note);
+        }
+        Ok(())
+    }
+
+    fn chosen_reading(&self) -> usize {
+        self.inner.chosen_reading()
     }
 
     fn note(&mut self, note: PasteNote) {

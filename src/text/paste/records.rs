@@ -3,11 +3,14 @@
 
 use std::io;
 
-use super::dump_capture::DumpCapture;
+use super::{
+    dump_capture::DumpCapture,
+    metadata_log::{METADATA_NOTE, is_metadata_log},
+};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::Role;
-use crate::source::log_segment::{Logs, SegmentFile};
+use crate::source::log_segment::{Logs, METADATA_TOPIC, SegmentFile};
 use crate::traffic::capture::MappedFile;
 
 /// An item's tree, and its header if it is a request or response.
@@ -45,7 +48,10 @@ impl PastedRecords {
         let bytes = frames.flat_map(|frame| frame.bytes.iter().copied());
         let segment =
             SegmentFile { path: name.into(), content: MappedFile::in_memory(bytes.collect()) };
-        let logs = Logs::new(name.to_owned(), vec![segment], topic);
+        let is_metadata = topic.is_none() && batches.iter().all(|tree| is_metadata_log(tree));
+        let topic = if is_metadata { Some(METADATA_TOPIC) } else { topic };
+        let mut logs = Logs::new(name.to_owned(), vec![segment], topic);
+        logs.notes.extend(is_metadata.then(|| METADATA_NOTE.to_owned()));
         Ok(Some(PastedRecords::Batches(logs)))
     }
 }

@@ -32,7 +32,7 @@ pub(crate) fn split(spec: &str) -> Result<(&str, Option<i16>), FlagError> {
         return Ok((spec, None));
     };
     let version = version.parse::<i16>().map_err(|_| {
-        FlagError(format!("--as {spec}: invalid version \"{version}\"; expected NAME:VERSION"))
+        FlagError(format!("{spec}: invalid version \"{version}\"; expected NAME:VERSION"))
     })?;
     Ok((name, Some(version)))
 }
@@ -61,9 +61,9 @@ pub(crate) fn plan(
             };
             match near {
                 Some(near) => {
-                    FlagError(format!("--as {name}: unknown definition; did you mean {near}?"))
+                    FlagError(format!("{name}: unknown definition; did you mean {near}?"))
                 }
-                None => FlagError(format!("--as {name}: unknown definition")),
+                None => FlagError(format!("{name}: unknown definition")),
             }
         })?;
     let definition = catalogue

@@ -2,6 +2,7 @@
 
 mod annotated_hex;
 mod conversation_dumps;
+mod cut_and_lone;
 mod identification;
 mod identify_once;
 mod line_endings;

@@ -234,7 +234,8 @@ fn the_zero_that_gdb_omits_is_restored_if_a_checksum_agrees_and_is_a_doubt_other
 
 #[test]
 fn a_metadata_record_has_no_schema_id() {
-    let shown = kafscope(&["decode", "tests/data/pastes/metadata-log.txt", "--wide"], "").stdout;
+    let args = ["decode", "tests/data/pastes/metadata-log.txt", "--wide", "--topic", "orders"];
+    let shown = kafscope(&args, "").stdout;
     assert!(shown.contains("TopicRecord (try --topic __cluster_metadata)"), "{shown}");
     assert!(!shown.contains("looks like schema"), "{shown}");
 }

@@ -6,7 +6,7 @@
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use super::value::{NodeValue, Scalar};
-use crate::analysis::model::node_text::{Truncation, Wording, node_text};
+use crate::analysis::model::node_text::{Truncation, Wording, stored_node_text};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::schema::secrets::HIDDEN;
 
@@ -19,7 +19,7 @@ impl Serialize for Subtree<'_> {
         if let Some(part) = tree.batch_tree(id) {
             return Subtree(&part.tree, part.node).serialize(serializer);
         }
-        let Some(columns) = node_text(tree, id, Wording::Counted, Truncation::Wide) else {
+        let Some(columns) = stored_node_text(tree, id, Wording::Counted, Truncation::Wide) else {
             return serializer.serialize_unit();
         };
         let span = tree.span(id);

@@ -62,6 +62,7 @@ impl Tree {
             causes: self.causes.clone(),
             secrets: Vec::new(),
             gaps: self.gaps.clone(),
+            cut_string: self.cut_string.clone(),
             notes: self.notes.clone(),
             own_cluster: self.own_cluster.clone(),
             capture_cluster: self.capture_cluster.clone(),

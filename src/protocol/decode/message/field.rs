@@ -158,6 +158,9 @@ impl<S: Sink> Walker<'_, S> {
             self.value(node, Value::Null(prefix), cursor.since(from));
             return Ok(());
         };
+        if length > cursor.left() {
+            self.short_string(node, length, cursor);
+        }
         let text = self.content(node, from, length, cursor)?.rest();
         if let Some(tells) = plan.tells {
             update_context_from_string(tells, Some(text), self.context_mut());

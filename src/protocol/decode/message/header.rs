@@ -156,6 +156,7 @@ impl<S: Sink> Walker<'_, S> {
             return Err(self.error(Code::NegativeLength, &node, span, message));
         };
         let Ok(text) = ahead.take(length) else {
+            self.short_string(&node, length, &ahead);
             let span = Span::new(cursor.buffer(), from, cursor.end());
             let claim = format_args!("nullable_string declares");
             return Err(self.overrun((&node).into(), span, claim, length as u64, ahead.left()));

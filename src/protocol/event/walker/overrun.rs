@@ -6,7 +6,7 @@
 use std::fmt;
 
 use super::{Stop, Walker};
-use crate::protocol::event::{Code, FieldRef, Severity, Sink, n_bytes, only_n_remain};
+use crate::protocol::event::{Code, FieldRef, Node, Severity, Sink, n_bytes, only_n_remain};
 use crate::protocol::wire::{BufferId, Cursor, Span};
 
 impl<S: Sink> Walker<'_, S> {
@@ -64,6 +64,15 @@ impl<S: Sink> Walker<'_, S> {
             self.problem(Severity::Error, Code::Short, place, span, message);
         }
         Stop
+    }
+
+    /// Tells the sink of a string of `len` bytes that starts at the cursor and exceeds its window.
+    #[cold]
+    pub(crate) fn short_string(&mut self, node: &Node, len: usize, cursor: &Cursor<'_>) {
+        if !self.is_skipping() {
+            let text = Span::new(cursor.buffer(), cursor.at(), cursor.end());
+            self.sink.short_string(node, text, len);
+        }
     }
 
     /// By how many bytes a gap may have shortened a window that ends at `end`.

@@ -3,7 +3,9 @@
 use super::connection::{ApiSet, Connection, Termination};
 use super::extent::Extent;
 use super::names::{ListId, NameId};
-use crate::protocol::decode::{Candidate, Framing, response_candidates};
+use crate::protocol::decode::{
+    Candidate, Framing, exceeds_own_maximum, response, response_candidates,
+};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::traffic::capture::FileOffset;
 use crate::traffic::flow::Endpoint;
@@ -268,6 +270,15 @@ impl Message {
         bytes: &[u8],
     ) -> Vec<Candidate> {
         let mut candidates = response_candidates(catalogue, framing, bytes);
+        let is_too_new = |&Candidate { api, version, .. }: &Candidate| {
+            api == ApiKey::API_VERSIONS
+                && exceeds_own_maximum(version, |sink| {
+                    response(catalogue, framing, bytes, api, version, sink);
+                })
+        };
+        if candidates.iter().any(|it| it.api == ApiKey::API_VERSIONS && !is_too_new(it)) {
+            candidates.retain(|it| !is_too_new(it));
+        }
         if !candidates.first().is_some_and(|best| best.is_likely()) {
             candidates.sort_by_key(|candidate| !self.likely_apis.contains(candidate.api.0));
         }

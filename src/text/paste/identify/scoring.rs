@@ -19,7 +19,8 @@ use super::{
 };
 use crate::protocol::decode::{
     COMMON_APIS, Coverage, DecodeAs, Doubt, Framing, LayoutMatch, Repair, StructurePrefix, Subject,
-    VERSIONED, content, diagnose, request, response, structure, structure_plans,
+    VERSIONED, content, diagnose, exceeds_own_maximum, request, response, structure,
+    structure_plans,
 };
 use crate::protocol::event::DynSink;
 use crate::protocol::payload::{ContentFormat, named_content};
@@ -80,6 +81,7 @@ pub(super) fn rank_types(
         ranking.response(api, version, framing, true);
     }
     ranking.found.retain(|found| !facts.rule_out(found));
+    ranking.drop_unknown_versions();
     ranking.request();
     ranking.weigh_values();
     facts.settle(&mut ranking.found);
@@ -230,6 +232,31 @@ impl Ranking<'_> {
             score.add(bits, "a known record type");
             self.push(FrameType::Content(name), score);
         }
+    }
+
+    /// Drops the versions of an ApiVersions response that its own broker does not know, if a lower one
+    /// scores as well. One that a request or a label names scores higher, and stays.
+    fn drop_unknown_versions(&mut self) {
+        let (catalogue, bytes) = (self.catalogue, self.bytes);
+        let is_too_new = |found: &Scored| match found.ty {
+            FrameType::Response { api: api @ ApiKey::API_VERSIONS, version, framing, .. } => {
+                exceeds_own_maximum(version, |sink| {
+                    response(catalogue, framing, bytes, api, version, sink);
+                })
+            }
+            FrameType::Structure(plan, lead) if plan.api() == Some(ApiKey::API_VERSIONS) => {
+                exceeds_own_maximum(plan.version, |sink| {
+                    structure(plan, lead, bytes, sink);
+                })
+            }
+            _ => false,
+        };
+        let possible = Vec::from_iter(self.found.iter().filter(|it| !is_too_new(it)).cloned());
+        let has_equal = |found: &Scored| {
+            let mut same = possible.iter().filter(|other| other.ty.is_same_type(found.ty));
+            same.any(|other| other.score.bits >= found.score.bits)
+        };
+        self.found.retain(|found| !is_too_new(found) || !has_equal(found));
     }
 
     /// Scores the request. It must come last, because it is diagnosed only if that can make it win.

@@ -151,20 +151,7 @@ impl Verdict {
             FrameType::Compressed(_) if !self.recognised => format!(
                 "not recognised as Kafka: {what} whose content is not record batches or a message set"
             ),
-            _ => {
-                let fit = match (ty, chosen.fit) {
-                    (FrameType::Compressed(_) | FrameType::RegistryValue { .. }, _)
-                    | (FrameType::SaslToken(_), _) => "",
-                    (_, "exact") => ", which matches exactly",
-                    (_, "truncated") => ", which matches until the bytes end",
-                    _ => ", which matches in part",
-                };
-                let mut hint = format!("decoded as {what}{fit}{}", flags(chosen));
-                if !chosen.evidence.is_empty() {
-                    hint += &format!("; evidence: {}", chosen.evidence.join(", "));
-                }
-                hint
-            }
+            _ => decoded_as(ty, chosen),
         };
         if let Some(next) = self.alternatives.first() {
             let how =
@@ -249,6 +236,30 @@ impl Verdict {
             more => format!("{} and {more} more", names.join(", ")),
         }
     }
+}
+
+/// The note for the bytes as `rival`, which is not the winner of `ranking`.
+pub(crate) fn rival_hint(rival: &Scored, ranking: &[Scored], controls: Controls) -> String {
+    let mut described = describe(rival, ranking);
+    if controls == Controls::Keys {
+        described.flags = None;
+    }
+    decoded_as(rival.ty, &described)
+}
+
+fn decoded_as(ty: FrameType, chosen: &Alternative) -> String {
+    let fit = match (ty, chosen.fit) {
+        (FrameType::Compressed(_) | FrameType::RegistryValue { .. }, _)
+        | (FrameType::SaslToken(_), _) => "",
+        (_, "exact") => ", which matches exactly",
+        (_, "truncated") => ", which matches until the bytes end",
+        _ => ", which matches in part",
+    };
+    let mut hint = format!("decoded as {}{fit}{}", chosen.what, flags(chosen));
+    if !chosen.evidence.is_empty() {
+        hint += &format!("; evidence: {}", chosen.evidence.join(", "));
+    }
+    hint
 }
 
 /// The best type, if it is convincing.
