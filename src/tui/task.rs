@@ -8,12 +8,10 @@ use std::{
 
 use crate::analysis::{model::ExchangeFields, stats::timeline::Selection};
 use crate::message::tree::Secrecy;
-use crate::output::render::{NameSets, Names, info_forms};
-use crate::protocol::event::Form;
+use crate::output::render::{NameSets, Names};
 
 use super::{
     Exchanges, Hit, MatchCount, Pattern,
-    source::MAX_MATCHES,
     source::records::{
         Hits, RecordId, RecordIndex, RecordReader, RecordRow, RecordSelection, RowFields, ScanPart,
         ScanState, SharedHistory, scan,
@@ -24,6 +22,7 @@ use super::{
         model::TableId,
     },
     source::traffic::TrafficScan,
+    source::{MAX_MATCHES, RowInfo},
 };
 
 /// Time between two progress reports.
@@ -122,8 +121,8 @@ pub(super) enum TaskReply {
     Table(TableReply),
     Traffic(Box<TrafficScan>),
     Names(Names),
-    /// The forms of `info`, by exchange index.
-    Info(Vec<(usize, Vec<Form>)>),
+    /// By exchange index.
+    Info(Vec<(usize, RowInfo)>),
 }
 
 #[derive(Debug)]
@@ -223,7 +222,7 @@ impl Task {
                     let session = exchanges.session()?;
                     let index = &session.index();
                     let exchange = &index.exchange(idx + 1)?;
-                    Some((idx, info_forms(ExchangeFields { session, index, exchange })))
+                    Some((idx, RowInfo::of(ExchangeFields { session, index, exchange })))
                 });
                 send(TaskReply::Info(forms.collect()));
             }

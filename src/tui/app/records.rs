@@ -58,8 +58,8 @@ impl App {
             self.traffic.set_names(names);
             return self.finish_update(Effect::None);
         }
-        if let TaskReply::Info(forms) = output.reply {
-            self.list.columns.info.store(forms);
+        if let TaskReply::Info(rows) = output.reply {
+            self.list.columns.store_info(rows);
             return self.finish_update(Effect::None);
         }
         if let TaskReply::Table(reply) = output.reply {

@@ -110,10 +110,11 @@ impl ExchangeList {
         Some(Effect::Fill { names, exchanges })
     }
 
-    /// The loaded rows whose forms of `info` must be computed.
+    /// The loaded rows whose `info` or guessed API must be computed.
     pub(crate) fn request_info(&mut self) -> Option<Vec<usize>> {
-        self.columns.info_position()?;
-        self.columns.info.missing(with_indexes(&self.query, self.first_row, &self.rows))
+        let has_info = self.columns.info_position().is_some();
+        let rows = with_indexes(&self.query, self.first_row, &self.rows);
+        self.columns.info.missing(rows.filter(|(_, row)| has_info || !row.has_request))
     }
 
     fn resize_column(&mut self, idx: usize, width: usize) -> Option<String> {

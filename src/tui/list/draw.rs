@@ -9,7 +9,10 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{Bookmarks, ExchangeList, Hidden, SLOWEST_FIRST, columns::ColumnLayout};
+use super::{
+    Bookmarks, ExchangeList, Hidden, SLOWEST_FIRST,
+    columns::{ColumnLayout, guessed_api_cell},
+};
 use crate::analysis::model::{ExchangeField, escape_unquoted};
 use crate::analysis::query::INFO;
 use crate::analysis::trouble::Standing;
@@ -97,6 +100,9 @@ impl ListWidget<'_> {
         text_at(buffer, line, 0, 0, state_mark(row), ui.theme.warning());
         let mut shown = layout.columns.iter().filter_map(|it| self.list.columns.all().get(it.idx));
         let shows_errors = shown.any(|column| column.is(ExchangeField::Errors));
+        let guessed_api = exchange.and_then(|it| self.list.columns.info.guessed_api(it));
+        let only_lacks_request =
+            guessed_api.is_some() && row.lacks_message && row.standing == Standing::Harmless;
         for visible in &layout.columns {
             let Some(column) = self.list.columns.all().get(visible.idx) else {
                 continue;
@@ -134,14 +140,20 @@ impl ListWidget<'_> {
             let style = match (column.name.as_str(), text) {
                 (_, None) => ui.theme.dim(),
                 (_, Some("")) => Style::new(),
-                (INFO, _) if shows_errors => Style::new(),
+                (INFO, _) if shows_errors || only_lacks_request => Style::new(),
                 ("error" | INFO, _) => trouble_style(ui, row),
                 ("n", _) if is_bookmarked => ui.theme.mark(),
                 ("latency", _) => Tone::of_latency(row.slow_latency.unwrap_or(0)).style(ui.theme),
                 _ => Style::new(),
             };
-            let text = match (&info, text) {
-                (Some(info), _) => info.clone(),
+            let fitted = match guessed_api {
+                Some(api) if column.is(ExchangeField::Api) => {
+                    Some(guessed_api_cell(api, visible.width))
+                }
+                _ => info.clone(),
+            };
+            let text = match (fitted, text) {
+                (Some(fitted), _) => fitted,
                 _ if layout.shows_hosts && column.is(ExchangeField::ClientId) => {
                     ui.names.fit(&self.list.client_text(row), visible.width)
                 }

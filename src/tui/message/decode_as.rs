@@ -4,7 +4,7 @@ use super::open_message::OpenMessage;
 use crate::message::annotate::Interpretation;
 use crate::protocol::decode::DecodeAs;
 use crate::protocol::event::Role;
-use crate::protocol::schema::Direction;
+use crate::protocol::schema::{ApiKey, Direction};
 use crate::protocol::wire::{BufferId, Span};
 use crate::text::paste::{DecodeMode, flags::DecodeFlags};
 use crate::tui::{
@@ -135,12 +135,17 @@ fn parse_choice(
     Ok(Choice::Whole(interpretation))
 }
 
-/// The flags for `NAME[:VERSION]` or `API VERSION [DIRECTION]`.
+/// The flags for `NAME[:VERSION]` or `API [VERSION [DIRECTION]]`.
 fn expand(line: &str, side: Side) -> Result<String, String> {
     let joined = line.split(':').map(str::trim).collect::<Vec<_>>().join(":");
     let words: Vec<&str> = joined.split_whitespace().collect();
     let (api, version, direction) = match *words.as_slice() {
-        [name] => return Ok(format!("--as {name}")),
+        [name] => {
+            let is_structure =
+                DecodeFlags::structure_names().any(|known| known.eq_ignore_ascii_case(name));
+            let is_api = !is_structure && ApiKey::parse(name).is_some();
+            return Ok(format!("{} {name}", if is_api { "--api" } else { "--as" }));
+        }
         [api, version] => (api, version, side.name()),
         [api, version, direction @ ("request" | "response")] => (api, version, direction),
         [_, _, other] => return Err(format!("\"{other}\" is neither request nor response")),
@@ -156,7 +161,6 @@ fn expand(line: &str, side: Side) -> Result<String, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::schema::ApiKey;
 
     fn parse_interpretation(
         line: &str,
@@ -179,6 +183,7 @@ mod tests {
         let read = |line| parse_interpretation(line, Side::Response, Some(7));
         assert_eq!(read("Metadata 12"), Ok(metadata(Direction::Response)));
         assert_eq!(read("3 12 request"), Ok(metadata(Direction::Request)));
+        assert_eq!(read("Metadata"), Ok(with_flags("--api Metadata")));
         assert_eq!(read("captured"), Ok(Interpretation::Captured));
         assert_eq!(
             read("deletetopicsrequest:6"),
@@ -193,7 +198,6 @@ mod tests {
         let decompressed = parse_interpretation("DeleteTopicsRequest:6", Side::Request, None);
         assert!(decompressed.unwrap_err().contains("decompressed"));
         for invalid in [
-            "Metadata",
             "Metadata x",
             "Metadata 12 answer",
             "Metadata 99",

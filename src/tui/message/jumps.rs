@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use super::{faults::root_cause, open_message::OpenMessage};
+use super::{error_codes::main_error, faults::root_cause, open_message::OpenMessage};
 use crate::message::tree::{NodeId, NodeProblem};
 use crate::protocol::event::{Role, Shape};
 use crate::protocol::wire::BufferId;
@@ -90,10 +90,15 @@ impl OpenMessage {
         }
     }
 
-    /// Selects the bytes at fault in a malformed message, or else the first error code, or else the
+    /// Selects the bytes at fault in a malformed message, or else its main error code, or else the
     /// root.
     pub(crate) fn select_blamed_or_root(&mut self) {
-        if !self.select_blamed() && !self.select_first_error() {
+        if self.select_blamed() {
+            return;
+        }
+        if let Some(error) = main_error(&self.tree) {
+            self.offer(error.id);
+        } else if !self.select_first_error() {
             self.start_at(NodeId::ROOT);
             self.hscroll = 0;
         }

@@ -3,8 +3,9 @@
 //! The leaves of a tree tile each buffer in order, so a lookup is a binary search, and memory use
 //! depends on the number of nodes rather than the number of bytes.
 
+use super::error_codes::error_code;
 use crate::message::tree::{NodeId, Tree};
-use crate::protocol::event::{Role, Section, Value};
+use crate::protocol::event::Section;
 use crate::protocol::wire::BufferId;
 
 /// The leaf nodes of each buffer, sorted by offset.
@@ -32,20 +33,6 @@ struct BufferLeaves {
     sections: u8,
 }
 
-/// Whether `tree` has a non-zero error code. Record batches, which may be large, are skipped.
-pub(crate) fn has_error_code(tree: &Tree) -> bool {
-    let next = |&id: &NodeId| match tree.node(id)?.section {
-        Section::RecordBatch => tree.after(id),
-        _ => tree.children(id).next().or_else(|| tree.after(id)),
-    };
-    std::iter::successors(Some(NodeId::ROOT), next).any(|id| is_error_code(tree, id))
-}
-
-fn is_error_code(tree: &Tree, id: NodeId) -> bool {
-    tree.node(id).is_some_and(|it| it.role == Role::ErrorCode)
-        && matches!(tree.value(id), Some(Value::Int16(code)) if code != 0)
-}
-
 impl LeafIndex {
     pub(super) fn new(tree: &Tree) -> LeafIndex {
         let mut buffers = vec![BufferLeaves::default(); tree.buffers().len()];
@@ -56,7 +43,7 @@ impl LeafIndex {
                 continue;
             }
             let section = tree.node(id).map(|node| node.section).unwrap_or_default();
-            if is_error_code(tree, id) {
+            if error_code(tree, id).is_some() {
                 errors.push(id);
             }
             if let Some(entry) = buffers.get_mut(usize::from(span.buffer.0)) {

@@ -10,6 +10,7 @@ const LIST: Legend = (
         ("~ 12", "a retransmission or other TCP trouble"),
         ("5 ms+", "the response stalled after its first byte"),
         ("to last", "the time to the last byte of the response"),
+        ("Fetch?", "the request was not captured, and the response fits only this API"),
         ("asked → answer", "info: the request, and then the response"),
         ("orders +1", "orders and one more topic"),
         ("orders (6)", "six partitions of orders"),

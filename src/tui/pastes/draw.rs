@@ -8,9 +8,9 @@ use crate::analysis::model::{Truncation, Wording, escape_str, escape_unquoted, n
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::cut_to_width;
 use crate::protocol::decode::Decoded;
-use crate::protocol::event::Severity;
+use crate::protocol::event::{Severity, Text};
 use crate::tui::{
-    Pane,
+    Pane, Theme,
     layout::LIST_HEADER_ROWS,
     message::OpenMessage,
     widgets::{
@@ -56,7 +56,6 @@ impl PasteListWidget<'_> {
         let text = title_text(name, &suffix, area);
         let area = draw_title(ui.theme, ui.focus == Pane::Exchanges, &text, area, buffer);
         let height = usize::from(area.height).saturating_sub(LIST_HEADER_ROWS - 1);
-        let listed = self.pastes.listed();
         let area = self.draw_scrollbar(ui, height, area, buffer);
         let items = self.pastes.items(self.open).zip(1..);
         let shown = items.skip(self.pastes.scroll).take(height);
@@ -81,15 +80,7 @@ impl PasteListWidget<'_> {
             let available = usize::from(area.width.saturating_sub(x));
             let status = self.status_text(nth);
             let problem = cut_to_width(&status, available);
-            let problems = listed.get(nth).map_or(&[][..], |it| it.tree.problems());
-            let style = match self.pastes.state(nth) {
-                (_, None) => ui.theme.notice(),
-                (false, _) if problems.iter().all(|it| it.problem.severity < Severity::Error) => {
-                    ui.theme.warning()
-                }
-                _ => ui.theme.error(),
-            };
-            text_at(buffer, area, x, row, &problem, style);
+            text_at(buffer, area, x, row, &problem, self.status_style(ui.theme, nth));
             if nth == self.pastes.selected() {
                 let line = Rect { y: area.y + row, height: 1, ..area };
                 let line = line.intersection(buffer.area);
@@ -113,7 +104,7 @@ impl PasteListWidget<'_> {
         let rows =
             Rect { y: area.y.saturating_add(1), height: area.height.saturating_sub(1), ..area };
         let with_problems: Vec<usize> =
-            (0..len).filter(|&nth| self.pastes.state(nth).1.is_some()).collect();
+            (0..len).filter(|&nth| self.pastes.has_problem(nth)).collect();
         let scrolled = scrollbar::Scrolled {
             len,
             first: self.pastes.scroll,
@@ -126,10 +117,27 @@ impl PasteListWidget<'_> {
     /// The text in the `problem` column.
     fn status_text(&self, nth: usize) -> String {
         let (is_edited, problem) = self.pastes.state(nth);
+        let error = self.pastes.listed_error(nth).map(|error| error.code.to_string());
         let problem = problem.map(|problem| escape_unquoted(&problem));
-        let edited = is_edited.then(|| EDITED.to_owned());
-        let parts: Vec<String> = edited.into_iter().chain(problem).collect();
-        parts.join(": ")
+        let trouble = Text::joined("; ", [error, problem].into_iter().flatten());
+        let edited = if is_edited { EDITED } else { "" };
+        Text::joined(": ", [edited.into(), trouble]).into()
+    }
+
+    fn status_style(&self, theme: Theme, nth: usize) -> Style {
+        let error = self.pastes.listed_error(nth);
+        if error.is_some_and(|error| !error.is_protocol_step) {
+            return theme.error();
+        }
+        let problems = self.pastes.listed().get(nth).map_or(&[][..], |it| it.tree.problems());
+        match self.pastes.state(nth) {
+            (false, None) if error.is_some() => theme.dim(),
+            (_, None) => theme.notice(),
+            (false, _) if problems.iter().all(|it| it.problem.severity < Severity::Error) => {
+                theme.warning()
+            }
+            _ => theme.error(),
+        }
     }
 }
 

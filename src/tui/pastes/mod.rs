@@ -8,7 +8,7 @@ use std::{collections::HashMap, ops::Range, sync::Arc};
 
 use super::{
     DecodedMessage, Pattern, Step,
-    message::{EditBuffer, MessagePanes, OpenMessage, has_error_code, root_cause},
+    message::{EditBuffer, ErrorField, MessagePanes, OpenMessage, main_error, root_cause},
     source::with_earlier,
     widgets::scroll_to_show,
 };
@@ -132,7 +132,7 @@ impl Pastes {
         let (unknown, messages): (Vec<_>, Vec<_>) =
             trees.partition(|tree| tree.is_some_and(is_unrecognised));
         let n_problems = messages.iter().flatten().filter_map(|it| worst_problem_text(it));
-        let n_errors = messages.iter().flatten().filter(|it| has_error_code(it)).count();
+        let n_errors = messages.iter().flatten().filter_map(|it| main_error(it)).count();
         let known = match (messages.len(), n_problems.count()) {
             (1, 0) if n_errors > 0 => "1 message, with an error code".to_owned(),
             (n, 0) if n_errors > 0 => format!("{n} messages, {n_errors} with an error code"),
@@ -239,8 +239,8 @@ impl Pastes {
         }
     }
 
-    /// The first of these messages with a fault to repair, or else an error, or else a warning, or else
-    /// the first.
+    /// The first of these messages with a fault to repair, or else an error, or else a warning. Failing
+    /// that, the first with an error code, preferring one that is not a normal step of the protocol.
     pub(super) fn first_faulty(&self, messages: Range<usize>) -> usize {
         let first_with = |test: fn(&Tree) -> bool| {
             messages.clone().find(|&nth| self.current(nth).1.is_some_and(test))
@@ -248,14 +248,17 @@ impl Pastes {
         first_with(|tree| tree.confidence().is_some() && tree.needs_repair())
             .or_else(|| first_with(|tree| root_cause(tree).is_some()))
             .or_else(|| first_with(|tree| worst_problem_text(tree).is_some()))
+            .or_else(|| first_with(|tree| main_error(tree).is_some_and(|it| !it.is_protocol_step)))
+            .or_else(|| first_with(|tree| main_error(tree).is_some()))
             .unwrap_or(messages.start)
     }
 
+    /// Whether message `nth` has a warning, an error or an error code.
     pub(super) fn has_problem(&self, nth: usize) -> bool {
-        self.state(nth).1.is_some()
+        self.state(nth).1.is_some() || self.current(nth).1.and_then(main_error).is_some()
     }
 
-    /// The nearest other message that has a warning or an error.
+    /// The nearest other message that has a problem.
     pub(super) fn next_with_problem(&self, step: Step) -> Option<usize> {
         let has_problem = |&nth: &usize| self.has_problem(nth);
         match step {
@@ -352,6 +355,12 @@ impl Pastes {
         let (is_edited, tree) = self.current(nth);
         let unknown = || tree.filter(|it| is_unrecognised(it)).map(|_| "not recognised".into());
         (is_edited, tree.and_then(worst_problem_text).or_else(unknown))
+    }
+
+    /// The error code that the list names for message `nth`. That of a malformed one may be misread.
+    fn listed_error(&self, nth: usize) -> Option<ErrorField> {
+        let tree = self.current(nth).1.filter(|tree| root_cause(tree).is_none())?;
+        main_error(tree).filter(|error| !tree.is_hidden(error.id))
     }
 }
 

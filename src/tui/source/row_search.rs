@@ -4,6 +4,7 @@ use super::{
     exchanges::{Exchanges, SeekOrigin, Step},
     message_search::SEARCH_PROGRESS_INTERVAL,
     pattern::{Hit, Pattern},
+    row_info::guessed_exchange,
 };
 use crate::analysis::model::{ExchangeField, ExchangeFields};
 use crate::analysis::query::Info;
@@ -61,7 +62,19 @@ pub(crate) fn row_matches(source: &dyn Exchanges, idx: usize, pattern: &Pattern)
     {
         return true;
     }
-    let info = Info::of(ExchangeFields { session, index, exchange });
+    let fields = ExchangeFields { session, index, exchange };
+    if is_in_info(pattern, fields) {
+        return true;
+    }
+    guessed_exchange(fields).is_some_and(|guessed| {
+        is_in_api(pattern, &guessed.api_key().to_string())
+            || is_in_info(pattern, ExchangeFields { exchange: &guessed, ..fields })
+    })
+}
+
+fn is_in_info(pattern: &Pattern, fields: ExchangeFields<'_>) -> bool {
+    let matches = |text: &str| pattern.is_in(text.as_bytes());
+    let info = Info::of(fields);
     // A narrow cell joins the same words differently.
     let is_phrase = matches!(pattern, Pattern::Text(text) if text.contains([' ', ':']));
     info.whole_lines().any(|line| matches(&line))

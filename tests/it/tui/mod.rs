@@ -7,6 +7,7 @@ mod columns;
 mod completion;
 mod editing;
 mod evidence;
+mod first_screen;
 mod habits;
 mod header;
 mod help;

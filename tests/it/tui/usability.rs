@@ -75,7 +75,7 @@ fn a_request_before_the_capture_is_not_red() {
     tui.enter("f", r#"error == "request not captured""#);
     // The selection has no colour.
     tui.press("j");
-    assert_has(&row(&tui, 80, 4), "request not");
+    assert_has(&row(&tui, 80, 4), "Fetch?");
     assert!(!is_red(&tui, 4));
 }
 

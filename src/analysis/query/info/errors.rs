@@ -38,12 +38,15 @@ impl Errors {
     pub(super) fn of(messages: Messages<'_>) -> Errors {
         let api = messages.row.exchange.api_key();
         let mut codes = messages.row.index.errors(messages.row.exchange).to_vec();
-        if codes.is_empty() && api != ApiKey::ENVELOPE {
+        // The index has only an envelope's own code, and may have none for a guessed API.
+        let may_lack_codes = api == ApiKey::ENVELOPE || messages.row.exchange.request.is_none();
+        if codes.is_empty() && !may_lack_codes {
             return Errors::default();
         }
         let failures = messages.subjects(Direction::Response).failures;
-        // The index has only the envelope's own code.
-        codes.extend(failures.iter().map(|&(code, _)| code).filter(|_| api == ApiKey::ENVELOPE));
+        if may_lack_codes {
+            codes.extend(failures.iter().map(|&(code, _)| code));
+        }
         codes.sort_unstable_by_key(|&code| (ErrorClass::of(api, code).is_protocol_step(), code));
         codes.dedup();
         Errors { codes, failures, request: messages.subjects(Direction::Request) }

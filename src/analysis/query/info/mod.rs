@@ -54,6 +54,7 @@ impl<'a> Info<'a> {
             None => messages.subjects(Direction::Request),
         };
         let response = match entry.response {
+            [] if row.exchange.request.is_none() => messages.subjects(Direction::Response),
             [] => Digest::default(),
             _ if api == ApiKey::FETCH && row.exchange.records == 0 => read_empty_fetch(messages),
             paths => messages.read(Direction::Response, paths),
@@ -173,7 +174,13 @@ impl<'a> Info<'a> {
     fn answer(&self, sides: Sides<'_>) -> Text {
         let has_answer =
             self.response.is_whole && (!sides.has_failed || self.entry.answers_despite_errors);
-        if has_answer { (self.entry.answer)(sides) } else { Text::default() }
+        let answer = if has_answer { (self.entry.answer)(sides) } else { Text::default() };
+        // Without the request, only the response can say what the exchange is about.
+        let is_lone = sides.messages.row.exchange.request.is_none();
+        if answer.is_empty() && is_lone && !sides.has_failed {
+            return sides.subjects(&self.response);
+        }
+        answer
     }
 
     /// The clauses for whatever went wrong, around the `rest` of the line.

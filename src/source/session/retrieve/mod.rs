@@ -5,6 +5,7 @@ mod decode_tree;
 mod diagnosis;
 mod entities;
 mod frame;
+mod lone_response;
 mod masked;
 mod nat_aliases;
 mod packet_lookup;

@@ -10,7 +10,10 @@ use std::collections::HashMap;
 use unicode_width::UnicodeWidthStr;
 
 use crate::analysis::{model::ExchangeField as F, query::INFO};
+use crate::output::render::cut_to_width;
 use crate::protocol::event::Text;
+use crate::protocol::schema::ApiKey;
+use crate::tui::source::RowInfo;
 use crate::tui::{Row, source::BATCH_COLUMNS};
 
 use column::{ListColumn, MAX_WIDTH, MIN_WIDTH};
@@ -220,6 +223,15 @@ impl Columns {
         Some(forms)
     }
 
+    pub(crate) fn store_info(&mut self, rows: Vec<(usize, RowInfo)>) {
+        if let Some(column) = self.all.iter_mut().find(|column| column.is(F::Api)) {
+            for api in rows.iter().filter_map(|(_, info)| info.guessed_api) {
+                column.observe_cell(&guessed_api_cell(api, usize::MAX).into());
+            }
+        }
+        self.info.store(rows);
+    }
+
     /// Widens the automatic widths for `rows`.
     pub(crate) fn observe_rows(&mut self, rows: &[Row]) {
         for column in &mut self.all {
@@ -283,6 +295,11 @@ impl Columns {
             }
         }
     }
+}
+
+/// `Fetch?`. The mark of the guess stays if the name is cut to `width`.
+pub(super) fn guessed_api_cell(api: ApiKey, width: usize) -> String {
+    cut_to_width(&api.to_string(), width.saturating_sub(1)) + "?"
 }
 
 #[cfg(test)]
