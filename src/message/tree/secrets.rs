@@ -11,7 +11,7 @@ use crate::protocol::schema::{
     config_secrets, connect_secrets,
     secrets::{
         HIDDEN, Sensitivity, is_credential_config, is_public_config, is_secret_metadata_record,
-        secret_fields, secret_request_start,
+        secret_fields, secret_request_start, starts_with_secret_metadata_record,
     },
     token_secrets,
 };
@@ -130,9 +130,7 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, mut in_metadata_log: bool)
                 leaves.push(id)
             }
             (Role::Payload, _) if node.name == "value" => in_record_value(tree, id, &mut spans),
-            (Role::Undecoded, _)
-                if tree.text_or_bytes(id).is_some_and(connect_secrets::may_contain_secrets) =>
-            {
+            (Role::Undecoded, _) if tree.text_or_bytes(id).is_some_and(has_secret_record) => {
                 leaves.push(id);
             }
             (_, Shape::Message { .. } | Shape::Body { .. }) => {
@@ -165,6 +163,10 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, mut in_metadata_log: bool)
         }
     }
     disjoint(spans)
+}
+
+fn has_secret_record(undecoded: &[u8]) -> bool {
+    connect_secrets::may_contain_secrets(undecoded) || starts_with_secret_metadata_record(undecoded)
 }
 
 /// Sorts spans by buffer and offset, and merges those that overlap.
