@@ -15,7 +15,7 @@ use super::{
 };
 use crate::analysis::model::RecordField;
 use crate::protocol::explain::ErrorCode;
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiKey, nearest};
 
 /// The variables whose values a bare word may be.
 const NAME_VARIABLES: [&str; 4] = ["topics", "group", "transactional_id", "client_id"];
@@ -283,8 +283,10 @@ fn unknown_among(text: &str, words: &[&str], observed: &ObservedValues) -> Optio
         return None;
     }
     let unknown = words.iter().find(|word| !is_name(word))?;
-    let error = similar_names(unknown, observed)
-        .unwrap_or_else(|| QueryError::unknown_name(unknown, &[], None));
+    let error = similar_names(unknown, observed).unwrap_or_else(|| {
+        let api = nearest(unknown, ApiKey::all().filter_map(ApiKey::name));
+        QueryError::unknown_name(unknown, &[], api.map(str::to_owned))
+    });
     let (before, rest) = text.split_at_checked(unknown.as_ptr().addr() - text.as_ptr().addr())?;
     Some(error.between(before, rest.strip_prefix(unknown)?))
 }

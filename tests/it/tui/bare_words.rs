@@ -253,6 +253,11 @@ fn a_variable_or_an_operator_among_names_is_an_error() {
         ("Produce && latency", "unknown variable Produce"),
         ("Produce &&", "expected"),
         ("Produce order", "try: Produce orders"),
+        ("Prodce orders", "try: Produce orders"),
+        ("Offset Fetch", "try: api == \"OffsetFetch\""),
+        ("Produce 9", "expected an operator"),
+        ("Produce -orders", "unknown variable Produce"),
+        ("Produce, orders", "found ,"),
     ] {
         let run = run(&traffic, "list", &["--filter", text]);
         assert!(run.status == 2 && run.stderr.contains(expected), "{text}: {}", run.stderr);
