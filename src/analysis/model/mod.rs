@@ -36,7 +36,7 @@ pub(crate) use json_item::ItemLine;
 pub(crate) use length_note::length_note_of;
 pub(crate) use node_text::{
     MAX_VALUE_CHARS, MAX_WHOLE_STRING_BYTES, MAX_WIDE_VALUE_BYTES, fault_note, full_meaning,
-    is_quoted, named_value, scalar_text, value_label,
+    is_quoted, named_value, scalar_text, stored_node_text, value_label,
 };
 pub use node_text::{NodeText, Truncation, Wording, node_text};
 pub use range::range;

@@ -83,11 +83,12 @@ pub fn node_text(
             Some(format!("{start} ({} of {})", cut.text.len, counted(cut.declared_len, "byte")));
     }
     let index = cut.node.index.map(|index| format!("[{index}]")).unwrap_or_default();
-    Some(NodeText { name: cut.node.name.to_owned() + &index, ty: ty(&cut.node), value, ..text })
+    let (name, meaning) = (cut.node.name.to_owned() + &index, full_meaning(tree, id, wording)?);
+    Some(NodeText { name, ty: ty(&cut.node), value, meaning, ..text })
 }
 
 /// Like [`node_text`], but a string whose end is missing stays undecoded bytes, as it is in the tree.
-pub(super) fn stored_node_text(
+pub(crate) fn stored_node_text(
     tree: &Tree,
     id: NodeId,
     wording: Wording,
@@ -99,7 +100,7 @@ pub(super) fn stored_node_text(
     if let Some(index) = node.index {
         let _ = write!(name, "[{index}]");
     }
-    let meaning = full_meaning(tree, id, wording).unwrap_or_default();
+    let meaning = stored_meaning(tree, id, wording).unwrap_or_default();
     Some(NodeText {
         name,
         ty: ty(node),
@@ -189,6 +190,13 @@ pub(crate) fn fault_note(tree: &Tree, id: NodeId) -> String {
 
 /// The untruncated description of node `id`.
 pub(crate) fn full_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<String> {
+    match tree.cut_string(id) {
+        Some(cut) => Some(format!("the start of {}, which declares more bytes", cut.path)),
+        None => stored_meaning(tree, id, wording),
+    }
+}
+
+fn stored_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<String> {
     let node = tree.node(id)?;
     if let Some(fault) = tree.fault(id).filter(|fault| !tree.hides_any(fault.span)) {
         return Some(fault.remark.clone());
@@ -200,9 +208,6 @@ pub(crate) fn full_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<
     }
     if id == NodeId::ROOT && tree.is_guess() {
         return Some("this reading is a guess".to_owned());
-    }
-    if let Some(cut) = tree.cut_string(id) {
-        return Some(format!("the start of {}; the rest is missing", cut.path));
     }
     let is_embedded = tree
         .parent(id)

@@ -22,7 +22,7 @@ pub(super) fn run(args: &LayoutArgs, output: &mut Output) -> anyhow::Result<Outc
     let mut text = String::new();
     let prose = Prose::new(cut, palette);
     let Some(part) = args.only else {
-        prose.layout(&mut text, (api, version), directions, cut, screen::marks(), palette)?;
+        prose.layout(&mut text, (api, version), directions, cut, boxes(palette), palette)?;
         output.stream(|out| reflowed(out, cut, |out| out.write_str(&text)))?;
         return Ok(Outcome::Success);
     };
@@ -63,11 +63,8 @@ fn message_part(
                 text.push_str(&schema_text(catalogue, &definition.name));
             }
         }
-        (LayoutPart::Wire, _) => match fitted_width(cut) {
-            Some(columns) => {
-                let boxes = WireBoxes { columns, glyphs: screen::marks(), palette };
-                reflowed(text, cut, |out| boxes.message(out, api, direction, version))?;
-            }
+        (LayoutPart::Wire, _) => match boxes(palette) {
+            Some(boxes) => reflowed(text, cut, |out| boxes.message(out, api, direction, version))?,
             None => wire(text, catalogue, api, direction, version, palette)?,
         },
         (LayoutPart::Notation, _) => {
@@ -87,4 +84,10 @@ fn message_part(
         (LayoutPart::About | LayoutPart::History, _) | (_, None) => {}
     }
     Ok(())
+}
+
+/// How to draw a wire diagram; `None` if the output has no width. `--wide` does not affect it.
+fn boxes(palette: Palette) -> Option<WireBoxes> {
+    let columns = fitted_width(screen::truncation(false))?;
+    Some(WireBoxes { columns, glyphs: screen::marks(), palette })
 }

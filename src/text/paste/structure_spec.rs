@@ -32,7 +32,7 @@ pub(crate) fn split(spec: &str) -> Result<(&str, Option<i16>), FlagError> {
         return Ok((spec, None));
     };
     let version = version.parse::<i16>().map_err(|_| {
-        FlagError(format!("{spec}: invalid version \"{version}\"; expected NAME:VERSION"))
+        FlagError(format!("invalid version \"{version}\" in {spec}; expected NAME:VERSION"))
     })?;
     Ok((name, Some(version)))
 }
@@ -60,10 +60,8 @@ pub(crate) fn plan(
                 None => nearest(name, catalogue.names().chain(others)).map(str::to_owned),
             };
             match near {
-                Some(near) => {
-                    FlagError(format!("{name}: unknown definition; did you mean {near}?"))
-                }
-                None => FlagError(format!("{name}: unknown definition")),
+                Some(near) => FlagError(format!("unknown definition {name}; did you mean {near}?")),
+                None => FlagError(format!("unknown definition {name}")),
             }
         })?;
     let definition = catalogue

@@ -2,7 +2,7 @@
 
 use super::open_message::OpenMessage;
 use crate::message::annotate::Interpretation;
-use crate::protocol::decode::DecodeAs;
+use crate::protocol::decode::{DecodeAs, Decoded};
 use crate::protocol::event::Role;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::protocol::wire::{BufferId, Span};
@@ -42,6 +42,7 @@ pub(super) fn decode_as(
     side: Side,
 ) -> Result<Option<String>, String> {
     let cursor = (message.buffer() == BufferId::FRAME).then_some(message.byte);
+    let line = &with_current_version(line, message.decoded.as_ref())?;
     let choice = parse_choice(line, side, cursor, message.frame())?;
     let len = message.frame().len();
     if let Choice::Whole(Interpretation::Structure { at, .. }) | Choice::Excerpt { at, .. } = choice
@@ -56,6 +57,28 @@ pub(super) fn decode_as(
         }
         Choice::Excerpt { flags, at } => Some(format!("{flags}\n{}", excerpt(message, at)?)),
     })
+}
+
+/// Completes `line` if it is only the name of the API that the message has. Any other API's version is
+/// guessed, which is possible only for a response.
+fn with_current_version(line: &str, decoded: Option<&Decoded>) -> Result<String, String> {
+    let Some((api, decoded)) = api_named(line.trim()).zip(decoded) else {
+        return Ok(line.to_owned());
+    };
+    match (api == decoded.api, decoded.direction) {
+        (true, Direction::Request) => Ok(format!("{api} {} request", decoded.version)),
+        (true, Direction::Response) => Ok(format!("{api} {} response", decoded.version)),
+        (false, Direction::Request) => {
+            Err(format!("the header names {}; add a version to decode it as {api}", decoded.api))
+        }
+        (false, Direction::Response) => Ok(line.to_owned()),
+    }
+}
+
+/// The API that `name` stands for, unless a structure has that name too.
+fn api_named(name: &str) -> Option<ApiKey> {
+    let is_structure = DecodeFlags::structure_names().any(|it| it.eq_ignore_ascii_case(name));
+    if is_structure { None } else { ApiKey::parse(name) }
 }
 
 /// The bytes from `at` as text, up to the end of the records field there or else of the frame.
@@ -141,10 +164,8 @@ fn expand(line: &str, side: Side) -> Result<String, String> {
     let words: Vec<&str> = joined.split_whitespace().collect();
     let (api, version, direction) = match *words.as_slice() {
         [name] => {
-            let is_structure =
-                DecodeFlags::structure_names().any(|known| known.eq_ignore_ascii_case(name));
-            let is_api = !is_structure && ApiKey::parse(name).is_some();
-            return Ok(format!("{} {name}", if is_api { "--api" } else { "--as" }));
+            let flag = if api_named(name).is_some() { "--api" } else { "--as" };
+            return Ok(format!("{flag} {name}"));
         }
         [api, version] => (api, version, side.name()),
         [api, version, direction @ ("request" | "response")] => (api, version, direction),

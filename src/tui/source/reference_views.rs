@@ -10,7 +10,7 @@ use super::{
     view::{Link, TextLine, View, ViewText},
 };
 use crate::analysis::model::Truncation;
-use crate::output::render::{Glyphs, Palette, Prose, VersionDiff, wrap};
+use crate::output::render::{Glyphs, Palette, Prose, VersionDiff, WireBoxes, wrap};
 use crate::protocol::explain::{ErrorCode, version_notes};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 
@@ -21,14 +21,15 @@ pub(crate) fn reference_view(view: &View, width: usize) -> Option<ViewText> {
         View::Layout(api, version) => {
             let mut text = String::new();
             let both = [Direction::Request, Direction::Response];
-            let fitted = Truncation::Fit(ViewText::line_width(width));
+            let columns = ViewText::line_width(width);
+            let fitted = Truncation::Fit(columns);
             // Writing to a `String` cannot fail.
             let _ = Prose::new(fitted, Palette::Ansi).layout(
                 &mut text,
                 (api, version),
                 &both,
                 fitted,
-                Glyphs::Unicode,
+                Some(WireBoxes { columns, glyphs: Glyphs::Unicode, palette: Palette::Ansi }),
                 Palette::Ansi,
             );
             let mut page = ViewText::plain(format!("{api} v{version}"), &text);

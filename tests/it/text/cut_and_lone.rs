@@ -27,6 +27,9 @@ fn the_tree_shows_the_start_of_a_cut_string_and_json_does_not() {
         let json: Json = serde_json::from_str(&line).unwrap();
         assert_eq!(json["value"]["_undecoded"], cut[46..]);
         assert!(line.contains(r#""name":"undecoded","type":"bytes""#), "{line}");
+        assert!(!line.contains("the start of"), "{line}");
+        let diff = kafscope(&["diff", "--json", &hex(&delete_topic(&topic)), &cut], "").stdout;
+        assert!(diff.contains(&format!("0x{}", &cut[46..])), "{diff}");
     }
 }
 
@@ -76,5 +79,19 @@ fn a_lone_api_versions_response_has_no_version_above_its_own_maximum() {
         let line = kafscope(&["decode", "--json", &response], "").stdout;
         let json: Json = serde_json::from_str(&line).unwrap();
         assert_eq!((&json["api"], &json["version"]), (&"ApiVersions".into(), &expected.into()));
+    }
+}
+
+#[test]
+fn a_batch_that_is_cut_within_a_secret_metadata_record_stays_masked() {
+    const CONFIG: &[u8] = b"\x01\x04\x00\x04\x021\x11ssl.key.password\x08hunter2\x00";
+    const SCRAM: &[u8] = b"\x01\x0b\x00\x06alice\x01\x08hunter2\x04key\x04key\x00\x00\x10\x00\x00";
+    for value in [CONFIG, SCRAM] {
+        let batch = Batch::new(0, 1_790_000_000_000).record(0, None, Some(value), &[]).bytes();
+        for len in batch.len() - value.len()..=batch.len() {
+            let args = ["decode", "--as", "RecordBatch", "--json", &hex(&batch[..len])];
+            let shown = kafscope(&args, "").stdout;
+            assert!(shown.contains("base_offset") && !shown.contains(&hex(b"hun")), "{shown}");
+        }
     }
 }

@@ -97,6 +97,17 @@ fn the_note_describes_the_reading_that_is_shown() {
 }
 
 #[test]
+fn the_name_of_an_api_keeps_a_known_version() {
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, "billing", ("Fetch", 13), &json!({}), &json!({}));
+    let mut tui = Tui::open(&traffic, 120, 40);
+    tui.press("<enter>").session.enter("a", "Metadata");
+    tui.find("the header names Fetch");
+    tui.press("<esc>").press("r").session.enter("a", "Fetch");
+    tui.find("FetchResponse v13");
+}
+
+#[test]
 fn the_tree_shows_the_start_of_a_long_name() {
     let name = "prod.eu-west-1.payments.settlement-instructions.v2";
     let mut traffic = Traffic::new();

@@ -87,7 +87,7 @@ fn a_struct_that_opens_selected_leaves_the_grid_alone() {
         assert_eq!(marked_digits(tui.press("j j")), (0, 12));
         // Only the cursor is reversed, and the root is not marked.
         assert_eq!(marked_digits(tui.press("<tab>")), (2, 10));
-        assert_eq!(marked_digits(tui.press("<esc> <tab> g")), (0, 0));
+        assert_eq!(marked_digits(tui.press("<esc> g")), (0, 0));
     }
 }
 

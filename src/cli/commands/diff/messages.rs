@@ -12,7 +12,7 @@ use std::{
 use anyhow::anyhow;
 use serde_json::{Value as Json, json};
 
-use crate::analysis::model::{Truncation, Wording, node_text};
+use crate::analysis::model::{Truncation, Wording, stored_node_text};
 use crate::cli::{
     Outcome,
     args::{DiffArgs, InputArgs, api_spec},
@@ -220,7 +220,7 @@ fn difference_json(
     payloads: &PayloadComparison<'_>,
 ) -> Json {
     let side = |tree: &Tree, id: Option<NodeId>| {
-        let columns = node_text(tree, id?, Wording::Counted, Truncation::Wide)?;
+        let columns = stored_node_text(tree, id?, Wording::Counted, Truncation::Wide)?;
         let value = inline_value(tree, id?, Truncation::Wide).or(columns.value);
         let span = tree.span(id?);
         Some(json!({

@@ -43,26 +43,27 @@ pub fn layout(
     palette: Palette,
 ) -> fmt::Result {
     let mut text = String::new();
+    let glyphs = Glyphs::Ascii;
     Prose::new(truncation, palette).layout(
         &mut text,
         (api, version),
         directions,
         truncation,
-        Glyphs::Ascii,
+        fitted_width(truncation).map(|columns| WireBoxes { columns, glyphs, palette }),
         palette,
     )?;
     reflowed(out, truncation, |out| out.write_str(&text))
 }
 
 impl Prose {
-    /// Like [`layout`], but `truncation` applies only to the grids, trees and wire diagrams.
+    /// Like [`layout`], but `truncation` applies only to the grids and trees.
     pub(crate) fn layout(
         self,
         out: &mut String,
         (api, version): (ApiKey, i16),
         directions: &[Direction],
         truncation: Truncation,
-        glyphs: Glyphs,
+        boxes: Option<WireBoxes>,
         palette: Palette,
     ) -> fmt::Result {
         let catalogue = Catalogue::current();
@@ -75,7 +76,7 @@ impl Prose {
             api,
             version,
             trees: directions.iter().copied().filter_map(tree).collect(),
-            boxes: fitted_width(truncation).map(|columns| WireBoxes { columns, glyphs, palette }),
+            boxes,
         };
         write_page(out, &page, self, truncation, palette)
     }

@@ -3,7 +3,7 @@
 use std::fmt::{self, Write};
 
 use super::{excerpt::excerpts, inline_value};
-use crate::analysis::model::{NodeText, Truncation, Wording, named_value, node_text};
+use crate::analysis::model::{NodeText, Truncation, Wording, named_value, stored_node_text};
 use crate::message::compare::{
     Change, Difference, Encoding, FieldLocation, LocationPair, key_fields,
 };
@@ -282,7 +282,7 @@ fn named_values(
 
 /// The path and display text of a node.
 fn described(tree: &Tree, id: NodeId, truncation: Truncation) -> Option<(String, NodeText)> {
-    let mut described = node_text(tree, id, Wording::Counted, truncation)?;
+    let mut described = stored_node_text(tree, id, Wording::Counted, truncation)?;
     if let Some(content) = inline_value(tree, id, truncation) {
         described.value = Some(content);
     } else if tree.node(id)?.index.is_some() && tree.value(id).is_none() {

@@ -1,6 +1,6 @@
 //! An object or array within a key or value, on one line.
 
-use crate::analysis::model::{MAX_VALUE_CHARS, Truncation, Wording, node_text};
+use crate::analysis::model::{MAX_VALUE_CHARS, Truncation, Wording, stored_node_text};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::text::cut_to_width;
 use crate::protocol::event::{Role, Shape};
@@ -23,7 +23,7 @@ fn content(tree: &Tree, id: NodeId, truncation: Truncation) -> Option<String> {
         return None;
     }
     if tree.value(id).is_some() {
-        return node_text(tree, id, Wording::Counted, truncation)?.value;
+        return stored_node_text(tree, id, Wording::Counted, truncation)?.value;
     }
     let is_array = matches!(node.shape, Shape::Array { .. });
     let parts = tree.children(id).filter_map(|child| {
