@@ -5,8 +5,9 @@
 //! capture. The traffic stays on the loopback interface.
 //!
 //! `idle` instead measures the CPU time of the TUI while it watches an idle consumer, and compares it with
-//! that of the binary that `BASELINE` names, if it is set. It pipes 6,000 exchanges into a terminal of 120x40,
-//! and continues at their real pace for a minute.
+//! that of the binary that `BASELINE` names, if it is set. It sends 6,000 exchanges to a terminal of 120x40,
+//! and continues at their real pace for a minute: through a pipe, and through a stand-in for dumpcap with a topic
+//! id that stays unnamed.
 
 #![allow(
     clippy::expect_used,
@@ -29,7 +30,7 @@ use std::{
     env, fs,
     io::{BufRead, BufReader},
     net::TcpListener,
-    os::unix::fs::MetadataExt,
+    os::unix::fs::{MetadataExt, PermissionsExt},
     path::Path,
     process::{Child, Command, Stdio},
     thread::{self, JoinHandle},
@@ -114,26 +115,32 @@ fn main() {
 
 fn compare_idle(duration: Duration) {
     println!("\nidle: the TUI after {N_EARLIER_EXCHANGES} exchanges of an idle consumer");
-    let load = idle_load(&kafscope(), duration);
-    println!("  CPU              {:.1}% of a core", 100.0 * load);
-    if let Ok(baseline) = env::var("BASELINE") {
-        let other = idle_load(&baseline, duration);
-        println!(
-            "  BASELINE         {:.1}%; ratio {:.2}, target 0.33",
-            100.0 * other,
-            load / other
-        );
+    for (name, is_interface) in [("pipe", false), ("-i, unnamed topic", true)] {
+        let load = idle_load(&kafscope(), is_interface, duration);
+        println!("  {name:<18} {:.1}% of a core", 100.0 * load);
+        if let Ok(baseline) = env::var("BASELINE") {
+            let other = idle_load(&baseline, is_interface, duration);
+            let (percent, ratio) = (100.0 * other, load / other);
+            println!("  BASELINE           {percent:.1}%; ratio {ratio:.2}, target 1.2");
+        }
     }
 }
 
 /// The share of a core that the TUI of `program` uses while an idle consumer is replayed at its real pace.
-fn idle_load(program: &str, duration: Duration) -> f64 {
+fn idle_load(program: &str, is_interface: bool, duration: Duration) -> f64 {
     let directory = tempfile::tempdir().unwrap();
-    let pipe = directory.path().join("pipe");
+    let (pipe, dumpcap) = (directory.path().join("pipe"), directory.path().join("dumpcap"));
     assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
-    let mut terminal =
-        Terminal::shell(&format!("exec '{program}' - < '{}'", pipe.display()), 120, 40);
-    let mut consumer = IdleConsumer::new(fs::File::options().write(true).open(pipe).unwrap());
+    let line = if is_interface {
+        fs::write(&dumpcap, format!("#!/bin/sh\nexec cat '{}'", pipe.display())).unwrap();
+        fs::set_permissions(&dumpcap, fs::Permissions::from_mode(0o755)).unwrap();
+        format!("PATH='{}':$PATH exec '{program}' -i lo", directory.path().display())
+    } else {
+        format!("exec '{program}' - < '{}'", pipe.display())
+    };
+    let mut terminal = Terminal::shell(&line, 120, 40);
+    let pipe = fs::File::options().write(true).open(pipe).unwrap();
+    let mut consumer = IdleConsumer::new(pipe, is_interface);
     while consumer.n_exchanges < N_EARLIER_EXCHANGES {
         consumer.poll();
     }

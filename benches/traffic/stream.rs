@@ -145,8 +145,14 @@ pub struct IdleConsumer {
 impl IdleConsumer {
     pub const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-    pub fn new(out: impl Write + 'static) -> IdleConsumer {
-        let request = json!({"MaxWaitMs": 500, "MinBytes": 1, "SessionId": 7, "SessionEpoch": 1});
+    /// With `has_topic_id`, each Fetch lists its partition, under an id that nothing names.
+    pub fn new(out: impl Write + 'static, has_topic_id: bool) -> IdleConsumer {
+        let mut request =
+            json!({"MaxWaitMs": 500, "MinBytes": 1, "SessionId": 7, "SessionEpoch": 1});
+        if has_topic_id {
+            request["Topics"] = json!([{"TopicId": "00000000-0000-0000-0000-000000000abc",
+                "Partitions": [{"FetchOffset": 4711}]}]);
+        }
         let fetch = Exchange::new("Fetch", 17, &request, &json!({"SessionId": 7}));
         let request = json!({"GroupId": "orders", "MemberId": "member-1", "Topics": [
             {"Name": "orders", "Partitions": [{"CommittedOffset": 4711}]}]});

@@ -31,7 +31,7 @@ pub(crate) struct Absence {
 }
 
 pub(crate) struct CaptureGaps {
-    /// From the first to the last packet of the capture.
+    /// From the first to the last packet of the capture, or to the present on an interface.
     capture: Period,
     /// When the capture dropped packets, which can hit any connection.
     drops: Periods,
@@ -59,7 +59,8 @@ struct Visibility {
 impl CaptureGaps {
     pub(crate) fn of(session: &Session, index: &Index, endings: &Endings<'_>) -> CaptureGaps {
         let spans = endings.connections.iter().map(span);
-        let capture = spans.reduce(Period::union).unwrap_or(Period::at(0));
+        let mut capture = spans.reduce(Period::union).unwrap_or(Period::at(0));
+        capture.end = capture.end.saturating_add(index.silence.unwrap_or(0));
         let is_relevant = |connection: &&TcpConnection<'_>| {
             connection.is_kafka || connection.info.protocol.is_none()
         };
@@ -211,7 +212,7 @@ fn is_open(connection: &TcpConnection<'_>) -> bool {
 
 /// The period in which the capture covers each host. A host whose first packet comes late and in
 /// the middle of a connection was not covered before. A host whose open connections all fall silent
-/// together, without a sign of trouble, is not covered afterwards.
+/// together, without a sign of trouble, is not covered afterwards, unless an interface is being watched.
 fn covered_hosts(
     session: &Session,
     connections: &[&TcpConnection<'_>],
@@ -234,7 +235,8 @@ fn covered_hosts(
             let due = allowed_wait(session, first.index, &request).saturating_add(MAX_REACTION);
             last.saturating_add(due) < capture.end
         };
-        let has_vanished = open().count() > 1
+        let has_vanished = first.index.silence.is_none()
+            && open().count() > 1
             && heard >= Some(last.saturating_sub(MAX_REACTION))
             && open()
                 .filter_map(|connection| connection.ending.pending.and(connection.last_exchange()))

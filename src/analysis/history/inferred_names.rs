@@ -7,44 +7,52 @@ use super::{
     topology::Topology,
 };
 use crate::protocol::schema::ApiProperty;
-use crate::source::session::{Endpoint, Exchange, Index, Session};
+use crate::source::session::{Endpoint, Exchange, Index, InferredNames, Session};
 
 /// Stores the inferred names in the index of a completely indexed session. Nothing is decoded unless
 /// a topic id lacks a name and offsets are committed.
 pub(crate) fn infer_topic_names(session: &Session) {
     let index = session.index();
-    if may_infer_names(session, &index) {
-        let topology = Topology::of(session, &index);
-        store_names(
-            &index,
-            &Offsets::collect(session, &index, &topology, &|_| true, Detail::Findings),
-        );
+    if session.was_abandoned() {
+        return;
     }
+    index.settle_names(|| {
+        if !may_infer_names(&index) {
+            return InferredNames::default();
+        }
+        let topology = Topology::of(session, &index);
+        names_in(&Offsets::collect(session, &index, &topology, &|_| true, Detail::Findings))
+    });
 }
 
 impl History<'_> {
-    /// Stores the inferred names and node ids in the index, if that is complete.
+    /// Stores the inferred names in the index, if that is complete or a copy of live input's. Node ids
+    /// are stored only in a complete one.
     pub(crate) fn store_inferences(&self) {
         let History { session, index, .. } = *self;
-        if session.progress().finished && may_infer_names(session, index) {
-            store_names(index, self.offsets());
+        let is_due = session.progress().finished || session.capture().is_live();
+        if is_due && !session.was_abandoned() {
+            index.settle_names(|| {
+                if may_infer_names(index) {
+                    names_in(self.offsets())
+                } else {
+                    InferredNames::default()
+                }
+            });
+            session.offer_names(index.inferred_names());
         }
         store_brokers(session, index);
     }
 }
 
-fn may_infer_names(session: &Session, index: &Index) -> bool {
+fn may_infer_names(index: &Index) -> bool {
     let is_commit = |exchange: Exchange| exchange.api_key().is(ApiProperty::Commit);
-    index.unresolved_topic_ids().len() > 0
-        && !index.has_inferred_names()
-        && !session.was_abandoned()
-        && index.exchanges().any(is_commit)
+    index.unresolved_topic_ids().len() > 0 && index.exchanges().any(is_commit)
 }
 
-fn store_names(index: &Index, offsets: &Offsets<'_>) {
+fn names_in(offsets: &Offsets<'_>) -> InferredNames {
     let names = offsets.inferred.iter();
-    let names = names.map(|inferred| (inferred.id.clone(), offsets.topic(inferred.topic).name));
-    index.set_inferred_names(names.collect());
+    names.map(|inferred| (inferred.id.clone(), offsets.topic(inferred.topic).name)).collect()
 }
 
 /// The node id that the partitions served at `server` show, once indexing has finished. The first

@@ -97,14 +97,15 @@ impl<'a> History<'a> {
     }
 
     /// The period of all messages and TCP segments. Findings also rest on segments without a message,
-    /// such as failed connection attempts.
+    /// such as failed connection attempts, and on the silence of an interface after them.
     pub(crate) fn examined_period(&self) -> Option<Period> {
         let messages = self.index.times().map(|(start, end)| Period::new(start, end));
         let finished =
             self.endings.connections.iter().filter(|connection| connection.is_finished());
         let spans =
             finished.map(|connection| Period::new(connection.attempt_start(), connection.tcp.end));
-        let whole = spans.chain(messages).reduce(Period::union)?;
+        let mut whole = spans.chain(messages).reduce(Period::union)?;
+        whole.end = whole.end.saturating_add(self.index.silence.unwrap_or(0));
         match messages {
             // A connection can be older than the traffic that `--window` has kept.
             Some(kept) if self.index.n_discarded() > 0 => Some(Period::new(kept.start, whole.end)),

@@ -26,7 +26,6 @@ pub(super) fn is_idle(session: &Session, index: &Index, exchange: &Exchange) -> 
 }
 
 /// Whether a missing response is not overdue yet, or was not when its client closed the connection.
-/// Time passes without packets only on an interface or the proxy, because a pipe may deliver them late.
 fn is_within_wait(session: &Session, index: &Index, exchange: &Exchange) -> bool {
     let (Some(request), Some(connection), Some((_, latest))) =
         (exchange.request, index.connection(exchange.connection), index.times())
@@ -34,8 +33,7 @@ fn is_within_wait(session: &Session, index: &Index, exchange: &Exchange) -> bool
         return false;
     };
     let close = index.timeline(exchange.connection).and_then(|tcp| tcp.close);
-    let silence = session.capture().monitor().map_or(0, |it| it.silence().as_nanos() as i64);
-    let now = latest.saturating_add(silence);
+    let now = latest.saturating_add(index.silence.unwrap_or(0));
     let waited = close.map_or(now, |(time, ..)| time).saturating_sub(request.last_time);
     !connection.is_closed_by_server()
         && waited.saturating_sub(allowed_wait(session, index, exchange)) < OVERDUE

@@ -4,7 +4,7 @@ use std::{collections::HashMap, mem};
 
 use super::output::Output;
 use crate::analysis::history::ExchangeFilter;
-use crate::source::session::{Index, Note, Session, unresolved_note};
+use crate::source::session::{Exchange, Index, Note, Session, unresolved_note};
 
 /// Maximum number of notes printed; the rest are only counted.
 const MAX_PRINTED: usize = 10;
@@ -84,6 +84,22 @@ impl RelayNote<'_> {
         let scope = if session.progress().finished { "" } else { "so far, " };
         note.inspect(|note| output.note(&format!("{scope}{note}")));
     }
+}
+
+/// Says that a filter by topic has left out `exchange`, if that has a topic id which the filter does not
+/// `quote`. Rows that are printed live get no inferred names, and such a filter may print none for hours.
+pub(in crate::cli) fn unnamed_topic_note(
+    index: &Index,
+    exchange: &Exchange,
+    quotes: impl Fn(&str) -> bool,
+) -> Option<String> {
+    let is_unresolved = |topic: &&str| index.unresolved_topic_ids().any(|id| id == *topic);
+    let id = index.topics(exchange).filter(is_unresolved).find(|id| !quotes(id))?;
+    Some(format!(
+        "the filter leaves out exchange {}, whose topic is known only by its id {id}; filter by that id, pass \
+         --topic-ids, or use the TUI, which infers names",
+        exchange.n
+    ))
 }
 
 /// Reports how many topic ids have no name, if any.

@@ -114,6 +114,9 @@ impl<'s, 'a> Indexer<'s, 'a> {
             MorePackets::Yes => self.summaries.apply_ready(index),
             MorePackets::Later | MorePackets::No => self.summaries.flush(index),
         }
+        let is_idle = batch.more == MorePackets::Later && batch.packets_read == self.packets_read;
+        let silence = self.capture.monitor().and_then(|monitor| monitor.silence());
+        index.silence = silence.map(|silence| if is_idle { silence.as_nanos() as i64 } else { 0 });
         self.packets_read = batch.packets_read;
         if self.capture.is_live() {
             self.publish_open_connections(&batch.senders, index);
@@ -144,6 +147,7 @@ impl<'s, 'a> Indexer<'s, 'a> {
         self.flows.finish_all(&mut receiver);
         index.add_timelines(self.flows.take_timelines());
         self.tls.report_keys(index);
+        index.silence = None;
         self.flush(index);
     }
 

@@ -76,6 +76,7 @@ pub use crate::traffic::kafka::{Protocol, RequestHeader, Side};
 pub use crate::traffic::tls::{Alert, DecryptionFailure, Suite, Version};
 pub(crate) use crate::traffic::tls::{Outline, Peer};
 
+use std::mem;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::thread;
@@ -137,6 +138,8 @@ pub struct Session {
     relay_scan: Mutex<relays::RelayScan>,
     /// Locked separately and only briefly, because messages are decoded with the index locked.
     cluster: Mutex<Arc<Cluster>>,
+    /// The names that the indexing thread has yet to put into the live index.
+    offered_names: Mutex<Option<Arc<InferredNames>>>,
     search_budget: Arc<SearchBudget>,
     bytes_read: AtomicU64,
     finished: AtomicBool,
@@ -171,6 +174,7 @@ impl Session {
             search_budget: Arc::clone(&index.search_budget),
             index: RwLock::new(index),
             reader_gate: RwLock::default(),
+            offered_names: Mutex::default(),
             decrypted: DecryptedRecords::default(),
             nat_aliases: NatAliases::default(),
             derived: derived::Derived::default(),
@@ -278,6 +282,9 @@ impl Session {
                 self.nat_aliases.add(&batch.translations, &batch.redirects);
             }
             indexer.process(&mut batch, &mut self.index_mut());
+            if let Some(names) = self.replace_offered_names(None) {
+                self.index_mut().set_provisional_names(names);
+            }
             self.bytes_read.store(batch.bytes_read, Ordering::Relaxed);
             if !self.is_numbering_final() {
                 if let Some(order) = batch.required_order {
@@ -351,6 +358,19 @@ impl Session {
     pub fn cluster(&self) -> Arc<Cluster> {
         let cluster = self.cluster.lock().unwrap_or_else(PoisonError::into_inner);
         Arc::clone(&cluster)
+    }
+
+    /// Passes on the names that were inferred from a copy of the index, which is still growing.
+    pub(crate) fn offer_names(&self, names: Arc<InferredNames>) {
+        self.replace_offered_names(Some(names));
+    }
+
+    fn replace_offered_names(
+        &self,
+        names: Option<Arc<InferredNames>>,
+    ) -> Option<Arc<InferredNames>> {
+        let mut offered = self.offered_names.lock().unwrap_or_else(PoisonError::into_inner);
+        mem::replace(&mut offered, names)
     }
 
     fn index_mut(&self) -> RwLockWriteGuard<'_, Index> {

@@ -204,7 +204,9 @@ impl TrafficScan {
         self.examined = self.examined.max(len);
         self.count_pending(session);
         self.names.add_hosts(session);
-        self.inferred_names = session.index().inferred_names();
+        let inferred_names = session.index().inferred_names();
+        self.traffic.activity += u64::from(inferred_names != self.inferred_names);
+        self.inferred_names = inferred_names;
         self.find_shared_ids(session);
         self.new_names = (self.names.sets.len() > n_names).then(|| self.names.sets.clone());
     }

@@ -22,17 +22,17 @@ const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
 
 /// Keeps a script alive without output, for a bounded time.
-const IDLE: &str = "sleep 60 & while kill -0 $! 2>/dev/null; do wait; done";
+pub(super) const IDLE: &str = "sleep 60 & while kill -0 $! 2>/dev/null; do wait; done";
 
 const DUMPCAP_DENIED: &str = r#"echo "Capturing on 'Loopback: lo'
 dumpcap: You do not have permission to capture on device \"lo\".
 (socket: Operation not permitted)" >&2; exit 1"#;
 
 /// A directory that is the entire `PATH`.
-struct Programs(tempfile::TempDir);
+pub(super) struct Programs(tempfile::TempDir);
 
 impl Programs {
-    fn new(scripts: &[(&str, &str)]) -> Programs {
+    pub(super) fn new(scripts: &[(&str, &str)]) -> Programs {
         let programs = Programs(tempfile::tempdir().unwrap());
         for (name, script) in scripts {
             let launcher = format!("{ROOT}/tests/data/fake-program");
@@ -42,7 +42,7 @@ impl Programs {
         programs
     }
 
-    fn path(&self, name: &str) -> PathBuf {
+    pub(super) fn path(&self, name: &str) -> PathBuf {
         self.0.path().join(name)
     }
 
@@ -71,7 +71,7 @@ impl Programs {
         finish(self.spawn(line))
     }
 
-    fn terminal(&self, arguments: &str) -> Terminal {
+    pub(super) fn terminal(&self, arguments: &str) -> Terminal {
         let (dir, program) = (self.0.path().display(), env!("CARGO_BIN_EXE_kafscope"));
         let line = format!("cd '{dir}'; PATH='{dir}' exec '{program}' {arguments}");
         Terminal::shell(&line, 80, 24)
@@ -223,6 +223,7 @@ fn failures_to_start_name_the_fix_and_leave_no_file() {
         let run = programs.run("list -i lo -w kept.pcap");
         assert_eq!((run.status, run.stderr.lines().count()), (2, 1));
         assert!(run.stderr.contains(expected), "{}", run.stderr);
+        assert!(!expected.contains("setcap") || run.stderr.contains("--proxy"), "{}", run.stderr);
         assert!(!programs.path("kept.pcap").exists());
     }
     // The message stays on the normal screen.

@@ -12,6 +12,8 @@ mod inputs;
 mod key_logs;
 #[cfg(target_os = "linux")]
 mod live_capture;
+#[cfg(target_os = "linux")]
+mod live_silence;
 mod proxy;
 mod recovery;
 mod sidecars;

@@ -30,6 +30,8 @@ mod records;
 mod repair;
 mod rows;
 #[cfg(unix)]
+#[cfg(unix)]
+mod running_application;
 mod saving;
 mod screens;
 mod screenshots;

@@ -9,7 +9,7 @@ pub(super) struct Dependencies {
     pub(super) decoded: bool,
     /// The filter uses a field that is final only at the end of the input.
     pub(super) provisional: bool,
-    /// The filter uses `topics` or `partitions`.
+    /// The filter uses `topics` or `partitions`, or the `topic` of a record.
     pub(super) topics: bool,
     /// The filter uses `info`, which has the names of topics.
     pub(super) info: bool,

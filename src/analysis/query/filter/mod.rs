@@ -186,6 +186,10 @@ impl Filter {
         self.dependencies.topics
     }
 
+    pub(crate) fn quotes_topic(&self, topic: &str) -> bool {
+        self.reads.quoted.has_topic(topic)
+    }
+
     /// Whether a table of topics has a row for `topic`. If the filter requires some, the others are
     /// only in the same messages.
     pub(crate) fn is_about_topic(&self, topic: &str, index: &Index) -> bool {

@@ -57,6 +57,7 @@ pub(crate) struct RecordFilter {
     paths: RecordPaths,
     quantifiers: Quantifiers,
     quoted: QuotedNames,
+    uses_topic: bool,
     warnings: Vec<QueryError>,
 }
 
@@ -104,6 +105,7 @@ impl RecordFilter {
             paths,
             quantifiers,
             quoted,
+            uses_topic: dependencies.topics,
             warnings,
         })
     }
@@ -111,6 +113,14 @@ impl RecordFilter {
     /// Warnings about conditions that no record can meet.
     pub(crate) fn warnings(&self) -> &[QueryError] {
         &self.warnings
+    }
+
+    pub(crate) fn uses_topic(&self) -> bool {
+        self.uses_topic
+    }
+
+    pub(crate) fn quotes_topic(&self, topic: &str) -> bool {
+        self.quoted.has_topic(topic)
     }
 
     /// Whether the record of `row` matches. A missing value makes the expression false. A key or value

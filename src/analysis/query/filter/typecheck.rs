@@ -143,7 +143,7 @@ impl Checker<'_> {
             self.dependencies.decoded |= matches!(name, "body" | "embedded" | "problems");
             self.dependencies.provisional |=
                 ComputedField::named(name).is_some_and(ComputedField::is_provisional);
-            self.dependencies.topics |= matches!(name, "topics" | "partitions");
+            self.dependencies.topics |= matches!(name, "topic" | "topics" | "partitions");
             self.dependencies.info |= name == INFO;
             self.dependencies.either_message |= matches!(name, "body" | "embedded");
             return Ok(ty.clone());

@@ -13,7 +13,7 @@ use super::rows::RowWriter;
 use crate::cli::support::{
     capture_notes::RelayNote, indexing::IndexingDone, interrupt::Interrupt, output::Output,
 };
-use crate::source::session::{Exchange, Session, unresolved_note};
+use crate::source::session::{Exchange, Session};
 
 /// How long a row waits for its response. Consumer long polls take 500 ms by default.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -39,8 +39,7 @@ pub(super) fn print_rows(
     let mut arrivals = ArrivalTimes::default();
     let mut overdue = OverdueRows::default();
     let mut printed = 0;
-    // A topic filter may print nothing for hours, so warn as soon as an id is unresolved.
-    let mut is_warning_pending = writer.filters_topics();
+    let mut is_note_pending = writer.filters_topics();
     loop {
         let ended = done.wait(POLL_INTERVAL);
         let due = session.due();
@@ -50,6 +49,7 @@ pub(super) fn print_rows(
             let is_overdue = n <= due.n_exchanges || arrivals.age(n) >= RESPONSE_TIMEOUT;
             ended || exchange.is_complete() || is_overdue
         };
+        let n_earlier = printed;
         let result = overdue.print(session, writer, output).and_then(|()| {
             print_ready(session, writer, output, &mut printed, &mut overdue, is_ready)
         });
@@ -57,10 +57,11 @@ pub(super) fn print_rows(
             session.stop();
             return result;
         }
-        let warning = is_warning_pending.then(|| unresolved_note(&session.index()));
-        if let Some(warning) = warning.flatten() {
-            output.note(&warning);
-            is_warning_pending = false;
+        if is_note_pending
+            && let Some(note) = writer.unnamed_topic_note(session, n_earlier + 1..=printed)
+        {
+            output.note(&note);
+            is_note_pending = false;
         }
         relay_note.poll(session, output);
         session.release(due);

@@ -2,6 +2,7 @@
 
 use std::{
     io::Write,
+    ops::RangeInclusive,
     sync::{
         Mutex, PoisonError,
         atomic::{AtomicBool, Ordering},
@@ -14,7 +15,10 @@ use ratatui::crossterm::terminal;
 use crate::analysis::model::{ExchangeField, date};
 use crate::analysis::query::{Column, Filter, Selection, columns};
 use crate::analysis::stats::Stalls;
-use crate::cli::{args::ListArgs, support::output::Output};
+use crate::cli::{
+    args::ListArgs,
+    support::{capture_notes::unnamed_topic_note, output::Output},
+};
 use crate::output::render::{ColumnLine, ColumnTable, ExchangeJson, ExchangeTable, stalls_text};
 use crate::parallel::write_in_order;
 use crate::source::session::{Exchange, Index, Session};
@@ -228,6 +232,20 @@ impl RowWriter {
     /// Whether the filter refers to `topics`.
     pub(super) fn filters_topics(&self) -> bool {
         self.selection.filter.as_ref().is_some_and(Filter::uses_topics)
+    }
+
+    /// A note on the first of the exchanges with these `numbers` that the filter may have rejected only
+    /// because its topic has no name.
+    pub(super) fn unnamed_topic_note(
+        &self,
+        session: &Session,
+        numbers: RangeInclusive<usize>,
+    ) -> Option<String> {
+        let (filter, index) = (self.selection.filter.as_ref()?, session.index());
+        let unnamed = numbers.filter_map(|n| index.exchange(n));
+        let mut rejected = unnamed
+            .filter(|it| index.has_unresolved_topic(it) && !filter.matches(session, &index, it));
+        rejected.find_map(|it| unnamed_topic_note(&index, &it, |id| filter.quotes_topic(id)))
     }
 
     /// Whether `--limit` has been reached.

@@ -17,7 +17,10 @@ use super::{
     writer::Writer,
 };
 use crate::cli::support::{
-    capture_notes::RelayNote, indexing::IndexingDone, interrupt::Interrupt, output::Output,
+    capture_notes::{RelayNote, unnamed_topic_note},
+    indexing::IndexingDone,
+    interrupt::Interrupt,
+    output::Output,
 };
 use crate::message::tree::Secrecy;
 use crate::protocol::schema::ApiKey;
@@ -80,10 +83,8 @@ pub(super) fn print_rows(
         if has_ended || totals.n_rows >= selection.limit {
             return Ok(totals);
         }
-        // A topic filter may print nothing for hours, so warn as soon as an id is unresolved.
-        let warning = (!has_warned).then(|| unresolved_note(&session.index()));
-        if let Some(warning) = warning.flatten() {
-            output.note(&warning);
+        if !has_warned && let Some(note) = topic_id_note(session, selection, &exchanges, &written) {
+            output.note(&note);
             has_warned = true;
         }
         session.release(due);
@@ -92,6 +93,24 @@ pub(super) fn print_rows(
         }
         interrupt.poll(session);
     }
+}
+
+/// Explains a topic id: as soon as one is seen, or when a filter by topic has left out its records.
+fn topic_id_note(
+    session: &Session,
+    selection: Selection<'_>,
+    exchanges: &[Exchange],
+    written: &Totals,
+) -> Option<String> {
+    let index = session.index();
+    let Some(filter) = selection.filter.filter(|filter| filter.uses_topic()) else {
+        return unresolved_note(&index);
+    };
+    if written.n_rows == written.n_seen {
+        return None;
+    }
+    let mut with_records = exchanges.iter().filter(|exchange| exchange.records > 0);
+    with_records.find_map(|it| unnamed_topic_note(&index, it, |id| filter.quotes_topic(id)))
 }
 
 /// When the message with the records of an exchange was sent.

@@ -1,33 +1,69 @@
-//! The topic names that are inferred once indexing has finished.
+//! The topic names that are inferred from the traffic. On live input they are provisional: later traffic
+//! may add or withdraw a name.
 
-use std::{collections::HashMap, sync::Arc};
+use std::{
+    collections::HashMap,
+    sync::{Arc, OnceLock},
+};
 
 use super::Index;
 
 /// The names inferred for topic ids, by id in base64.
 pub(crate) type InferredNames = HashMap<Arc<str>, Arc<str>>;
 
+#[derive(Clone, Debug, Default)]
+pub(super) struct NameInference {
+    /// From exactly these exchanges. It is set once an index, or a copy of it, no longer grows.
+    settled: OnceLock<Arc<InferredNames>>,
+    /// From the latest copy that was analysed.
+    provisional: Arc<InferredNames>,
+    n_provisional_changes: usize,
+}
+
+impl NameInference {
+    fn names(&self) -> &Arc<InferredNames> {
+        self.settled.get().unwrap_or(&self.provisional)
+    }
+
+    /// Grows whenever the names change.
+    pub(super) fn revision(&self) -> usize {
+        let has_any = |settled: &Arc<InferredNames>| settled.len() + self.provisional.len() > 0;
+        self.n_provisional_changes + usize::from(self.settled.get().is_some_and(has_any))
+    }
+
+    pub(super) fn remove(&mut self, is_removed: impl Fn(&str) -> bool) {
+        for names in self.settled.get_mut().into_iter().chain([&mut self.provisional]) {
+            Arc::make_mut(names).retain(|_, name| !is_removed(name));
+        }
+    }
+}
+
 impl Index {
     /// The name that was inferred for a topic which [`Index::topics`] lists by its id.
     pub(crate) fn inferred_name(&self, id: &str) -> Option<&str> {
-        self.inferred_names.get()?.get(id).map(AsRef::as_ref)
+        self.inference.names().get(id).map(AsRef::as_ref)
     }
 
-    /// Stores the inferred names by topic id, unless that has been done.
-    pub(crate) fn set_inferred_names(&self, names: InferredNames) {
-        self.inferred_names.get_or_init(|| names.into());
+    /// Stores the names that were inferred from all of this index, unless that has been done.
+    pub(crate) fn settle_names(&self, infer: impl FnOnce() -> InferredNames) {
+        if self.inference.settled.get().is_none() {
+            // Inferring reads the index, and so must not hold the cell.
+            let _ = self.inference.settled.set(infer().into());
+        }
+    }
+
+    pub(in crate::source::session) fn set_provisional_names(&mut self, names: Arc<InferredNames>) {
+        if names != self.inference.provisional {
+            self.inference.provisional = names;
+            self.inference.n_provisional_changes += 1;
+        }
     }
 
     pub(crate) fn inferred_names(&self) -> Arc<InferredNames> {
-        self.inferred_names.get().cloned().unwrap_or_default()
-    }
-
-    /// Whether names have been inferred, even if none was found.
-    pub(crate) fn has_inferred_names(&self) -> bool {
-        self.inferred_names.get().is_some()
+        Arc::clone(self.inference.names())
     }
 
     pub(crate) fn n_inferred_names(&self) -> usize {
-        self.inferred_names.get().map_or(0, |names| names.len())
+        self.inference.names().len()
     }
 }

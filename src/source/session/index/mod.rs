@@ -48,6 +48,7 @@ use crate::protocol::schema::{ApiProperty, Direction, secrets::HIDDEN};
 use crate::traffic::flow::{Endpoint, FlowId, SparseVec, Timeline};
 use crate::traffic::kafka::Side;
 use crate::traffic::tls::Outline;
+use inferred_names::NameInference;
 use localhost::Localhost;
 use note_log::NoteLog;
 use order::ServiceOrder;
@@ -86,8 +87,7 @@ pub struct Index {
     tls_outlines: HashMap<u32, Outline>,
     names: Vec<Arc<str>>,
     topics: TopicSets,
-    /// The names inferred for unresolved topic ids, by id. They are set after indexing.
-    inferred_names: OnceLock<Arc<InferredNames>>,
+    inference: NameInference,
     /// The node ids inferred for servers, by canonical address. They are set after indexing.
     pub(super) inferred_brokers: OnceLock<HashMap<Endpoint, i32>>,
     /// Maps the summary worker's topic set numbers to those of `topics`.
@@ -98,6 +98,9 @@ pub struct Index {
     pub(super) search_budget: Arc<SearchBudget>,
     notes: NoteLog,
     n_packets: u64,
+    /// For how many nanoseconds an interface or the proxy has been watched since the last packet. It is
+    /// `None` for other input, whose packets may be delayed, and once capturing has ended.
+    pub(crate) silence: Option<i64>,
     /// Incremented on every change, so that readers know when to refresh.
     revision: u64,
 }
@@ -278,9 +281,7 @@ impl Index {
         let private = self.names.iter_mut().filter(|name| is_private(name));
         private.for_each(|name| *name = HIDDEN.into());
         self.revision += 1;
-        if let Some(inferred) = self.inferred_names.get_mut() {
-            Arc::make_mut(inferred).retain(|_, name| !is_private(name));
-        }
+        self.inference.remove(is_private);
     }
 
     /// All client ids and topic names, for example for filter completion.
@@ -322,9 +323,9 @@ impl Index {
         self.topics.unresolved().iter().map(|&id| self.name(id))
     }
 
-    /// Changes whenever exchanges that were listed under a topic id get the name.
+    /// Changes whenever exchanges that were listed under a topic id get or lose a name.
     pub(crate) fn topics_revision(&self) -> usize {
-        self.topics.n_resolved() + self.n_inferred_names()
+        self.topics.n_resolved() + self.inference.revision()
     }
 
     /// The non-zero error codes of an exchange.
@@ -341,7 +342,7 @@ impl Index {
     /// Changes whenever the index does.
     pub fn revision(&self) -> u64 {
         let n_inferred_brokers = self.inferred_brokers.get().map_or(0, HashMap::len);
-        self.revision + (self.n_inferred_names() + n_inferred_brokers) as u64
+        self.revision + (self.inference.revision() + n_inferred_brokers) as u64
     }
 
     /// Like [`Self::revision`], but unchanged by what is inferred from the index.

@@ -133,6 +133,7 @@ impl Running {
                 Err(StartError::Other(message)) => return Err(message),
             }
         }
+        let denied = denied.map(|message| message + "; or use --proxy, which needs no privileges");
         Err(denied.unwrap_or_else(|| NOT_INSTALLED.to_owned()))
     }
 

@@ -105,10 +105,10 @@ impl LiveMonitor {
         self.lock().clone()
     }
 
-    /// How long the source has been running without a packet.
-    pub(crate) fn silence(&self) -> Duration {
+    /// How long the source has been running without a packet; `None` once it has ended.
+    pub(crate) fn silence(&self) -> Option<Duration> {
         let status = self.lock();
-        if status.has_ended { Duration::ZERO } else { status.last_delivery.elapsed() }
+        (!status.has_ended).then(|| status.last_delivery.elapsed())
     }
 
     /// Names the address at which a client reaches the proxy.

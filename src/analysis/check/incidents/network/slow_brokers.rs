@@ -216,7 +216,8 @@ fn leave_to_outages<'i>(delays: &mut Vec<Delay>, outages: impl Iterator<Item = &
 /// The numbers and periods of the exchanges that a stalled broker could explain: failover
 /// errors and unanswered requests.
 fn possible_symptoms(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<(u32, Period)> {
-    let (_, capture_end) = traffic.index.times().unwrap_or_default();
+    let (_, last) = traffic.index.times().unwrap_or_default();
+    let capture_end = last.saturating_add(traffic.index.silence.unwrap_or(0));
     let errors = failover_errors(traffic).into_iter().map(|(time, n)| (n, Period::at(time)));
     let open = connections
         .all()
