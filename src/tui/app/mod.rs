@@ -34,7 +34,7 @@ mod update;
 use ratatui::layout::Rect;
 
 use super::{
-    Bookmarks, Config, Effect, History, Side, Status, Theme, View,
+    Bookmarks, Config, Effect, History, Side, Status, Step, Theme, View,
     comparison::Operand,
     export::Saver,
     header::TrafficCounter,
@@ -60,6 +60,7 @@ use detour::{Detour, Subject};
 use layers::Layers;
 use live::LiveState;
 use mouse::MouseState;
+use navigation::TroubleSeek;
 use opening::OpenRequest;
 use pasting::Stack;
 pub(super) use pasting::Stacked;
@@ -124,6 +125,7 @@ pub struct App {
     saver: Saver,
     live: LiveState,
     jumps: JumpList,
+    trouble_seek: TroubleSeek,
     bookmarks: Bookmarks,
     history: TrackedHistory,
 }
@@ -163,6 +165,7 @@ impl App {
             saver: Saver::default(),
             live: LiveState::default(),
             jumps: JumpList::default(),
+            trouble_seek: TroubleSeek::Nearest(Step::Forward),
             bookmarks: Bookmarks::default(),
             history: TrackedHistory::default(),
         }

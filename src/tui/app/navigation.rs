@@ -11,6 +11,14 @@ use crate::tui::{
     pager::Pager,
 };
 
+/// Which flagged exchange was last asked for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum TroubleSeek {
+    Nearest(Step),
+    /// None followed the selection.
+    Latest,
+}
+
 // Exchanges.
 impl App {
     /// Moves the cursor of `pane` by `rows`.
@@ -97,6 +105,7 @@ impl App {
         }
         match self.screen() {
             Screen::Exchanges | Screen::Batches => {
+                self.trouble_seek = TroubleSeek::Nearest(step);
                 return Effect::Seek { from: self.seek_origin(), target: Target::Trouble, step };
             }
             Screen::Pastes => {
@@ -128,6 +137,7 @@ impl App {
             if target == Target::Trouble {
                 // Skip the other side of the selected exchange.
                 from.side = step.last_side();
+                self.trouble_seek = TroubleSeek::Nearest(step);
             }
             return Effect::Seek { from, target, step };
         }
@@ -137,6 +147,18 @@ impl App {
         };
         self.panes.jump_to_problem_on_open();
         self.select_pasted(nth)
+    }
+
+    /// Looks for the latest flagged exchange, if none follows the selected one and that is not flagged.
+    pub(super) fn seek_latest_trouble(&mut self) -> Option<Effect> {
+        let is_flagged = self.list.selected_row()?.standing.is_flagged();
+        let was_forward = self.trouble_seek == TroubleSeek::Nearest(Step::Forward);
+        if !was_forward || is_flagged || self.list.has_batches() {
+            return None;
+        }
+        let effect = self.seek(Target::Trouble, Step::Back);
+        self.trouble_seek = TroubleSeek::Latest;
+        Some(effect)
     }
 
     /// Shows the exchange list with a new filter or sort order.

@@ -2,7 +2,10 @@
 
 use ratatui::crossterm::event::KeyEventKind;
 
-use super::{App, Notice, Screen, Subject, navigation::redecode};
+use super::{
+    App, Notice, Screen, Subject,
+    navigation::{TroubleSeek, redecode},
+};
 use crate::analysis::query::{Column, Filter, Sort};
 use crate::tui::{
     DecodedMessage, Effect, Msg, Pane, Query, QueryResult, Row, Step, Target, View,
@@ -127,15 +130,25 @@ impl App {
                 }
                 return effect;
             }
-            Msg::Sought(target, Ok(id)) if target.is_problem() => self.jump_to_problem(id),
+            Msg::Sought(target, Ok(id)) if target.is_problem() => {
+                self.jump_to_problem(id);
+                if target == Target::Trouble && self.trouble_seek == TroubleSeek::Latest {
+                    self.notify("no flagged exchange follows; this is the latest");
+                }
+            }
             Msg::Sought(Target::Packet(_), Ok(id)) => self.jump_to_side(id),
             Msg::Sought(_, Ok((idx, _))) => self.jump_to(idx),
             Msg::Sought(Target::Packet(packet), Err(error)) if self.can_save_capture() => {
                 self.notify(error);
                 self.open_segments(SegmentScope::Packet(packet));
             }
-            Msg::Sought(Target::Trouble, Err(error)) if self.layout.focus != Pane::Exchanges => {
-                self.restart_problems(Step::Forward);
+            Msg::Sought(Target::Trouble, Err(error)) => {
+                if let Some(effect) = self.seek_latest_trouble() {
+                    return effect;
+                }
+                if self.layout.focus != Pane::Exchanges {
+                    self.restart_problems(Step::Forward);
+                }
                 self.notify(error);
             }
             Msg::Pasted(Err(error)) | Msg::Sought(_, Err(error)) => self.notify(error),

@@ -439,3 +439,21 @@ fn a_lookup_whose_response_was_not_captured_is_not_cancelled() {
 fn a_commit_that_fails_and_is_not_retried_is_not_routine() {
     assert!(is_routine(&commits(2, true)) && !is_routine(&commits(2, false)));
 }
+
+#[test]
+fn e_goes_to_the_latest_flagged_exchange_if_none_follows() {
+    let mut traffic = Traffic::new();
+    for code in [0, 30, 0, 30, 0] {
+        let response = json!({"ErrorCode": code});
+        traffic.exchange(1, "app", ("Heartbeat", 4), &json!({"GroupId": "g"}), &response);
+    }
+    for keys in ["G", "G <enter>"] {
+        let mut tui = Tui::open(&traffic, 120, 40);
+        tui.press(keys).press("e").find("exchange 4 of 5");
+        tui.find("this is the latest");
+        tui.press("e").find("no further exchange that is flagged");
+        tui.find("exchange 4 of 5");
+    }
+    let mut tui = Tui::open(&traffic, 120, 40);
+    tui.press("g E").find("exchange 1 of 5");
+}
