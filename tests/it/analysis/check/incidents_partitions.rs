@@ -247,6 +247,37 @@ fn a_codec_is_suspected_only_if_the_client_never_got_past_it() {
 }
 
 #[test]
+fn a_group_that_starts_over_names_only_a_record_that_differs() {
+    for (stored, odd_value, named) in
+        [(-1, "7b7d", None), (-1, "ff", Some(4)), (0, "7b7d", Some(0))]
+    {
+        let mut traffic = Traffic::new();
+        let mut records = vec![json!({"value": "7b7d"}); 10];
+        records[4] = json!({"value": odd_value});
+        repeat(&mut traffic, 12, 2_000, |traffic, _| {
+            traffic.exchange(
+                1,
+                "app",
+                ("Heartbeat", 4),
+                &json!({"GroupId": "billing"}),
+                &json!({}),
+            );
+            let request = json!({"GroupId": "billing", "Topics": [
+                {"Name": "orders", "PartitionIndexes": [0]}]});
+            let response = json!({"Topics": [{"Name": "orders", "Partitions": [{"CommittedOffset": stored}]}]});
+            traffic.exchange(1, "app", ("OffsetFetch", 7), &request, &response);
+            let batches = json!([{"records": records}]);
+            let partition =
+                json!({"HighWatermark": 99, "LastStableOffset": 99, "Records": batches});
+            fetch(traffic, &json!({}), 0, partition);
+        });
+        let found = only(&traffic, "stuck-consumer");
+        assert_eq!(found["figures"]["record_offset"].as_i64(), named, "{found}");
+        assert_eq!(found.to_string().contains("starts over"), stored < 0, "{found}");
+    }
+}
+
+#[test]
 fn followers_neither_lag_nor_poll_busily() {
     for (replica, expected) in [(-1, 1), (2, 0)] {
         let mut traffic = Traffic::new();

@@ -53,6 +53,8 @@ struct Suspect {
     /// suspected.
     field: FieldRef,
     description: String,
+    /// The codec, if that is suspected.
+    codec: Option<Codec>,
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
@@ -127,8 +129,10 @@ fn incident(
     let first = fetch_runs.first()?.start;
     let last = fetch_runs.last()?.start;
     let period = last.time.saturating_sub(first.time);
+    let starts_over = starts_over(offsets, consumer, partition);
+    let state = if starts_over { "has no committed offset, so it starts over" } else { "is stuck" };
     let mut summary = format!(
-        "is stuck at offset {} of {}: it fetched the records there {} in {} and never got \
+        "{state} at offset {} of {}: it fetched the records there {} in {} and never got \
          past them",
         first.offset,
         offsets.label(partition),
@@ -155,18 +159,26 @@ fn incident(
         ("attempts", fetch_runs.len() as i64),
         ("duration_ms", period / MILLISECOND),
     ];
-    if let Some(Suspect { offset, n, field, description, .. }) = &suspect {
+    let codec = suspect.as_ref().and_then(|suspect| suspect.codec);
+    // Where a group starts over says nothing about how far it got.
+    let named = suspect.filter(|suspect| !starts_over || suspect.suspicion == Suspicion::Unusual);
+    if let Some(Suspect { offset, n, field, description, .. }) = &named {
         let detail = format!("the record at offset {offset} {description}");
         evidence.name(*n, partition, Shown::Own(field.clone()), detail);
         summary += &format!("; the record at offset {offset} (exchange {n}) {description}");
         figures.push(("record_offset", *offset));
+    } else if let Some(codec) = codec {
+        summary += &format!("; it received a {codec} batch");
     }
-    let first_step = match suspect.map(|suspect| suspect.suspicion) {
-        _ if refused_size.is_some() => {
-            "check that the consumer accepts responses of this size, and "
-        }
-        Some(Suspicion::Compressed) => "check that the consumer supports this codec, and ",
-        _ => "",
+    let first_step = match (refused_size, codec) {
+        (Some(_), _) => "check that the consumer accepts responses of this size, and ",
+        (None, Some(_)) => "check that the consumer supports this codec, and ",
+        (None, None) => "",
+    };
+    let last_step = if starts_over && named.is_none() {
+        "any record that it received may be the cause"
+    } else {
+        "moving the offset past the record (kafka-consumer-groups.sh --reset-offsets) loses that record"
     };
     let targets = stalls.iter().filter_map(|(partition, fetch_runs)| {
         Some(format!(
@@ -181,8 +193,7 @@ fn incident(
         summary,
         advice: format!(
             "{first_step}look in the consumer's log for why it fails; then fix it, or let it set such \
-             records aside; moving the offset past the record (kafka-consumer-groups.sh \
-             --reset-offsets) loses that record"
+             records aside; {last_step}"
         ),
         targets: targets.collect(),
         figures,
@@ -194,6 +205,17 @@ fn incident(
     let abandoned = stalls.iter().flat_map(|(_, fetch_runs)| fetch_runs.iter());
     incident.explained_exchanges = abandoned.map(|fetch_run| fetch_run.position.n).collect();
     Some(incident)
+}
+
+/// Whether OffsetFetch shows that a group has no offset in `partition`, and it commits none.
+fn starts_over(offsets: &Offsets<'_>, consumer: &Consumer<'_>, partition: Partition) -> bool {
+    let Some(group) = consumer.group() else {
+        return false;
+    };
+    let stored = offsets.groups.get(group).and_then(|it| it.stored.get(&partition));
+    let highest = stored.and_then(|stored| stored.resumes.iter().map(|it| it.offset).max());
+    highest.is_some_and(|offset| offset < 0)
+        && !offsets.committed.get(group).is_some_and(|it| it.contains_key(&partition))
 }
 
 /// The codecs of the batches that the stuck clients got past. A client may prefetch beyond the offset
@@ -274,7 +296,9 @@ fn suspect(
         }
         (None, None) => return None,
     };
-    Some(Suspect { suspicion, offset, n: last.n, field, description })
+    let codec =
+        if suspicion == Suspicion::Compressed { compressed.map(|(.., it)| it) } else { None };
+    Some(Suspect { suspicion, offset, n: last.n, field, description, codec })
 }
 
 /// The formats of values that one deserialiser would not all accept.
