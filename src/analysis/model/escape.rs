@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 
+use serde::de::IgnoredAny;
 use unicode_width::UnicodeWidthChar;
 
 /// Converts bytes to text, escaping everything but printable UTF-8. Control and format characters,
@@ -33,6 +34,14 @@ pub fn escape_unquoted(text: &str) -> String {
 /// that the user typed.
 pub fn escape_user_input(text: &str) -> String {
     escape_unquoted(text).replace("\\\\", "\\")
+}
+
+/// Like [`escape_unquoted`] for the `start` of a record's key, value or header. If the `whole` is valid
+/// JSON, its backslashes are escapes already, and are not doubled.
+pub(crate) fn escape_payload(start: &[u8], whole: &[u8]) -> String {
+    let text = escape(start).replace("\\\"", "\"");
+    let has_escapes = start.contains(&b'\\') && serde_json::from_slice::<IgnoredAny>(whole).is_ok();
+    if has_escapes { text.replace("\\\\", "\\") } else { text }
 }
 
 /// Escapes the control characters of a whole text, but not its line breaks and tabs.

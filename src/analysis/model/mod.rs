@@ -21,7 +21,7 @@ pub(crate) use detail_label::DetailLabel;
 pub(crate) use error_notes::MisreadRegion;
 pub use error_notes::{ErrorNote, error_notes};
 pub use escape::{escape, escape_str, escape_unquoted, escape_user_input};
-pub(crate) use escape::{escape_controls, is_hidden, is_plain};
+pub(crate) use escape::{escape_controls, escape_payload, is_hidden, is_plain};
 pub use exchange::{
     DEFAULT_COLUMNS, DecidedBy, ERROR_WORDS, ExchangeField, ExchangeFields, FieldType, FieldValue,
     PROBLEM_MEMBERS, Presence, error_text, exchange_problems,

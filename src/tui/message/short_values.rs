@@ -1,6 +1,6 @@
 //! Strings and bytes, cut to the width that a summary has for one value.
 
-use crate::analysis::model::{MAX_WHOLE_STRING_BYTES, escape, hex};
+use crate::analysis::model::{MAX_WHOLE_STRING_BYTES, escape, escape_payload, hex};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::cut_to_width;
 use crate::protocol::value_format::interpret::as_text;
@@ -25,7 +25,7 @@ pub(super) fn payload_text(tree: &Tree, id: NodeId) -> Option<String> {
     let span = tree.value_span(id);
     let bytes = tree.masked(Span { len: span.len.min(4 * MAX_VALUE_WIDTH), ..span });
     let text = text_start(&bytes)?;
-    Some(cut_to_width(&escape(text).replace("\\\"", "\""), MAX_VALUE_WIDTH))
+    Some(cut_to_width(&escape_payload(text, tree.bytes(span)), MAX_VALUE_WIDTH))
 }
 
 /// As much of `bytes` as a summary can show, if that is text.

@@ -44,3 +44,17 @@ fn the_title_counts_the_values_that_a_filter_could_not_decode() {
     let mut tui = Tui::open(&produced(&["[".repeat(200) + &"]".repeat(200)]), 120, 40);
     tui.run("records value[0] != null").find("1 skipped as too large to decode");
 }
+
+#[test]
+fn json_keeps_its_own_backslashes_in_tables() {
+    for (value, shown) in [
+        (r#"{"a":"Gr\u00fc \"C:\\x\""}"#, r#"{"a":"Gr\u00fc \"C:\\x\""}"#),
+        ("{\"a\":\"\\t\u{202e}\"}", r#"{"a":"\t\u{202e}"}"#),
+        (r#"{"a":"C:\x"}"#, r#"{"a":"C:\\x"}"#),
+    ] {
+        let traffic = produced(&[value]);
+        let table = traffic.run(&["records", "--columns", "value"]).stdout;
+        assert!(table.contains(shown), "{table}");
+        Tui::open(&traffic, 200, 40).press("2").find(shown);
+    }
+}

@@ -2,7 +2,9 @@
 
 use std::sync::LazyLock;
 
-use crate::analysis::model::{RecordField, RecordRow, RecordValue, escape, escape_controls, hex};
+use crate::analysis::model::{
+    RecordField, RecordRow, RecordValue, escape, escape_controls, escape_payload, hex,
+};
 use crate::analysis::query::{ListColumn, RecordColumn, RecordDefaults};
 use crate::output::render::RecordText;
 use crate::protocol::records::Payload;
@@ -76,7 +78,7 @@ impl<'a> Content<'a> {
             Content::Decoded(_) => String::from_utf8_lossy(start).into_owned(),
             Content::Bytes([] | b"null") => format!("\"{}\"", escape(all)),
             Content::Bytes(_) if as_text(all).is_none() => format!("0x{}", hex(start)),
-            Content::Bytes(_) => escape(start).replace("\\\"", "\""),
+            Content::Bytes(_) => escape_payload(start, all),
         };
         text.extend((start.len() < all.len()).then_some('…'));
         text

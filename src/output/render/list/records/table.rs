@@ -3,7 +3,7 @@
 use std::{io::Write, sync::Arc};
 
 use crate::analysis::model::{
-    RecordField as F, RecordRow, RecordValue, escape_unquoted, is_plain, timestamp,
+    RecordField as F, RecordRow, RecordValue, escape_payload, escape_unquoted, is_plain, timestamp,
 };
 use crate::analysis::query::{ListColumn, RecordColumn};
 use crate::output::render::{
@@ -364,7 +364,10 @@ fn push_text(out: &mut Vec<u8>, text: &str) {
 #[inline]
 fn push_bytes(out: &mut Vec<u8>, bytes: &[u8]) {
     match std::str::from_utf8(bytes) {
-        Ok(text) if memchr::memchr(0, bytes).is_none() => push_text(out, text),
+        Ok(text) if memchr::memchr2(0, b'\\', bytes).is_none() => push_text(out, text),
+        Ok(_) if !bytes.contains(&0) => {
+            out.extend_from_slice(escape_payload(bytes, bytes).as_bytes())
+        }
         _ => {
             // Writing to memory cannot fail.
             let _ = write!(out, "{}", bytes.escape_ascii());
