@@ -164,12 +164,10 @@ impl RecordsView {
         }
         self.end_trace();
         let selection = RecordSelection::SameAs(id);
-        self.trace = Some(RecordList::new(
-            selection,
-            Some(RecordSort::TIME),
-            Anchor::AfterOrigin,
-            self.unit,
-        ));
+        let mut trace =
+            RecordList::new(selection, Some(RecordSort::TIME), Anchor::AfterOrigin, self.unit);
+        trace.set_hides_routine(self.routine_choice.unwrap_or(true));
+        self.trace = Some(trace);
         self.visibility = Visibility::Shown;
     }
 
@@ -182,7 +180,7 @@ impl RecordsView {
     }
 
     pub(super) fn hides_routine(&self) -> bool {
-        self.list.as_ref().is_some_and(|list| list.hides_routine)
+        self.top().is_some_and(|list| list.hides_routine)
     }
 
     pub(super) fn has_hidden_routine(&self) -> bool {
@@ -198,7 +196,7 @@ impl RecordsView {
 
     pub(super) fn choose_routine(&mut self, hides_routine: bool) {
         self.routine_choice = Some(hides_routine);
-        if let Some(list) = &mut self.list {
+        for list in self.list.iter_mut().chain(&mut self.trace) {
             list.set_hides_routine(hides_routine);
         }
     }

@@ -1,5 +1,6 @@
 //! A broker behind a published port: two taps see each packet, and a relay repeats each message.
 
+use kafscope::{schema::Catalogue, tui::SessionSource};
 use serde_json::{Value as Json, json};
 
 use crate::support::{
@@ -7,7 +8,9 @@ use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata},
     program::kafscope,
     random::Random,
+    timed_capture,
     tui_shop::{hex, orders},
+    tui_tree::Tui,
 };
 
 fn recording(name: &str) -> Vec<u8> {
@@ -110,6 +113,33 @@ fn a_wrong_listener_is_one_finding() {
         found.retain(|it| it["kind"] == "advertised-listener");
         assert_eq!(values(&found, "finding", "severity"), [severity], "{name}");
     }
+}
+
+#[test]
+fn a_container_that_stops_is_one_broker_and_its_relay_no_client() {
+    let report = kafscope(&["check", "tests/data/docker/stopped.any.pcap.zst"], "").stdout;
+    assert_eq!(report.matches("shut down: stopped").count(), 1, "{report}");
+    assert!(
+        report.contains("broker 1 shut down") && report.contains("2 connections lost"),
+        "{report}"
+    );
+    assert!(report.contains("  billing-svc ") && !report.contains("  172.18.0.1 "), "{report}");
+}
+
+#[test]
+fn localhost_is_explained_to_a_client_in_another_container() {
+    let report = kafscope(&["check", "tests/data/docker/localhost.any.pcap.zst"], "").stdout;
+    assert!(report.contains("localhost is the client's own container"), "{report}");
+    assert!(!report.contains("can route"), "{report}");
+}
+
+#[test]
+fn a_trace_hides_the_copies_until_they_are_asked_for() {
+    let path = format!("{}/tests/data/docker/kcat.any.pcapng.zst", env!("CARGO_MANIFEST_DIR"));
+    let session = Box::leak(Box::new(timed_capture::session(path.as_ref())));
+    let mut tui = Tui::on(SessionSource::new(session, Catalogue::current()), 160, 40);
+    tui.press("2 g J").find("occurrence 2 of 2, relayed hidden");
+    tui.press("H").find(" of 4;");
 }
 
 #[test]

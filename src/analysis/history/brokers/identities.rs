@@ -4,7 +4,10 @@ use std::{cell::OnceCell, collections::BTreeSet, net::IpAddr};
 
 use foldhash::HashMap;
 
-use crate::analysis::history::{History, topology::Node};
+use crate::analysis::history::{
+    History,
+    topology::{Node, canonical_server},
+};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Endpoint, PartitionReader, PartitionRules};
 
@@ -19,9 +22,15 @@ impl<'h, 'a> Identities<'h, 'a> {
         Identities { history, by_host: OnceCell::new() }
     }
 
-    /// The broker at `server`, or else the only one on its host, if the others have hosts of their own.
+    /// The broker at `server` or at the relay in front of it, or else the only one on its host, if the
+    /// others have hosts of their own.
     pub(super) fn at(&self, server: Endpoint, time: i64) -> Option<Node> {
-        self.history.topology.broker_at(server, time).or_else(|| {
+        let History { session, index, topology, .. } = self.history;
+        let at_relay = || {
+            let relay = session.relays(index).dedicated_relay(canonical_server(server))?;
+            topology.broker_at(relay, time)
+        };
+        topology.broker_at(server, time).or_else(at_relay).or_else(|| {
             let by_host = self.by_host.get_or_init(|| self.by_host());
             let nodes =
                 by_host.get(&server.addr).filter(|it| it.len() == 1 && by_host.len() > 1)?;

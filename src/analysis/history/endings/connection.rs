@@ -1,6 +1,6 @@
 //! A TCP connection with its exchanges, and how it ended.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use std::{net::IpAddr, sync::LazyLock};
 
 use super::{ConnectionFailure, Ending, MAX_REACTION, Outcome, Reason};
@@ -40,7 +40,7 @@ pub(crate) struct TcpConnection<'a> {
     pub(crate) is_to_controller: bool,
     /// Whether the connection ends at a sidecar on the client's host, and not at `info.server`.
     pub(crate) is_redirected: bool,
-    /// Whether a relay opened it to carry the messages of another captured connection.
+    /// Whether a relay opened it to carry the messages of another captured connection, or tried to.
     pub(crate) is_relayed: bool,
     /// Whether live input has recent data that may hold responses, but that has yet to be framed.
     pub(crate) is_receiving: bool,
@@ -74,6 +74,9 @@ impl<'a> TcpConnection<'a> {
             if let Some(connection) = position.and_then(|position| connections.get_mut(position)) {
                 connection.exchange_numbers.push(exchange.n);
             }
+        }
+        if !relays.is_empty() {
+            mark_attempts_of_relays(&mut connections);
         }
         let finished = connections.iter().filter(|connection| connection.is_finished());
         let capture = finished
@@ -346,6 +349,18 @@ impl<'a> TcpConnection<'a> {
     pub(crate) fn client_close(&self) -> Option<i64> {
         let (time, end, _) = self.tcp.close?;
         (end == self.info.client_end()).then_some(time)
+    }
+}
+
+/// A connection without exchanges is a relay's if only that has sent requests from its host to its server.
+fn mark_attempts_of_relays(connections: &mut [TcpConnection<'_>]) {
+    let mut is_only_relayed = HashMap::new();
+    for used in connections.iter().filter(|it| it.info.n_exchanges > 0) {
+        *is_only_relayed.entry((used.host(), used.server())).or_insert(true) &= used.is_relayed;
+    }
+    for connection in connections {
+        let path = (connection.host(), connection.server());
+        connection.is_relayed |= is_only_relayed.get(&path) == Some(&true);
     }
 }
 

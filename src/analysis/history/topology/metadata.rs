@@ -13,8 +13,8 @@ use crate::analysis::history::{
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{
-    ClientClusters, Endpoint, Exchange, Index, Session, SharedClusterIds, Splits, TopicInstances,
-    canonical, host_address,
+    ClientClusters, Endpoint, Exchange, Index, Relays, Session, SharedClusterIds, Splits,
+    TopicInstances, canonical, host_address,
 };
 
 /// If a connection keeps receiving the same Metadata response, only one response per interval
@@ -40,6 +40,8 @@ pub(crate) struct MetadataSnapshot {
     pub(crate) time: i64,
     /// The [`canonical`] address of the client that received the response.
     pub(crate) client: IpAddr,
+    /// Whether that client is a relay, which passed the response on.
+    pub(super) is_relayed: bool,
     /// Whether the same connection received an identical response within [`REPEAT_INTERVAL`].
     pub(super) is_repeat: bool,
     body: Arc<Body>,
@@ -100,6 +102,7 @@ pub(super) fn snapshots(
     exchanges.sort_unstable();
     let read = |instances: &mut TopicInstances, splits: Splits| {
         let mut reader = Reader {
+            relays: session.relays(index),
             session,
             instances,
             splits,
@@ -167,6 +170,7 @@ fn add_unlisted_servers(
 
 struct Reader<'r> {
     session: &'r Session,
+    relays: Arc<Relays>,
     instances: &'r mut TopicInstances,
     splits: Splits,
     /// The id of each cluster, and which of the clusters with that id it is.
@@ -212,6 +216,7 @@ impl Reader<'_> {
             exchange,
             time,
             client: canonical(response.destination.addr),
+            is_relayed: self.relays.is_upstream(exchange.connection),
             is_repeat,
             body,
         })

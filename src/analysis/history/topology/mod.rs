@@ -139,7 +139,9 @@ impl Topology {
     pub(crate) fn dialling_host(&self, source: IpAddr, server: Endpoint) -> IpAddr {
         let is_local = source.is_loopback() && server.addr.is_loopback();
         let listing = self.first_listing(server).filter(|snapshot| {
-            is_local && snapshot.listeners_at(server).iter().any(|it| it.address.is_some())
+            is_local
+                && !snapshot.is_relayed
+                && snapshot.listeners_at(server).iter().any(|it| it.address.is_some())
         });
         listing.map_or(source, |snapshot| snapshot.client)
     }

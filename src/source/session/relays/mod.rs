@@ -67,6 +67,14 @@ impl Relays {
         self.servers.contains(&[one, other]) || self.servers.contains(&[other, one])
     }
 
+    /// The canonical address of a relay that leads to `upstream` and nowhere else, as a published port does.
+    pub(crate) fn dedicated_relay(&self, upstream: Endpoint) -> Option<Endpoint> {
+        let relays = self.servers.iter().filter(|[_, to]| *to == upstream).map(|[from, _]| *from);
+        relays
+            .filter(|relay| self.servers.iter().filter(|[from, _]| from == relay).count() == 1)
+            .min()
+    }
+
     /// The exchange that `copy` repeats.
     pub(crate) fn original(&self, index: &Index, copy: &Exchange) -> Option<Exchange> {
         index.exchange(*self.originals.get(&copy.n)? as usize)

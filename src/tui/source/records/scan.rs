@@ -169,7 +169,12 @@ pub(crate) fn scan(
         state.skipped.remove(&idx);
         let is_copy = reader.input().is_some_and(|input| input.is_copy(idx));
         let has_loss = reader.visit(idx, &mut |id, record| {
-            if state.hides_routine && (is_copy || is_routine(record)) {
+            // A trace shows how a record was replicated, and always its origin.
+            let is_hidden = || match *selection {
+                RecordSelection::SameAs(origin) => is_copy && id != origin,
+                _ => is_copy || is_routine(record),
+            };
+            if state.hides_routine && is_hidden() {
                 let Overview { has_hidden_copies, has_hidden_routine, .. } = &mut state.overview;
                 let has_hidden = if is_copy { has_hidden_copies } else { has_hidden_routine };
                 *has_hidden = *has_hidden || decide(record) == Ok(true);

@@ -16,10 +16,16 @@ use crate::analysis::history::{
     brokers::BlockedPath,
     defaults::BROKER_SESSION_TIMEOUT,
     reach::{Miss, MissKind},
+    topology::Listener,
 };
 use crate::protocol::event::{MILLISECOND, counted, duration, times};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange};
+
+/// For a client that a broker on another host has told to use a loopback address.
+const LOCALHOST_ADVICE: &str = "localhost is the client's own container or host, so set \
+    advertised.listeners to a name that leads to the broker from there, or bootstrap from a listener \
+    that advertises one";
 
 pub(super) fn detect(traffic: &Traffic<'_>, blocked: &[BlockedPath<'_>]) -> Vec<Incident> {
     let mut incidents = Vec::new();
@@ -128,9 +134,7 @@ fn failed_attempts(traffic: &Traffic<'_>, misses: &[&Miss<'_>]) -> Incident {
         .to_owned();
     if is_own_host {
         summary += "; that address points at the client's own host, not at the broker's";
-        advice = "set advertised.listeners on the brokers to a name or address that leads to \
-                  them from the client's host, or forward that port there"
-            .to_owned();
+        advice = LOCALHOST_ADVICE.to_owned();
     } else if !other_addresses.is_empty() {
         summary += &format!("; other clients use a different address, {}", list(other_addresses));
         advice = "check how the client's host resolves that name: look for an old entry in its \
@@ -226,8 +230,22 @@ fn never_tried(
         incident.impact = Impact::Waste;
         incident.advice += "; to rule out the capture, take it on that host with no address filter";
     }
+    if is_remote(traffic, &miss.listing) && miss.listeners.iter().all(is_localhost) {
+        incident.advice = LOCALHOST_ADVICE.to_owned();
+    }
     incident.figures = figures(miss.listeners.len(), 0, span(lookups));
     incident
+}
+
+fn is_remote(traffic: &Traffic<'_>, exchange: &Exchange) -> bool {
+    traffic.endings.connection(exchange.connection).is_some_and(|connection| {
+        let server = connection.server().addr;
+        !server.is_loopback() && server != connection.host()
+    })
+}
+
+fn is_localhost(listener: &Listener) -> bool {
+    listener.address.is_some_and(|address| address.is_loopback())
 }
 
 /// An incident of one client, without its summary and advice, that cites `exchanges`.

@@ -113,8 +113,8 @@ fn incident(
     let topology = &traffic.history.topology;
     let node = outage.servers.iter().find_map(|&server| node_at(traffic, server, outage.start));
     let subject = broker_name(node, &list(&outage.servers));
-    let n_interrupted = outage.interrupted.len();
-    let n_attempts = outage.attempts.len();
+    let n_interrupted = count_once(&outage.interrupted);
+    let n_attempts = count_once(&outage.attempts);
     let mut figures =
         vec![("lost_connections", n_interrupted as i64), ("failed_attempts", n_attempts as i64)];
     let mut symptoms = Vec::new();
@@ -311,6 +311,14 @@ pub(super) fn remedy(verdict: Verdict) -> &'static str {
         (Fault::Broker | Fault::Path | Fault::Unsettled, _) => {
             "its host does not answer, so check that host and the network path to it"
         }
+    }
+}
+
+/// A relay's connections repeat those of its clients, and count only if there are no others.
+fn count_once(connections: &[&TcpConnection<'_>]) -> usize {
+    match connections.iter().filter(|connection| !connection.is_relayed).count() {
+        0 => connections.len(),
+        n => n,
     }
 }
 
