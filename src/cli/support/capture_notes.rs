@@ -96,8 +96,8 @@ pub(in crate::cli) fn unnamed_topic_note(
     let is_unresolved = |topic: &&str| index.unresolved_topic_ids().any(|id| id == *topic);
     let id = index.topics(exchange).filter(is_unresolved).find(|id| !quotes(id))?;
     Some(format!(
-        "the filter leaves out exchange {}, whose topic is known only by its id {id}; filter by that id, pass \
-         --topic-ids, or use the TUI, which infers names",
+        "the filter left out exchange {}; its topic is known only by the id {id}, which no name matches; \
+         to select that topic, filter by the id, pass --topic-ids, or use the TUI, which infers names",
         exchange.n
     ))
 }

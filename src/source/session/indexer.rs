@@ -114,14 +114,19 @@ impl<'s, 'a> Indexer<'s, 'a> {
             MorePackets::Yes => self.summaries.apply_ready(index),
             MorePackets::Later | MorePackets::No => self.summaries.flush(index),
         }
-        let is_idle = batch.more == MorePackets::Later && batch.packets_read == self.packets_read;
-        let silence = self.capture.monitor().and_then(|monitor| monitor.silence());
-        index.silence = silence.map(|silence| if is_idle { silence.as_nanos() as i64 } else { 0 });
+        // The silence that was observed still holds when capturing is stopped.
+        let is_idle = batch.packets_read == self.packets_read;
+        let (earlier, silence) = (index.silence.unwrap_or(0), self.silence());
+        index.silence = silence.map(|nanos| if is_idle { nanos.max(earlier) } else { 0 });
         self.packets_read = batch.packets_read;
         if self.capture.is_live() {
             self.publish_open_connections(&batch.senders, index);
         }
         index.record_progress(self.packets_read);
+    }
+
+    fn silence(&self) -> Option<i64> {
+        i64::try_from(self.capture.monitor()?.silence()?.as_nanos()).ok()
     }
 
     /// Live input is examined while its connections are open, and without their counts and TCP events
@@ -147,7 +152,7 @@ impl<'s, 'a> Indexer<'s, 'a> {
         self.flows.finish_all(&mut receiver);
         index.add_timelines(self.flows.take_timelines());
         self.tls.report_keys(index);
-        index.silence = None;
+        index.silence = self.silence().and(index.silence);
         self.flush(index);
     }
 

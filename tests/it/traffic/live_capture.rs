@@ -67,7 +67,7 @@ impl Programs {
         self.command(line).spawn().unwrap()
     }
 
-    fn run(&self, line: &str) -> Run {
+    pub(super) fn run(&self, line: &str) -> Run {
         finish(self.spawn(line))
     }
 

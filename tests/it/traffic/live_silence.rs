@@ -21,6 +21,15 @@ fn pending(api: &str, wait_ms: u32) -> Traffic {
 
 #[test]
 #[ignore = "slow"]
+fn check_reports_the_silence_that_it_watched() {
+    let programs = Programs::new(&[("dumpcap", &format!("cat packets; {IDLE}"))]);
+    fs::write(programs.path("packets"), pending("Fetch", 500).file()).unwrap();
+    let run = programs.run("check -i lo --duration 9s");
+    assert!(run.status == 1 && run.stdout.contains("1 warning"), "{}", run.stdout);
+}
+
+#[test]
+#[ignore = "slow"]
 fn only_an_interface_flags_a_late_response_without_a_further_packet() {
     let watch = |traffic: Traffic, then: &str| {
         let programs = Programs::new(&[("dumpcap", &format!("cat packets; {then}"))]);

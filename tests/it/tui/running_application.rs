@@ -112,6 +112,6 @@ fn a_filter_by_topic_says_at_once_that_it_leaves_out_a_fetch() {
         let mut consumers = Consumers::new();
         consumers.advance(0);
         let mut terminal = LiveTerminal::start(&format!("{command} --topic orders"), 250, 40);
-        terminal.feed(&consumers.traffic).wait_for("the filter leaves out exchange 1, whose topic");
+        terminal.feed(&consumers.traffic).wait_for("the filter left out exchange 1; its topic");
     }
 }

@@ -174,8 +174,9 @@ impl<'a> Builder<'_, 'a> {
                     history.topology.dialling_host(connection.host(), connection.server());
                 let address =
                     Some(if dialling == connection.host() { host(connection) } else { dialling });
-                let sole = sole_clients.get(&address.map(canonical)).copied().flatten();
-                let idx = sole.unwrap_or_else(|| self.position(ClientKey { id: "", address }));
+                let listed = sole_clients.entry(address.map(canonical)).or_default();
+                let idx =
+                    *listed.get_or_insert_with(|| self.position(ClientKey { id: "", address }));
                 if let Some(draft) = self.drafts.get_mut(idx) {
                     draft.is_selected |= !self.is_filtered;
                     draft.activity.ends.entry(end).or_default().add(connection);

@@ -99,7 +99,7 @@ pub struct Index {
     notes: NoteLog,
     n_packets: u64,
     /// For how many nanoseconds an interface or the proxy has been watched since the last packet. It is
-    /// `None` for other input, whose packets may be delayed, and once capturing has ended.
+    /// `None` for other input, whose packets may be delayed, and if the capture program has ended by itself.
     pub(crate) silence: Option<i64>,
     /// Incremented on every change, so that readers know when to refresh.
     revision: u64,

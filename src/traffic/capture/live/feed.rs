@@ -67,6 +67,7 @@ impl PacketFeed {
                 let warnings = &mut own_monitor.lock().warnings;
                 warnings.retain(|(time, _)| time.elapsed() < WARNING_LIFETIME);
             }
+            own_monitor.stop();
             spool.drain();
             if let Some(hook) = own_end_hook.get() {
                 hook();

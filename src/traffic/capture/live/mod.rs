@@ -197,6 +197,7 @@ impl Running {
             }
             if status.is_stopping || deadline.is_some_and(|deadline| Instant::now() >= deadline) {
                 is_planned = true;
+                self.monitor.stop();
                 queue.drain();
                 break self.group.wait(self.program.delivery_time());
             }

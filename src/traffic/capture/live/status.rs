@@ -105,9 +105,13 @@ impl LiveMonitor {
         self.lock().clone()
     }
 
-    /// How long the source has been running without a packet; `None` once it has ended.
+    /// How long the source has been running without a packet. It is zero once the source has been asked
+    /// to stop, and `None` if that has ended by itself.
     pub(crate) fn silence(&self) -> Option<Duration> {
         let status = self.lock();
+        if status.is_stopping {
+            return Some(Duration::ZERO);
+        }
         (!status.has_ended).then(|| status.last_delivery.elapsed())
     }
 

@@ -23,9 +23,9 @@ use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Exchange};
 
 /// For a client that a broker on another host has told to use a loopback address.
-const LOCALHOST_ADVICE: &str = "localhost is the client's own container or host, so set \
-    advertised.listeners to a name that leads to the broker from there, or bootstrap from a listener \
-    that advertises one";
+const LOCALHOST_ADVICE: &str = "localhost is the client's own container or host; unless the port is \
+    forwarded from there, set advertised.listeners to a name that leads to the broker, or bootstrap from \
+    a listener that advertises one";
 
 pub(super) fn detect(traffic: &Traffic<'_>, blocked: &[BlockedPath<'_>]) -> Vec<Incident> {
     let mut incidents = Vec::new();

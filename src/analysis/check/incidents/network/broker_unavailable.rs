@@ -113,8 +113,8 @@ fn incident(
     let topology = &traffic.history.topology;
     let node = outage.servers.iter().find_map(|&server| node_at(traffic, server, outage.start));
     let subject = broker_name(node, &list(&outage.servers));
-    let n_interrupted = count_once(&outage.interrupted);
-    let n_attempts = count_once(&outage.attempts);
+    let (interrupted, attempts) = (of_clients(&outage.interrupted), of_clients(&outage.attempts));
+    let (n_interrupted, n_attempts) = (interrupted.len(), attempts.len());
     let mut figures =
         vec![("lost_connections", n_interrupted as i64), ("failed_attempts", n_attempts as i64)];
     let mut symptoms = Vec::new();
@@ -159,9 +159,8 @@ fn incident(
         summary += "; no other host's traffic to it was captured";
     }
 
-    let interrupted =
-        outage.interrupted.iter().map(|connection| interruption(connection, outage.start));
-    let attempts = outage.attempts.iter().map(|connection| connection.failed_attempt());
+    let interrupted = interrupted.iter().map(|connection| interruption(connection, outage.start));
+    let attempts = attempts.iter().map(|connection| connection.failed_attempt());
     let mut evidence: Vec<Evidence> = interrupted.chain(attempts).collect();
     if let Some(first) = waiting.iter().min_by_key(|exchange| exchange.time()) {
         let piece =
@@ -315,11 +314,9 @@ pub(super) fn remedy(verdict: Verdict) -> &'static str {
 }
 
 /// A relay's connections repeat those of its clients, and count only if there are no others.
-fn count_once(connections: &[&TcpConnection<'_>]) -> usize {
-    match connections.iter().filter(|connection| !connection.is_relayed).count() {
-        0 => connections.len(),
-        n => n,
-    }
+fn of_clients<'c, 'a>(connections: &[&'c TcpConnection<'a>]) -> Vec<&'c TcpConnection<'a>> {
+    let direct = Vec::from_iter(connections.iter().copied().filter(|it| !it.is_relayed));
+    if direct.is_empty() { connections.to_vec() } else { direct }
 }
 
 /// Evidence of an interrupted connection, at the first request that it left unanswered.

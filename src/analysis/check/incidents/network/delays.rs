@@ -85,6 +85,13 @@ pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<
     });
     delays.extend(slowdowns);
     delays.retain(|delay| !delay.wait.is_doubtful);
+    // A request that waits alike on both legs of a relay counts on its client's.
+    let relays = traffic.session.relays(traffic.index);
+    let parts = HashMap::from_iter(delays.iter().map(|delay| (delay.exchange.n, delay.part)));
+    delays.retain(|delay| {
+        let original = relays.equivalent(traffic.index, &delay.exchange);
+        original.and_then(|original| parts.get(&original.n)) != Some(&delay.part)
+    });
     delays
 }
 

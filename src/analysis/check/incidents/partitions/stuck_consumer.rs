@@ -175,10 +175,12 @@ fn incident(
         (None, Some(_)) => "check that the consumer supports this codec, and ",
         (None, None) => "",
     };
-    let last_step = if starts_over && named.is_none() {
-        "any record that it received may be the cause"
+    let next_steps = if starts_over && named.is_none() {
+        ": any record that it received may be the cause; then fix it, and let it commit offsets if it \
+         should resume where it stopped"
     } else {
-        "moving the offset past the record (kafka-consumer-groups.sh --reset-offsets) loses that record"
+        "; then fix it, or let it set such records aside; moving the offset past the record \
+         (kafka-consumer-groups.sh --reset-offsets) loses that record"
     };
     let targets = stalls.iter().filter_map(|(partition, fetch_runs)| {
         Some(format!(
@@ -191,10 +193,7 @@ fn incident(
     let subject = consumer.text();
     let mut incident = Incident {
         summary,
-        advice: format!(
-            "{first_step}look in the consumer's log for why it fails; then fix it, or let it set such \
-             records aside; {last_step}"
-        ),
+        advice: format!("{first_step}look in the consumer's log for why it fails{next_steps}"),
         targets: targets.collect(),
         figures,
         absences: vec![nothing_between(traffic, first, last)],
