@@ -9,7 +9,7 @@ pub(in crate::cli) struct RowArgs {
     #[arg(long, value_name = "COLUMN", allow_hyphen_values = true)]
     pub sort: Option<String>,
 
-    /// Print at most N rows, after filtering and sorting
+    /// Output at most N rows, after filtering and sorting
     #[arg(long, value_name = "N", value_parser = parse_limit, allow_negative_numbers = true)]
     pub limit: Option<usize>,
 }
