@@ -18,7 +18,7 @@ use crate::support::tui_session::Session;
 /// The name and size of a screenshot, and the commands and then the keys that lead to it.
 type Screenshot<'a> = (&'a str, (u16, u16), &'a [&'a str], &'a str);
 
-const SCREENSHOTS: [Screenshot<'static>; 3] = [
+const SLOW_CONSUMER: [Screenshot<'static>; 3] = [
     ("tui", (160, 42), &["36", "path Members[0].Reason"], ""),
     ("findings", (100, 24), &[], "3"),
     ("evidence", (100, 30), &[], "3 <enter> <enter>"),
@@ -26,13 +26,15 @@ const SCREENSHOTS: [Screenshot<'static>; 3] = [
 
 #[test]
 fn screenshots_are_current() {
-    let capture = kafscope::session::Session::open(
-        &[Input::named("samples/slow-consumer.pcap.zst")],
-        Options::default(),
-    )
-    .unwrap();
+    compare_all("samples/slow-consumer.pcap.zst", &SLOW_CONSUMER);
+    compare_all("samples/cluster.pcap.zst", &[("capture", (120, 40), &["18"], "<enter>")]);
+}
+
+fn compare_all(path: &str, screenshots: &[Screenshot<'_>]) {
+    let capture = kafscope::session::Session::open(&[Input::named(path)], Options::default());
+    let capture = capture.unwrap();
     capture.run(&mut SchemaSummariser::new(Catalogue::current()));
-    for (name, (width, height), commands, keys) in SCREENSHOTS {
+    for &(name, (width, height), commands, keys) in screenshots {
         let live = SessionSource::new(&capture, Catalogue::current());
         let mut session = Session::on(live, width, height);
         session.enter(":", "theme dark");
@@ -42,6 +44,15 @@ fn screenshots_are_current() {
         session.press(keys);
         compare(name, &session.buffer(width, height));
     }
+}
+
+#[test]
+fn the_screenshot_of_a_layout_is_current() {
+    let (width, height) = (120, 40);
+    let mut session = Session::on(EmptySource, width, height);
+    session.enter(":", "theme dark");
+    session.enter(":", "layout DeleteTopics:6");
+    compare("layout", &session.buffer(width, height));
 }
 
 #[test]
