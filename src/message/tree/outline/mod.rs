@@ -1,5 +1,10 @@
 //! The outline of a large message: a tree in which a batch is one node until it is opened.
 //!
+//! `batch_tree` decodes one deferred batch with only its ancestors, which is how JSON, filters and
+//! search stream. `with_open` copies the outline with other batches open, and says how the nodes were
+//! renumbered. Beyond some 53,000 buffers their ids are reused, so print `Tree::buffer_number`, and pass
+//! a `Tree::address` between two outlines of a message.
+//!
 //! Invariant: whichever batches are open, the problems, the masks and the numbers of the buffers are
 //! those of the whole tree.
 

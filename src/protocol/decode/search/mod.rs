@@ -3,6 +3,10 @@
 //! A *reading* assigns every byte to a slot of the layout, with any number of deviations. Its cost
 //! is in bits: those that describe its values, plus the price of its deviations. Readings compete
 //! only with those that have reached the same offset, so the work is linear in the bytes.
+//!
+//! The values of the request and batches with a valid CRC cost little, so they anchor a reading.
+//! Discarded bytes never cost less than a value. `exact` first tries each single mistake in every
+//! element; the beam search then tries several, and mistakes in one element.
 
 mod anchors;
 mod beam;

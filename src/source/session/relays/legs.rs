@@ -185,6 +185,7 @@ impl Candidate {
     fn has_most_samples(&self, legs: (u32, u32), counts: &HashMap<u32, SampleCounts>) -> bool {
         let [down, up] = [legs.0, legs.1].map(|n| counts.get(&n).copied().unwrap_or_default());
         let n_compared = down.n_answered.max(up.n_answered.saturating_sub(down.n_partial));
+        // Three quarters must correspond, because the capture may have lost messages of either leg.
         4 * self.exchanges.len() >= 3 * n_compared
     }
 
