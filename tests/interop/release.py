@@ -42,9 +42,13 @@ class Release:
             options.append(f"-DmarkersDirectory={self.directory / 'markers'}")
             run(["mvn", "-q", "-B", *options, "dependency:copy-dependencies"], cwd=JAVA)
             partial.rename(self.libs)
+        self.compile(JAVA)
+
+    def compile(self, directory: Path) -> None:
+        """Compiles the Java programs in a directory, so that `java` can run them."""
         javac = ["javac", "-proc:none", *(f"-J{option}" for option in JVM_OPTIONS)]
         classes = self.directory / "classes"
-        run([*javac, "-cp", self.libs / "*", "-d", classes, *JAVA.glob("*.java")])
+        run([*javac, "-cp", self.libs / "*", "-d", classes, *directory.glob("*.java")])
 
     def java(self, main_class: str, *arguments: str | Path) -> Command:
         """The command that runs one of Kafka's classes or one of ours."""

@@ -19,7 +19,7 @@ class Namespace:
 
     def __init__(self) -> None:
         if sys.platform != "linux":
-            raise SetupError("recording incidents needs Linux network namespaces")
+            raise SetupError("recording needs Linux network namespaces")
         if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET):
             reason = os.strerror(ctypes.get_errno())
             raise SetupError(f"cannot create a network namespace: {reason}")
