@@ -1,0 +1,1 @@
+"""Records rounds that are drawn from a seed, and judges kafscope by what really happened."""

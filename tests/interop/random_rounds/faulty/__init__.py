@@ -1,0 +1,1 @@
+"""Rounds with one random fault, which `kafscope check` must describe."""

@@ -1,0 +1,184 @@
+"""Compares the warnings of `kafscope check` about a faulty round with the round's ledger."""
+
+import json
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from enum import StrEnum
+from pathlib import Path
+
+from kafscope import Json, Kafscope
+from process import run
+from random_rounds.faulty.ledger import Ledger
+from random_rounds.faulty.plan import broker_address
+from random_rounds.storage import Round
+from random_rounds.timing import unix_time
+from report import Difference, report
+
+UNREACHABLE_BROKER = {"broker-unavailable", "network-stall", "no-progress"}
+ABSENT_MEMBER = {"session-timeout", "rebalance-wait", "unread-records"}
+# The kinds that describe each fault. Faults that look alike to clients allow the same kinds.
+FITS = {
+    "none": set[str](),
+    "restart": {"produce-failures"},
+    "election": {"produce-failures"},
+    "delete-topic": {"unknown-topic", "produce-failures", "persistent-error"},
+    "kill-broker": {"broker-unavailable"},
+    "freeze-broker": {"broker-unavailable", "slow-broker"},
+    "isolate-broker": UNREACHABLE_BROKER,
+    "split-broker": {"broker-unavailable", "slow-broker", "slow-replication", "produce-failures"},
+    "drop-broker": UNREACHABLE_BROKER,
+    # A reset that only the broker gets is mere silence to the client.
+    "reset-broker": UNREACHABLE_BROKER | {"long-wait"},
+    "drop-client": {"network-stall", "no-progress"},
+    "reset-client": {"network-stall", "no-progress", "long-wait"},
+    "kill-consumer": ABSENT_MEMBER,
+    "freeze-consumer": ABSENT_MEMBER | {"poll-timeout"},
+    "slow-consumer": {"poll-timeout", "rebalance-wait", "unread-records", "consumer-lag"},
+    "kill-transaction": {"hanging-transaction", "transaction-timeout"},
+}
+# The kinds that count records, and the member of `Outcome` that has the true count.
+RECORD_COUNTS = {"lost-records": "lost", "duplicate-writes": "duplicated"}
+# These kinds tell of harm and accuse nobody, so they may follow any fault.
+EFFECTS = {
+    *RECORD_COUNTS,
+    *("produce-failures", "persistent-error", "transaction-timeout", "hanging-transaction"),
+    *("offset-out-of-range", "unread-records", "consumer-lag", "rebalance-wait"),
+    *("long-wait", "no-progress", "unanswered", "incomplete"),
+}
+# The broker's session, and the time for a client to ask for Metadata.
+FENCING_SECONDS = 11
+QUOTED_CHARS = 110
+
+
+class Point(StrEnum):
+    """What the judge demands of a report."""
+
+    NO_ALL_CLEAR = "no all-clear"
+    FIRST_FITS = "the first warning fits"
+    NO_FALSE_BLAME = "no false blame"
+    TRUE_COUNTS = "no count exceeds the truth"
+
+
+def judge(kafscope: Kafscope, rounds: Iterable[Round]) -> list[bool]:
+    """Prints and returns whether each round agrees, and then prints how often each point holds."""
+    verdicts = []
+    applicable: Counter[str] = Counter()
+    failed: Counter[str] = Counter()
+    for each in rounds:
+        ledger, warnings = Ledger(each.read_ledger()), _warnings(kafscope, each.capture)
+        found = list(differences(warnings, ledger))
+        verdicts.append(report(f"faulty round {each.seed} ({ledger.fault.describe()})", found))
+        applicable.update(_applicable_points(warnings, ledger))
+        failed.update({difference.subject for difference in found})
+    for point in Point:
+        held = applicable[point] - failed[point]
+        print(f"{point}: holds in {held} of the {applicable[point]} rounds to which it applies")
+    return verdicts
+
+
+def differences(warnings: list[Json], ledger: Ledger) -> Iterator[Difference]:
+    """Yields each breach of a point, with the point as its subject."""
+    if not warnings and (harms := ledger.harms()):
+        yield Difference(Point.NO_ALL_CLEAR, f"no warning, but {'; '.join(harms)}")
+    if warnings and not _fits(warnings[0], warnings, ledger):
+        yield Difference(Point.FIRST_FITS, f"the first warning is {_quote(warnings[0])}")
+    for warning in warnings[1:]:
+        if not _fits(warning, warnings, ledger) and not _is_effect(warning, ledger):
+            yield Difference(Point.NO_FALSE_BLAME, f"it also blames {_quote(warning)}")
+    for detail in _overstated_counts(_record_claims(warnings), ledger):
+        yield Difference(Point.TRUE_COUNTS, detail)
+
+
+def _warnings(kafscope: Kafscope, capture: Path) -> list[Json]:
+    """The warnings and errors, in the order of the report. Any status but 0 is a failure here."""
+    output = run([kafscope.binary, "check", "--json", "--fail-on", "never", capture])
+    return [line for line in map(json.loads, output.splitlines()) if line["severity"] != "note"]
+
+
+def _applicable_points(warnings: list[Json], ledger: Ledger) -> Iterator[Point]:
+    if ledger.harms():
+        yield Point.NO_ALL_CLEAR
+    if warnings:
+        yield from (Point.FIRST_FITS, Point.NO_FALSE_BLAME)
+    if _record_claims(warnings):
+        yield Point.TRUE_COUNTS
+
+
+def _fits(finding: Json, warnings: list[Json], ledger: Ledger) -> bool:
+    """Whether a finding describes the fault and its target. Lost or duplicated records fit all."""
+    kinds = FITS[ledger.fault.kind] | RECORD_COUNTS.keys()
+    has_retransmissions = any(each["kind"] == "network-stall" for each in _with_symptoms(warnings))
+    if ledger.fault.kind in ("isolate-broker", "drop-broker") and not has_retransmissions:
+        # A broker that is cut off looks frozen until a client sends it something.
+        kinds.add("slow-broker")
+    return finding["kind"] in kinds and _names_target(finding, ledger)
+
+
+def _names_target(finding: Json, ledger: Ledger) -> bool:
+    fault, text = ledger.fault, f"{finding['subject']}: {finding['message']}"
+    if fault.topic:
+        return fault.topic in text or fault.topic in finding.get("topics", [])
+    if fault.client:
+        victim = ledger.apps[fault.client]
+        names = [victim.name, victim.address]
+        # The group suffices, unless another client is named.
+        if fault.kind.endswith("-consumer") and not any(name in text for name in ledger.apps):
+            names.append(str(victim.config["group.id"]))
+        return any(name in text for name in names) or finding.get("hosts") == [victim.address]
+    if fault.kind in ("restart", "election"):
+        return True  # A handover is nobody's fault.
+    is_short_split = fault.kind == "split-broker" and fault.length < FENCING_SECONDS
+    if is_short_split and finding["kind"] in ("slow-replication", "produce-failures"):
+        return True  # Until Metadata omits the broker, clients cannot see which follower lags.
+    if finding["kind"] in ("broker-unavailable", "slow-broker"):
+        text = finding["subject"]
+    return fault.broker is not None and _names_broker(text, fault.broker)
+
+
+def _names_broker(text: str, node: int) -> bool:
+    by_id = rf"\bbrokers? (\d+, )*(\d+ and )?{node}\b"
+    return broker_address(node) in text or bool(re.search(by_id, text))
+
+
+def _is_effect(finding: Json, ledger: Ledger) -> bool:
+    """Whether a finding only tells of harm that the fault can have done."""
+    end = unix_time(finding.get("end_time") or finding["time"])
+    if ledger.fault.kind == "none" or end < ledger.times["fault_start"] - 1:
+        return False
+    if finding["kind"] == "session-timeout":
+        return ledger.fault.client is not None and _names_target(finding, ledger)
+    return finding["kind"] in EFFECTS
+
+
+def _record_claims(warnings: list[Json]) -> list[Json]:
+    """The findings and symptoms which say that records were lost, duplicated or dropped."""
+    return [
+        finding
+        for finding in _with_symptoms(warnings)
+        if finding["kind"] in RECORD_COUNTS or "were not sent again" in finding["message"]
+    ]
+
+
+def _overstated_counts(claims: list[Json], ledger: Ledger) -> Iterator[str]:
+    for kind, what in RECORD_COUNTS.items():
+        stated = sum(claim["figures"]["records"] for claim in claims if claim["kind"] == kind)
+        truth = ledger.total(what)
+        if truth is not None and stated > truth:
+            yield f"{stated} records are said to be {what}, but {truth} were"
+    drops = [claim for claim in claims if claim["kind"] == "produce-failures"]
+    for name in sorted({name for claim in drops for name in claim["client_ids"]}):
+        outcome = ledger.outcome(ledger.apps[name])
+        if not (outcome.failed or outcome.aborted or outcome.lost or ledger.fault.topic):
+            yield (
+                f"{name} is said to have dropped records, "
+                f"but none of its {outcome.sent} failed or is missing"
+            )
+
+
+def _with_symptoms(warnings: list[Json]) -> list[Json]:
+    return [finding for warning in warnings for finding in (warning, *warning.get("symptoms", []))]
+
+
+def _quote(finding: Json) -> str:
+    return f"[{finding['kind']}] {finding['subject']}: {finding['message'][:QUOTED_CHARS]}"
