@@ -179,7 +179,7 @@ fn a_live_topic_filter_warns_before_the_input_ends() {
     let path = file.path().to_str().unwrap();
     let mut terminal =
         Terminal::start(&["list", "--follow", path, "--filter", "'orders' in topics"], 200, 50);
-    assert!(terminal.wait_for(ORDERS_ID).contains("unresolved"));
+    assert!(terminal.wait_for(ORDERS_ID).contains("known only by the id"));
     terminal.send("\x03");
     terminal.wait_for("6 of 6 exchanges");
 }
