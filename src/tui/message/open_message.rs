@@ -417,9 +417,9 @@ impl OpenMessage {
         self.tree.node(id).is_some_and(|node| node.role == Role::Payload)
     }
 
-    /// The bytes that the grid marks. Those of the root would all be marked.
+    /// The bytes that the grid marks. Those of a whole paste or layout would all be marked.
     pub(super) fn marked_span(&self) -> Option<Span> {
-        if self.selected() == NodeId::ROOT {
+        if self.is_standalone && self.selected() == NodeId::ROOT {
             return self.range();
         }
         Some(self.range().or_else(|| self.match_at_cursor()).unwrap_or_else(|| self.span()))

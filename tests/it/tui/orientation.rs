@@ -85,9 +85,9 @@ fn a_struct_that_opens_selected_leaves_the_grid_alone() {
         assert!(matches!(marked_digits(tui.run("1").press("<tab>")), (0, 54..)));
         assert_eq!(marked_digits(tui.press("j k")), (0, 60));
         assert_eq!(marked_digits(tui.press("j j")), (0, 12));
-        // Only the cursor is reversed, and the root is not marked.
+        // Only the cursor is reversed.
         assert_eq!(marked_digits(tui.press("<tab>")), (2, 10));
-        assert_eq!(marked_digits(tui.press("<esc> g")), (0, 0));
+        assert!(matches!(marked_digits(tui.press("<esc> g")), (0, 96..)));
     }
 }
 

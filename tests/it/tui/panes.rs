@@ -82,9 +82,8 @@ fn walk(name: &str, size: (u16, u16), random: &mut Random, n_keys: usize) {
         }
         let (span, bytes) = (selected_span(&tui), grid(&tui));
         let stays_in_list = tui.line("▌").contains(": exchange ");
-        let is_root = span.start == 0 && span.len() > 4;
         // From the list, a message may open on a struct, which is not marked.
-        if (stays_in_list || is_root) && !bytes.values().any(|&is_marked| is_marked) {
+        if stays_in_list && !bytes.values().any(|&is_marked| is_marked) {
             continue;
         }
         let may_be_new = is_in_list || ["n", "p", "r"].contains(&key);
