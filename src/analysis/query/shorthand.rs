@@ -1,6 +1,7 @@
 //! Expands a bare word into one filter condition for each kind of name that it is in the capture.
 //! `orders-37` is a partition unless it is such a name, and an IP address is either end of a connection.
-//! Several words must all match. A valid filter, such as `routine`, keeps its meaning.
+//! Several words must all match, unless `||` separates them. A valid filter, such as `routine`, keeps
+//! its meaning.
 
 mod pattern;
 mod words;
@@ -189,12 +190,17 @@ impl Rows {
 }
 
 /// The condition for `text` if it is several names, each of which selects some of the `rows`. Between
-/// `&&`, a name may have spaces.
+/// `&&` or `||`, a name may have spaces.
 fn each_name(text: &str, rows: Rows, known: KnownNames<'_>) -> Option<String> {
     let words = words::split(text, rows)?;
-    let names = if text.contains("&&") { text.split("&&").map(str::trim).collect() } else { words };
-    let conditions = names.iter().map(|name| Some(Shorthand::expand(name, rows, known)?.filter));
-    Some(words::all_of(conditions.collect::<Option<_>>()?))
+    let conditions = |names: Vec<&str>| -> Option<Vec<String>> {
+        names.iter().map(|name| Some(Shorthand::expand(name.trim(), rows, known)?.filter)).collect()
+    };
+    if text.contains("||") {
+        return Some(conditions(text.split("||").collect())?.join(" || "));
+    }
+    let names = if text.contains("&&") { text.split("&&").collect() } else { words };
+    Some(words::all_of(conditions(names)?))
 }
 
 /// Selects the exchanges or records of the client at `address`, which a PROXY header may name if

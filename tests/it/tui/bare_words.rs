@@ -247,6 +247,22 @@ fn several_names_select_what_all_of_them_do() {
 }
 
 #[test]
+fn alternative_names_select_what_any_of_them_does() {
+    const TERMS: [&str; 6] =
+        ["Produce", "Fetch", "orders-2", "billing", "aud*", "Produce && orders"];
+    let (traffic, mut random) = (shop(), Random(7));
+    for _ in 0..8 {
+        let [first, second] = [(); 2].map(|()| TERMS[random.below(TERMS.len())]);
+        let mut either = [printed(&traffic, first), printed(&traffic, second)].concat();
+        either.sort_unstable();
+        either.dedup();
+        let text = [first, second].join([" || ", "||"][random.below(2)]);
+        assert_eq!(printed(&traffic, &text), either, "{text}");
+        assert_eq!(listed(&traffic, "1", &text), either, "{text}");
+    }
+}
+
+#[test]
 fn a_variable_or_an_operator_among_names_is_an_error() {
     let traffic = shop();
     for (text, expected) in [
@@ -254,6 +270,9 @@ fn a_variable_or_an_operator_among_names_is_an_error() {
         ("Produce or Fetch", "expected ||"),
         ("Produce && latency", "unknown variable Produce"),
         ("Produce &&", "expected"),
+        ("Produce ||", "expected"),
+        ("Produce || latency", "unknown variable Produce"),
+        ("Fetch || Prodce", "try: Fetch || Produce"),
         ("Produce order", "try: Produce orders"),
         ("Prodce orders", "try: Produce orders"),
         ("Offset Fetch", "try: api == \"OffsetFetch\""),

@@ -1,4 +1,4 @@
-//! Splits a filter that consists of several bare names, such as `Produce orders` or `Produce && orders`.
+//! Splits a filter that consists of several bare names, such as `Produce orders` or `Produce || Fetch`.
 
 use super::{Rows, has_syntax, protocol_names};
 
@@ -8,13 +8,13 @@ const KEYWORDS: [&str; 7] = ["in", "true", "false", "null", "and", "or", "not"];
 /// The words of `text`; `None` if it has only one, if any is a variable or an operator, or if together
 /// they are one name, as `Offset Fetch` is.
 pub(super) fn split(text: &str, rows: Rows) -> Option<Vec<&str>> {
-    let operands = text.split("&&");
+    let operands = text.split("||").flat_map(|alternative| alternative.split("&&"));
     if operands.clone().any(|operand| operand.trim().is_empty()) {
         return None;
     }
     let words = Vec::from_iter(operands.flat_map(str::split_whitespace));
-    let is_one_name =
-        [words.concat(), words.join("_")].iter().any(|it| protocol_names(it).count() > 0);
+    let is_one_name = !text.contains("||")
+        && [words.concat(), words.join("_")].iter().any(|it| protocol_names(it).count() > 0);
     (words.len() > 1 && !is_one_name && words.iter().all(|word| may_be_name(word, rows)))
         .then_some(words)
 }
