@@ -49,7 +49,15 @@ pub(crate) fn secret_ranges(bytes: &[u8]) -> impl Iterator<Item = Range<usize>> 
 
 /// Whether the content of a field or frame has a secret.
 pub(crate) fn has_secret(bytes: &[u8]) -> bool {
-    secret_ranges(bytes).next().is_some() || is_plain_token(bytes)
+    has_sign(bytes) && (secret_ranges(bytes).next().is_some() || is_plain_token(bytes))
+}
+
+/// Whether `bytes` have one of the bytes that every form has, and few names. Without an early exit, the
+/// loop is vectorised.
+fn has_sign(bytes: &[u8]) -> bool {
+    bytes
+        .iter()
+        .fold(false, |found, &byte| found | (byte <= 0x17) | (byte == b'=') | (byte == b'J'))
 }
 
 /// Whether all of a field is a PLAIN token. The field's length is then the token's exact length.
@@ -262,4 +270,25 @@ fn trailing_text(bytes: &[u8]) -> &[u8] {
 /// Whether `byte` is in either alphabet of RFC 4648.
 fn is_base64(byte: &u8) -> bool {
     byte.is_ascii_alphanumeric() || b"+/-_".contains(byte)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_form_has_a_sign() {
+        let (digest, hmac) = ("A".repeat(43) + "=", Vec::from_iter((0x80..).take(HMAC_LEN)));
+        let tokens = [
+            b"\0alice\0alice-secret".to_vec(),
+            format!("c=biws,r=nonce,p={digest}").into_bytes(),
+            format!("v={digest}").into_bytes(),
+            b"n,,\x01auth=Bearer abcdefghijklmnop\x01\x01".to_vec(),
+            b"eyJhbGciOiJub25lIn0.eyJzdWIiOiJhbGljZSJ9.c2lnbmF0dXJl".to_vec(),
+            [b"\x17Xq3vLm9TRkOaB7cD2eFg4w\x41".as_slice(), &hmac].concat(),
+        ];
+        for token in tokens {
+            assert!(has_secret(&token), "{}", token.escape_ascii());
+        }
+    }
 }

@@ -33,6 +33,8 @@ pub(crate) struct TcpConnection<'a> {
     pub(crate) tcp: &'a Timeline,
     pub(crate) index: &'a Index,
     pub(crate) exchange_numbers: Vec<u32>,
+    /// When each of their responses began. Reading these from the index would miss the cache each time.
+    pub(crate) response_times: Vec<i64>,
     /// Whether the connection has Kafka exchanges, or is TLS to a broker, or to a port or host name
     /// typical of Kafka.
     pub(crate) is_kafka: bool,
@@ -58,6 +60,7 @@ impl<'a> TcpConnection<'a> {
             tcp: index.timeline(n).unwrap_or(&UNFINISHED),
             index,
             exchange_numbers: Vec::with_capacity(info.n_exchanges as usize),
+            response_times: Vec::with_capacity(info.n_exchanges as usize),
             is_kafka: info.n_exchanges > 0
                 || info.protocol == Some(Protocol::Tls)
                     && (is_kafka_address(index.server_name(n), info.server.port)
@@ -73,6 +76,7 @@ impl<'a> TcpConnection<'a> {
             let position = index.connection_position(exchange.connection);
             if let Some(connection) = position.and_then(|position| connections.get_mut(position)) {
                 connection.exchange_numbers.push(exchange.n);
+                connection.response_times.extend(exchange.response.map(|it| it.time));
             }
         }
         if !relays.is_empty() {

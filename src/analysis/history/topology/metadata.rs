@@ -1,9 +1,9 @@
 //! Reads the Metadata responses, and finds the cluster of each server. Responses with the same body
 //! are decoded once, which bounds the cost of a metadata storm.
 
-use std::{fmt, hash::BuildHasher, net::IpAddr, sync::Arc};
+use std::{fmt, net::IpAddr, sync::Arc};
 
-use foldhash::{HashMap, HashSet, fast::FixedState};
+use foldhash::{HashMap, HashSet};
 use uuid::Uuid;
 
 use crate::analysis::history::{
@@ -20,9 +20,6 @@ use crate::source::session::{
 /// If a connection keeps receiving the same Metadata response, only one response per interval
 /// updates the partitions' states.
 const REPEAT_INTERVAL: i64 = SECOND;
-
-/// The bytes before the content of a response: the size prefix and the correlation id.
-const BODY_AT: usize = 8;
 
 /// The first version of Metadata whose response has a cluster id (KIP-78).
 const CLUSTER_ID_VERSION: i16 = 2;
@@ -186,8 +183,7 @@ impl Reader<'_> {
     fn snapshot(&mut self, exchange: Exchange) -> Option<MetadataSnapshot> {
         let response = usable_exchange(self.session, &exchange)?.response?;
         let time = response.time;
-        let frame = self.session.frame(&response);
-        let hash = FixedState::default().hash_one((exchange.api, frame.bytes.get(BODY_AT..)));
+        let hash = self.session.response_hash(&exchange)?;
         let last = self.last_new.get(&exchange.connection);
         let is_repeat = last
             .is_some_and(|&(last, at)| last == hash && time.saturating_sub(at) < REPEAT_INTERVAL);

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use uuid::Uuid;
 
 use super::{
@@ -120,14 +120,20 @@ pub(super) fn add_generations(
 ) {
     let mut histories: HashMap<(usize, Arc<str>), NameHistory> = HashMap::default();
     let mut actions = actions.iter().peekable();
+    // Reading a response again changes nothing, unless an action has come in between.
+    let mut seen = HashSet::default();
     let snapshots = snapshots.iter().filter(|snapshot| !snapshot.is_repeat);
     for snapshot in snapshots.map(Some).chain([None]) {
         let time = snapshot.map_or(i64::MAX, |snapshot| snapshot.time);
         while let Some(action) = actions.next_if(|action| action.time <= time) {
             let key = (action.cluster, Arc::clone(&action.name));
             histories.entry(key).or_default().apply(action);
+            seen.clear();
         }
         let Some(snapshot) = snapshot else { break };
+        if !seen.insert(snapshot.body_id()) {
+            continue;
+        }
         let cluster = snapshot.cluster();
         for topic in snapshot.topics().iter().filter(|row| !row.partitions.is_empty()) {
             let history = histories.entry((cluster, Arc::clone(&topic.name))).or_default();
@@ -153,57 +159,91 @@ pub(super) fn partitions(
     snapshots: &[MetadataSnapshot],
     instances: &TopicInstances,
 ) -> (HashMap<TopicPartition, Vec<PartitionState>>, Vec<LeaderMove>) {
-    let mut partitions: HashMap<_, Vec<PartitionState>> = HashMap::default();
+    let mut starts = Vec::from_iter(instances.generations.values().flatten().copied());
+    starts.sort_unstable();
+    let mut numbers: HashMap<TopicPartition, usize> = HashMap::default();
+    let mut partitions: Vec<(TopicPartition, Vec<PartitionState>)> = Vec::new();
+    // Equal responses have the same partitions until a topic begins a new generation.
+    let mut numbers_by_body: HashMap<(usize, usize), Vec<usize>> = HashMap::default();
     let mut moves = Vec::new();
     for snapshot in snapshots.iter().filter(|snapshot| !snapshot.is_repeat) {
-        let n = snapshot.exchange.n;
-        let time = snapshot.time;
-        let cluster = snapshot.cluster();
-        for (topic_idx, topic_row) in snapshot.topics().iter().enumerate() {
-            let topic = snapshot.topic(topic_row, instances);
-            for (partition_idx, row) in topic_row.partitions.iter().enumerate() {
-                let partition = TopicPartition { topic: topic.clone(), index: row.index };
-                let states = partitions.entry(partition.clone()).or_default();
-                let (mut row, mut is_stand_in) = (row.clone(), false);
-                if let Some(last) = states.last_mut() {
-                    // Old versions of Metadata have no leader epoch. A response with a lower epoch
-                    // comes from a broker that lags behind, and is ignored.
-                    let is_same_epoch = row.epoch.is_some() && row.epoch == last.row.epoch;
-                    row.epoch = row.epoch.or(last.row.epoch);
-                    if row.epoch < last.row.epoch {
-                        continue;
-                    }
-                    if row == last.row {
-                        last.last_n = n;
-                        last.last_time = time;
-                        continue;
-                    }
-                    let [from, to] = [last.row.leader, row.leader].map(|id| Node { cluster, id });
-                    // An election raises the epoch, and so does the loss of a leader.
-                    is_stand_in = is_same_epoch
-                        && from != to
-                        && to.id >= 0
-                        && snapshot.listener(from).is_some();
-                    if from != to && !is_stand_in {
-                        moves.push(LeaderMove { n, time, partition, from, to });
-                    }
-                }
-                states.push(PartitionState {
-                    n,
-                    time,
-                    last_n: n,
-                    last_time: time,
-                    row,
-                    is_stand_in,
-                    place: (topic_idx, partition_idx),
-                });
+        let key = (snapshot.body_id(), starts.partition_point(|&start| start <= snapshot.time));
+        let listed = numbers_by_body.entry(key).or_insert_with(|| {
+            let number = |partition| {
+                *numbers.entry(partition).or_insert_with_key(|partition| {
+                    partitions.push((partition.clone(), Vec::new()));
+                    partitions.len() - 1
+                })
+            };
+            snapshot.partitions(instances).map(number).collect()
+        });
+        for ((place, row), &number) in snapshot.partition_rows().zip(&*listed) {
+            if let Some((partition, states)) = partitions.get_mut(number) {
+                moves.extend(add_state(states, partition, snapshot, row, place));
             }
         }
     }
-    (partitions, moves)
+    (partitions.into_iter().collect(), moves)
+}
+
+/// Adds what a Metadata response says of a partition to its `states`, and returns a change of leader.
+fn add_state(
+    states: &mut Vec<PartitionState>,
+    partition: &TopicPartition,
+    snapshot: &MetadataSnapshot,
+    row: &PartitionRow,
+    place: (usize, usize),
+) -> Option<LeaderMove> {
+    let (n, time, cluster) = (snapshot.exchange.n, snapshot.time, snapshot.cluster());
+    let (mut epoch, mut is_stand_in, mut moved) = (row.epoch, false, None);
+    if let Some(last) = states.last_mut() {
+        // Old versions of Metadata have no leader epoch. A response with a lower epoch comes from a
+        // broker that lags behind, and is ignored.
+        let is_same_epoch = epoch.is_some() && epoch == last.row.epoch;
+        epoch = epoch.or(last.row.epoch);
+        if epoch < last.row.epoch {
+            return None;
+        }
+        if epoch == last.row.epoch && row.has_same_brokers(&last.row) {
+            (last.last_n, last.last_time) = (n, time);
+            return None;
+        }
+        let [from, to] = [last.row.leader, row.leader].map(|id| Node { cluster, id });
+        // An election raises the epoch, and so does the loss of a leader.
+        is_stand_in =
+            is_same_epoch && from != to && to.id >= 0 && snapshot.listener(from).is_some();
+        if from != to && !is_stand_in {
+            moved = Some(LeaderMove { n, time, partition: partition.clone(), from, to });
+        }
+    }
+    let row = PartitionRow { epoch, ..row.clone() };
+    states.push(PartitionState { n, time, last_n: n, last_time: time, row, is_stand_in, place });
+    moved
+}
+
+impl PartitionRow {
+    fn has_same_brokers(&self, other: &PartitionRow) -> bool {
+        self.leader == other.leader && self.replicas == other.replicas && self.isr == other.isr
+    }
 }
 
 impl MetadataSnapshot {
+    /// The row of each partition, with the indexes of its topic and of itself.
+    fn partition_rows(&self) -> impl Iterator<Item = ((usize, usize), &PartitionRow)> {
+        self.topics().iter().enumerate().flat_map(|(topic_idx, topic)| {
+            topic.partitions.iter().enumerate().map(move |(idx, row)| ((topic_idx, idx), row))
+        })
+    }
+
+    /// The partition of each of the [`Self::partition_rows`].
+    fn partitions(&self, instances: &TopicInstances) -> impl Iterator<Item = TopicPartition> {
+        self.topics().iter().flat_map(|topic_row| {
+            let topic = self.topic(topic_row, instances);
+            let rows = topic_row.partitions.iter();
+            rows.map(move |row| TopicPartition { topic: topic.clone(), index: row.index })
+        })
+    }
+
     /// The topic that a row of this Metadata response describes.
     pub(crate) fn topic(&self, row: &TopicRow, instances: &TopicInstances) -> Topic {
         let by_id = row.id.and_then(|id| instances.by_id.get(&(self.cluster(), id))).copied();

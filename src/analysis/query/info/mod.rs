@@ -8,6 +8,7 @@ mod apis;
 mod digest;
 mod errors;
 mod length;
+mod listing;
 mod phrases;
 mod reader;
 
@@ -53,10 +54,12 @@ impl<'a> Info<'a> {
             Some(paths) => messages.read(Direction::Request, paths),
             None => messages.subjects(Direction::Request),
         };
+        let is_listing = listing::is_whole_cluster(row, &request);
         let response = match entry.response {
             [] if row.exchange.request.is_none() => messages.subjects(Direction::Response),
             [] => Digest::default(),
             _ if api == ApiKey::FETCH && row.exchange.records == 0 => read_empty_fetch(messages),
+            paths if is_listing => listing::read(messages, paths),
             paths => messages.read(Direction::Response, paths),
         };
         let (errors, ignored_bytes) =

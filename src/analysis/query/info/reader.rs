@@ -42,6 +42,15 @@ impl Messages<'_> {
     }
 
     pub(super) fn read(self, direction: Direction, paths: Paths) -> Digest {
+        self.digest(direction, paths, true)
+    }
+
+    /// Reads only the lengths of the arrays on the paths.
+    pub(super) fn lengths(self, direction: Direction, paths: Paths) -> Digest {
+        self.digest(direction, paths, false)
+    }
+
+    fn digest(self, direction: Direction, paths: Paths, wants_values: bool) -> Digest {
         let ExchangeFields { session, index, exchange, .. } = self.row;
         let message = exchange.message(direction);
         let Some(message) = message.filter(|_| !session.is_misread(exchange, direction)) else {
@@ -53,6 +62,7 @@ impl Messages<'_> {
             topic_names: TopicNames::new(session, index),
             direction,
             paths,
+            wants_values,
             end: gap.unwrap_or(usize::MAX),
             wants_content: [ApiKey::ENVELOPE, ApiKey::SYNC_GROUP, ApiKey::SASL_AUTHENTICATE]
                 .contains(&api),
@@ -77,6 +87,7 @@ struct Reader<'a> {
     topic_names: TopicNames<'a>,
     direction: Direction,
     paths: Paths,
+    wants_values: bool,
     /// The offset of the first gap.
     end: usize,
     wants_content: bool,
@@ -256,6 +267,9 @@ impl Sink for Reader<'_> {
     }
 
     fn value(&mut self, node: &Node, value: Value<'_>, span: Span) {
+        if !self.wants_values {
+            return;
+        }
         let is_layout = matches!(
             node.role,
             Role::Length { .. } | Role::Size { .. } | Role::Encoding | Role::TaggedCount

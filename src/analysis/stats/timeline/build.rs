@@ -13,7 +13,8 @@ use super::{
     common_scale,
     lag::Lags,
     lane::{Lane, LaneId, Mark, MarkKind, Sample},
-    least_scale, waits,
+    least_scale,
+    waits::{self, Waits},
 };
 use crate::analysis::history::{
     Absence, Change, ChangeKind, ExchangeFilter, History, SharedIds, Subject,
@@ -76,12 +77,13 @@ impl Timeline {
             clients,
             drafts: BTreeMap::new(),
         };
+        let waits = Waits::measure(history, connections.iter().map(|&(_, it)| it), keep);
         for (id, connection) in connections {
             let client = connection.exchanges().find(|exchange| exchange.client_id.is_some());
             let client = client.and_then(|exchange| builder.client_lane(&exchange));
             builder.add_errors(client.as_ref().unwrap_or(&id), connection);
             for id in client.into_iter().chain([id]) {
-                builder.add_connection(id, connection);
+                builder.add_connection(id, connection, &waits);
             }
         }
         builder.add_groups();
@@ -244,22 +246,19 @@ impl Builder<'_, '_> {
         self.spans = spans;
     }
 
-    fn add_connection(&mut self, id: LaneId, connection: &TcpConnection<'_>) {
+    fn add_connection(&mut self, id: LaneId, connection: &TcpConnection<'_>, waits: &Waits) {
         let history = self.history;
-        let keep = self.keep;
         let slots = self.slots;
         let draft = self.drafts.entry(id.clone()).or_default();
         draft.servers.insert(connection.info.server);
         draft.connections.insert(connection.n, history.capture_gaps().waited_until(connection));
-        waits::measure(history, connection, |exchange, sample| {
-            if keep(exchange) {
-                let key = (slots.cell_at(sample.start), sample.height > 0);
-                let highest = draft.samples.entry(key).or_insert(sample);
-                if (highest.height, highest.end) < (sample.height, sample.end) {
-                    *highest = sample;
-                }
+        for sample in waits.samples(connection.n) {
+            let key = (slots.cell_at(sample.start), sample.height > 0);
+            let highest = draft.samples.entry(key).or_insert(sample);
+            if (highest.height, highest.end) < (sample.height, sample.end) {
+                *highest = sample;
             }
-        });
+        }
         let text = match connection.ending.outcome {
             Outcome::Refused => "refused a connection",
             Outcome::TimedOut => "did not answer a connection attempt",

@@ -1,9 +1,14 @@
 //! The bytes of a message without the packets that they came from, for passes over many messages.
 
-use std::{borrow::Cow, iter, ops::Range};
+use std::{borrow::Cow, hash::BuildHasher, iter, ops::Range};
+
+use foldhash::fast::FixedState;
 
 use crate::protocol::decode::Framing;
-use crate::source::session::{Message, Session};
+use crate::source::session::{Exchange, Message, Session};
+
+/// The bytes before the content of a response: the size prefix and the correlation id.
+const BODY_AT: usize = 8;
 
 /// A message, starting with its size prefix.
 pub(crate) struct Frame<'s> {
@@ -38,6 +43,12 @@ impl Session {
             }
         };
         Frame { bytes, missing }
+    }
+
+    /// A hash of the API, version and content of a response, by which equal ones are decoded only once.
+    pub(crate) fn response_hash(&self, exchange: &Exchange) -> Option<u64> {
+        let frame = self.frame(exchange.response.as_ref()?);
+        Some(FixedState::default().hash_one((exchange.api, frame.bytes.get(BODY_AT..))))
     }
 
     fn contiguous(&self, message: &Message) -> Option<&[u8]> {

@@ -71,10 +71,9 @@ impl<'c, 'a> BrokerActivity<'c, 'a> {
             let times = response_times.entry(server).or_default();
             let mut since =
                 (connection.tcp.handshake == Handshake::NotCaptured).then_some(i64::MIN);
-            for exchange in connection.exchanges() {
-                let Some(response) = exchange.response else { continue };
-                since.get_or_insert(response.time);
-                times.insert(response.time - response.time % (10 * MILLISECOND));
+            for &time in &connection.response_times {
+                since.get_or_insert(time);
+                times.insert(time - time % (10 * MILLISECOND));
             }
             if let Some(since) = since {
                 let closed = connection.tcp.close.map_or(i64::MAX, |(time, ..)| time);

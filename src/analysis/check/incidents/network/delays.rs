@@ -52,21 +52,11 @@ impl Delay {
 pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Delay> {
     let mut delays = Vec::new();
     let mut slowdowns = Vec::new();
+    let mut answered = answered_late(traffic, connections);
     for connection in connections.all() {
-        let mut runs: HashMap<ApiKey, Vec<Delay>> = HashMap::default();
-        for exchange in
-            connection.exchanges().filter(|exchange| exchange.status == Status::Answered)
-        {
-            let end = exchange.response.map(|response| response.last_time);
-            let run = runs.entry(exchange.api_key()).or_default();
-            match end.and_then(|end| delay(traffic, connection, exchange, end)) {
-                Some(delay) if delay.period.length() >= MIN_DELAY => delays.push(delay),
-                Some(delay) if delay.part == WaitPart::Broker => run.push(delay),
-                _ if run.len() >= MIN_RUN => slowdowns.append(run),
-                _ => run.clear(),
-            }
-        }
-        slowdowns.extend(runs.into_values().filter(|run| run.len() >= MIN_RUN).flatten());
+        slowdowns.extend(long_runs(connection, &mut answered));
+        let own = connection.exchange_numbers.iter().filter_map(|n| answered.remove(n));
+        delays.extend(own.filter(|delay| delay.period.length() >= MIN_DELAY));
         for exchange in unanswered(connection) {
             let end = traffic.history.capture_gaps().waited_until(connection);
             delays.extend(
@@ -93,6 +83,43 @@ pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<
         original.and_then(|original| parts.get(&original.n)) != Some(&delay.part)
     });
     delays
+}
+
+/// The delays of answered exchanges, by number. This decodes the long polls in the order of the file:
+/// going by connection would map the same pages again for each of them.
+fn answered_late(traffic: &Traffic<'_>, connections: &Connections<'_>) -> HashMap<u32, Delay> {
+    let by_number = HashMap::from_iter(connections.all().map(|it| (it.n, it)));
+    let answered = traffic.index.exchanges().filter(|exchange| exchange.status == Status::Answered);
+    let delays = answered.filter_map(|exchange| {
+        let (connection, end) =
+            (by_number.get(&exchange.connection)?, exchange.response?.last_time);
+        Some((exchange.n, delay(traffic, connection, exchange, end)?))
+    });
+    delays.collect()
+}
+
+/// Takes the short delays of a connection's broker out of `answered`, and returns those in runs of at
+/// least [`MIN_RUN`] requests of one API. A long delay does not end a run.
+fn long_runs(connection: &TcpConnection<'_>, answered: &mut HashMap<u32, Delay>) -> Vec<Delay> {
+    let is_long = |delay: &Delay| delay.period.length() >= MIN_DELAY;
+    let own = connection.exchange_numbers.iter().filter_map(|n| answered.get(n));
+    if own.filter(|delay| !is_long(delay)).count() < MIN_RUN {
+        return Vec::new();
+    }
+    let (mut slowdowns, mut runs) = (Vec::new(), HashMap::<ApiKey, Vec<Delay>>::default());
+    for exchange in connection.exchanges().filter(|exchange| exchange.status == Status::Answered) {
+        if answered.get(&exchange.n).is_some_and(is_long) {
+            continue;
+        }
+        let run = runs.entry(exchange.api_key()).or_default();
+        match answered.remove(&exchange.n) {
+            Some(delay) if delay.part == WaitPart::Broker => run.push(delay),
+            _ if run.len() >= MIN_RUN => slowdowns.append(run),
+            _ => run.clear(),
+        }
+    }
+    slowdowns.extend(runs.into_values().filter(|run| run.len() >= MIN_RUN).flatten());
+    slowdowns
 }
 
 /// When any broker had first answered [`MIN_RUN`] successive requests of this kind quickly.

@@ -91,18 +91,24 @@ pub(super) fn last_accepted<'a>(
     traffic: &Traffic<'a>,
     apis: &[ApiKey],
 ) -> HashMap<(&'a str, usize), i64> {
-    let mut times: HashMap<(&str, usize), i64> = HashMap::new();
+    // Thousands of responses list the same topics, so only the last of them is expanded.
+    let mut by_list = foldhash::HashMap::default();
     let creations = traffic.history.topology.creations();
     for exchange in apis.iter().flat_map(|&api| traffic.of_api(api)) {
         if let Some(response) = exchange.response
             && traffic.index.errors(&exchange).is_empty()
             && (exchange.api_key() != ApiKey::CREATE_TOPICS || creations.contains(&exchange.n))
         {
-            for topic in traffic.index.topics(&exchange) {
-                let time =
-                    times.entry((topic, traffic.cluster(&exchange))).or_insert(response.time);
-                *time = response.time.max(*time);
-            }
+            let key = (exchange.topics, traffic.cluster(&exchange));
+            let (time, _) = by_list.entry(key).or_insert((response.time, exchange));
+            *time = response.time.max(*time);
+        }
+    }
+    let mut times: HashMap<(&str, usize), i64> = HashMap::new();
+    for ((_, cluster), (last, exchange)) in by_list {
+        for topic in traffic.index.topics(&exchange) {
+            let time = times.entry((topic, cluster)).or_insert(last);
+            *time = last.max(*time);
         }
     }
     times
