@@ -1,6 +1,7 @@
 //! The commands.
 
 mod connect_secrets;
+mod diff_captures;
 mod encode_truncated;
 mod frameworks;
 mod inferred_names;

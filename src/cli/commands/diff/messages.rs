@@ -47,19 +47,30 @@ struct NamedMessage {
     tree: Tree,
 }
 
+/// Two messages that correspond, or one without a counterpart.
+enum Pair {
+    /// They have the same bytes and meaning, so they need no decoding.
+    Equal,
+    Decoded(Box<[Option<NamedMessage>; 2]>),
+}
+
 pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let [first, second] = parse_operands(args)?;
     let (mut n_differ, mut n_pairs) = (0, 0);
     let mut on_pair = |pair, output: &mut Output| -> anyhow::Result<()> {
         n_pairs += 1;
-        n_differ += usize::from(compare(args, pair, output)?);
+        if let Pair::Decoded(messages) = pair {
+            n_differ += usize::from(compare(args, *messages, output)?);
+        }
         Ok(())
     };
     match (&first, &second) {
         (Operand::Paste(first), Operand::Paste(second)) => {
             let from = decode_paste(args, first, output)?;
             let to = decode_paste(args, second, output)?;
-            pair_by_position(from, to).into_iter().try_for_each(|pair| on_pair(pair, output))?;
+            for messages in pair_by_position(from, to) {
+                on_pair(Pair::Decoded(Box::new(messages)), output)?;
+            }
         }
         (Operand::Capture(first, n), Operand::Capture(second, m)) => {
             reject_decode_flags(args)?;
@@ -284,13 +295,17 @@ fn pair_captured_messages(
     first: (&Path, Option<usize>),
     second: (&Path, Option<usize>),
     output: &mut Output,
-    on_pair: &mut impl FnMut([Option<NamedMessage>; 2], &mut Output) -> anyhow::Result<()>,
+    on_pair: &mut impl FnMut(Pair, &mut Output) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
     let from = open(args, first.0, output)?;
     let other = (second.0 != first.0).then(|| open(args, second.0, output)).transpose()?;
     let to = other.as_ref().unwrap_or(&from);
     for [one, other] in pair_exchanges(&from, to, [first, second])? {
         for &direction in directions(args) {
+            if one.zip(other).is_some_and(|(n, m)| are_equal([(&from, n), (to, m)], direction)) {
+                on_pair(Pair::Equal, output)?;
+                continue;
+            }
             let named = |session: &Session, path: &Path, n: Option<usize>| {
                 let exchange = session.index().exchange(n?)?;
                 let opened = session.open_message(
@@ -309,11 +324,25 @@ fn pair_captured_messages(
             };
             let pair = [named(&from, first.0, one), named(to, second.0, other)];
             if pair.iter().any(Option::is_some) {
-                on_pair(pair, output)?;
+                on_pair(Pair::Decoded(Box::new(pair)), output)?;
             }
         }
     }
     Ok(())
+}
+
+/// Whether the messages of two exchanges are whole, and have the same version and bytes.
+fn are_equal(exchanges: [(&Session, usize); 2], direction: Direction) -> bool {
+    let messages = exchanges.map(|(session, n)| {
+        let exchange = session.index().exchange(n)?;
+        let message = *exchange.message(direction).filter(|it| it.is_fully_captured())?;
+        let layout = (exchange.kind, exchange.api?, exchange.response_version, message.size);
+        Some((layout, session, message))
+    });
+    let [Some((layout, from, one)), Some((other_layout, to, other))] = messages else {
+        return false;
+    };
+    layout == other_layout && from.frame(&one).bytes == to.frame(&other).bytes
 }
 
 fn directions(args: &DiffArgs) -> &'static [Direction] {
