@@ -4,6 +4,7 @@
 //! Run `cargo bench --bench commands [-- MEGABYTES]`. `KAFKA_CLASSPATH` names Kafka's jars if
 //! `tests/interop` has not downloaded them. The inputs are cached in `target/bench`.
 //! `-- broken` measures only the broken messages, also with the binary that `BASELINE` names.
+//! With `CAPTURE=FILE`, it only compares the commands with `list`, on that capture, which needs a finding.
 //!
 //! Each repetition of the recording has its own cluster id, addresses and times. A time is the fastest of
 //! five runs, with the output discarded. Like every benchmark that runs a command, it measures the binary
@@ -48,17 +49,31 @@ const FILTERS: [(&str, &str); 4] = [
     ),
 ];
 
+const COMMANDS: [&str; 8] = [
+    "list --columns +info",
+    "show --filter true --json",
+    "stats",
+    "stats --timeline",
+    "check",
+    "records",
+    "export --format pcap",
+    "export --format pcap --finding 1 --redact",
+];
+
 /// The main class in current and in older releases.
 const DUMP_CLASSES: [&str; 2] =
     ["org.apache.kafka.tools.DumpLogSegments", "kafka.tools.DumpLogSegments"];
 
 fn main() {
+    if let Ok(capture) = env::var("CAPTURE") {
+        return versus_list(&capture);
+    }
     let megabytes = command::number_argument().unwrap_or(100);
     broken::versus_correct();
     if env::args().any(|argument| argument == "broken") {
         return;
     }
-    versus_list(megabytes);
+    versus_list(&recording::cluster_capture(megabytes));
     check_small_requests(megabytes);
     versus_dump_log_segments(megabytes);
 }
@@ -72,10 +87,9 @@ fn check_small_requests(megabytes: u64) {
     println!("{} {ratio:>6.1}x", row("check", &check));
 }
 
-fn versus_list(megabytes: u64) {
-    let file = recording::cluster_capture(megabytes);
-    let run = |args: &[&str]| measure(RUNS, &kafscope(), &[args, &[file.as_str()]].concat());
-    println!("cluster traffic, {megabytes} MB: time and peak memory, and their ratios to list");
+fn versus_list(file: &str) {
+    let run = |args: &[&str]| measure(RUNS, &kafscope(), &[args, &[file]].concat());
+    println!("{file}: time and peak memory, and their ratios to list");
     let list = run(&["list"]);
     let report = |name: &str, usage: &Measurement| {
         let time = usage.time.div_duration_f64(list.time);
@@ -87,11 +101,10 @@ fn versus_list(megabytes: u64) {
         let usage = run(&["list", "--filter", filter]);
         report(&format!("list --filter: {name}"), &usage);
     }
-    for command in
-        ["list --columns +info", "show --filter true --json", "stats", "check", "records"]
-    {
-        report(command, &run(&command.split(' ').collect::<Vec<_>>()));
+    for command in COMMANDS {
+        report(command, &run(&Vec::from_iter(command.split(' '))));
     }
+    report("diff with itself", &run(&["diff", file]));
 }
 
 fn versus_dump_log_segments(megabytes: u64) {
