@@ -25,6 +25,7 @@ mod outline;
 mod problems;
 mod proxied;
 pub(crate) mod redacted;
+mod redacted_text;
 mod removed_versions;
 mod report;
 mod routine;
@@ -50,6 +51,7 @@ pub(crate) use findings::{Finding, Occurrence};
 pub(crate) use incidents::{Circumstance, Incident, Scope, list};
 pub(crate) use index_file::check_index_file;
 pub(crate) use redacted::{Differences, check_redacted, kinds, redact_capture};
+pub(crate) use redacted_text::redact_text;
 pub(crate) use report::{Entry, QUIET, Root, routine_summary};
 
 pub(crate) use segment::check_logs;

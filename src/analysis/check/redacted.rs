@@ -2,7 +2,7 @@
 //! the findings that differ.
 
 use std::{
-    collections::{BTreeSet, HashMap, HashSet},
+    collections::{BTreeSet, HashSet},
     fmt, io,
 };
 
@@ -14,6 +14,8 @@ use crate::analysis::history::{
     focus::{Focus, Passes},
 };
 use crate::source::session::{Exchange, Index, RedactedCopy, Selection, Session, WriteOptions};
+
+pub(super) const WHOLE_REPORT: Options = Options { extent: Extent::All, slow: None };
 
 /// Identifies a finding in both a capture and its redacted copy. The subject is not escaped.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -63,27 +65,39 @@ pub(crate) fn check_redacted(
     options: Options,
 ) -> io::Result<(Vec<Entry>, Differences)> {
     let original = Original::check(session, Some(numbers));
-    let selection = Selection {
-        connections: cited_connections(original.entries.iter()),
-        ..Selection::all(session)
-    };
-    let copy = RedactedCopy::new(session, &selection, WriteOptions::default())?;
-    let index = copy.session.index();
-    let numbering = Numbering::new(&session.index(), &index);
     let selected: HashSet<u32> = numbers.iter().map(|&n| n as u32).collect();
-    let keep = |exchange: &Exchange| {
-        numbering.exchanges.get(&exchange.n).is_some_and(|n| selected.contains(n))
-    };
-    let originals = &numbering.exchanges;
+    let entries =
+        check_copy(session, &original.entries, &|n| selected.contains(&n), focus, options)?;
+    let differences = original.compare(&entries);
+    Ok((entries, differences))
+}
+
+/// Checks a redacted copy of a capture that has these `findings`. `is_selected` and the result have the
+/// numbers of the original.
+pub(super) fn check_copy(
+    session: &Session,
+    findings: &[Entry],
+    is_selected: &(dyn Fn(u32) -> bool + Sync),
+    focus: Focus<'_>,
+    options: Options,
+) -> io::Result<Vec<Entry>> {
+    let selection =
+        Selection { connections: cited_connections(findings.iter()), ..Selection::all(session) };
+    let copy = RedactedCopy::new(session, &selection, WriteOptions::default())?;
+    let (numbering, index) = (copy.cite_numbers_of(session), copy.session.index());
+    let keep = |exchange: &Exchange| numbering.exchange(exchange.n).is_some_and(is_selected);
     let passes = focus.passes.map(|passes| -> Passes<'_> {
-        Box::new(move |idx, n| originals.get(&n).is_some_and(|&n| passes(idx, n)))
+        Box::new(move |idx, n| numbering.exchange(n).is_some_and(|n| passes(idx, n)))
     });
     let (focus, endings) = (Focus { passes, ..focus }, Endings::of(&copy.session, &index));
     let (mut entries, _) =
         check_with_history(&copy.session, &index, &endings, &keep, &focus, options);
-    entries.iter_mut().for_each(|entry| numbering.apply(entry));
-    let differences = original.compare(&entries);
-    Ok((entries, differences))
+    for entry in &mut entries {
+        // Redaction can add and remove findings, so their numbers do not carry over.
+        entry.number = None;
+        entry.renumber(&|n| numbering.exchange(n), &|n| numbering.connection(n));
+    }
+    Ok(entries)
 }
 
 impl Headline {
@@ -162,8 +176,7 @@ pub(super) fn with_index<T>(session: &Session, read: impl FnOnce(&Index) -> T) -
 }
 
 pub(super) fn check_all(session: &Session, index: &Index) -> Vec<Entry> {
-    let options = Options { extent: Extent::All, slow: None };
-    check(session, index, &|_| true, options)
+    check(session, index, &|_| true, WHOLE_REPORT)
 }
 
 pub(super) fn cited_connections<'e>(entries: impl Iterator<Item = &'e Entry>) -> HashSet<u32> {
@@ -222,48 +235,7 @@ fn headline(kind: &'static str, subject: &str) -> Headline {
     Headline { kind, subject }
 }
 
-/// The original numbers of the exchanges and connections of a redacted capture.
-struct Numbering {
-    exchanges: HashMap<u32, u32>,
-    connections: HashMap<u32, u32>,
-}
-
-impl Numbering {
-    fn new(original: &Index, redacted: &Index) -> Numbering {
-        let exchanges = |index: &Index| {
-            let key = |exchange: &Exchange| {
-                let first = exchange.request.or(exchange.response)?;
-                Some((first.source, first.destination, exchange.correlation_id))
-            };
-            index.exchanges().map(|exchange| (key(&exchange), exchange.n)).collect::<Vec<_>>()
-        };
-        let connections = |index: &Index| {
-            let keys =
-                index.connections().iter().map(|connection| (connection.client, connection.server));
-            keys.zip(1..).collect::<Vec<_>>()
-        };
-        Numbering {
-            exchanges: pair_up(exchanges(original), exchanges(redacted)),
-            connections: pair_up(connections(original), connections(redacted)),
-        }
-    }
-
-    fn apply(&self, entry: &mut Entry) {
-        // Redaction can add and remove findings, so their numbers do not carry over.
-        entry.number = None;
-        entry
-            .renumber(&|n| self.exchanges.get(&n).copied(), &|n| self.connections.get(&n).copied());
-    }
-}
-
-/// Maps the numbers in `redacted` to those in `original`; items with equal keys pair up in order.
-fn pair_up<K: Eq + std::hash::Hash>(
-    original: Vec<(K, u32)>,
-    redacted: Vec<(K, u32)>,
-) -> HashMap<u32, u32> {
-    let mut by_key: HashMap<K, Vec<u32>> = HashMap::new();
-    for (key, n) in original.into_iter().rev() {
-        by_key.entry(key).or_default().push(n);
-    }
-    redacted.into_iter().filter_map(|(key, n)| Some((n, by_key.get_mut(&key)?.pop()?))).collect()
+/// The words of a finding's text. Its figures and exchange numbers may differ in a copy.
+pub(super) fn without_numbers(text: &str) -> String {
+    text.replace(|c: char| c.is_numeric() || c == '.', "")
 }

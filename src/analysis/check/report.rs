@@ -173,6 +173,10 @@ impl Entry {
         }
     }
 
+    pub(crate) fn primary_evidence(&self) -> Option<&Evidence> {
+        self.evidence().get(self.primary_idx())
+    }
+
     /// The evidence that a report lists for this entry and its symptoms, limited by `extent`.
     pub(crate) fn listed_evidence(&self, extent: Extent) -> Vec<&Evidence> {
         let mut listed: Vec<_> = match &self.root {

@@ -33,8 +33,9 @@ pub(in crate::cli) struct ExportArgs {
 
     /// Export the finding that check marks (#N)
     ///
-    /// A capture keeps as much traffic as check needs to report the finding again. The other
-    /// formats have the exchanges that it cites.
+    /// A capture keeps as much traffic as check needs to report the finding again. Markdown has
+    /// the finding and the field that proves it, and fits an issue unless --wide or --messages adds
+    /// whole messages. The other formats have the exchanges that it cites.
     #[arg(
         long,
         value_name = "N",

@@ -214,7 +214,7 @@ fn extent(args: &CheckArgs) -> Extent {
 fn printed_evidence<'e>(args: &CheckArgs, entries: &'e [Entry]) -> Vec<&'e Evidence> {
     let of_entry = |entry: &'e Entry| match entry.root {
         _ if args.json => entry.listed_evidence(extent(args)),
-        Root::Incident(_) => Vec::from_iter(entry.evidence().get(entry.primary_idx())),
+        Root::Incident(_) => Vec::from_iter(entry.primary_evidence()),
         Root::Finding(_) => Vec::new(),
     };
     entries.iter().flat_map(of_entry).collect()

@@ -2,7 +2,11 @@
 
 use std::{collections::HashMap, ops::Range, sync::Arc};
 
-use super::{FILLER, policy::Action, serialize::checksum};
+use super::{
+    FILLER,
+    policy::{Action, Data},
+    serialize::checksum,
+};
 use crate::message::tree::{Builder, NodeId, Tree};
 use crate::protocol::event::{Code, Meaning, Node, Prefix, Problem, Role, Shape, Sink, Value};
 use crate::protocol::wire::{BufferId, Span, gaps};
@@ -184,7 +188,12 @@ impl Replay<'_> {
                 (Shape::Leaf { ty: "bytes" }, Value::Bytes(filler, prefix))
             }
         };
-        sink.value(&Node { shape, ..*node }, value, self.tree.span(id));
+        let is_compressed = matches!(
+            self.actions.get(id.idx()),
+            Some(Action::Overwrite { data: Data::Compressed, .. })
+        );
+        let about = if is_compressed { "the compressed bytes, redacted" } else { node.about };
+        sink.value(&Node { shape, about, ..*node }, value, self.tree.span(id));
     }
 
     fn discarded(&self, parent: &Node, span: Span, sink: &mut Builder) {

@@ -152,6 +152,8 @@ pub struct Session {
     packet_order: OnceLock<PacketOrder>,
     numbering_final: AtomicBool,
     is_redacting: bool,
+    /// For a redacted copy that a document of the original quotes.
+    cited_numbers: OnceLock<redaction::Numbering>,
     lists_all_problems: AtomicBool,
     window: SharedWindow,
 }
@@ -191,6 +193,7 @@ impl Session {
             packet_order: OnceLock::new(),
             numbering_final: AtomicBool::new(false),
             is_redacting: false,
+            cited_numbers: OnceLock::new(),
             lists_all_problems: AtomicBool::new(false),
             window: SharedWindow::default(),
         }

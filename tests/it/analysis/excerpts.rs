@@ -59,6 +59,14 @@ fn an_excerpt_omits_what_its_finding_does_not_need() {
 }
 
 #[test]
+fn a_redacted_excerpt_is_small_although_the_original_packets_need_more() {
+    let original = recording("librdkafka-3.9.2-throttled-fetch.pcap.zst");
+    let (whole, _) = export(&original, "pcap", &["--redact"]);
+    let (excerpt, _) = export(&original, "pcap", &FIRST_REDACTED);
+    assert!(excerpt.len() * 10 < whole.len(), "{} of {}", excerpt.len(), whole.len());
+}
+
+#[test]
 fn a_finding_that_compares_keys_is_lost_and_says_so() {
     let original = recording("java-4.4.0-partitioner-mismatch.pcap.zst");
     let (excerpt, stderr) = export(&original, "pcap", &FIRST_REDACTED);

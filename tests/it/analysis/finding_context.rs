@@ -100,8 +100,8 @@ fn a_number_selects_its_finding_for_export() {
         let kind = line.split(['[', ']']).nth(1).unwrap();
         let number = number.trim_end_matches(')');
         let page = kafscope(&["export", &path, "--format", "markdown", "--finding", number], "");
-        let fact = page.stdout.lines().find(|line| line.contains("Finding")).unwrap();
-        assert!(fact.contains(kind), "{line}\n{fact}");
+        let headline = page.stdout.lines().next().unwrap();
+        assert!(headline.contains(kind), "{line}\n{headline}");
     }
     assert!(!kafscope(&["check", "--topic", "ops.logins", &path], "").stdout.contains("(#"));
 }

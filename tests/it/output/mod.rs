@@ -4,6 +4,7 @@ mod column_fitting;
 mod encodings;
 mod error_column;
 mod export;
+mod finding_markdown;
 mod html_checker;
 mod html_chromium;
 mod html_copying;

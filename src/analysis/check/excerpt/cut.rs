@@ -28,7 +28,7 @@ pub(super) struct Cut {
     pub(super) connections: BTreeSet<u32>,
     pub(super) period: Period,
     /// The estimated size of the excerpt in bytes.
-    n_bytes: u64,
+    pub(super) n_bytes: u64,
 }
 
 #[derive(Clone, Copy)]

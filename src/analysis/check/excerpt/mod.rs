@@ -6,18 +6,21 @@
 
 mod cut;
 mod exchanges;
+mod fidelity;
 
-use std::{collections::BTreeMap, fmt, io};
+use std::io;
 
 use super::{
-    Entry, Kind, Root,
-    redacted::{Headline, absent_from, check_all, notes_in, parts, with_index},
+    Entry, Root,
+    redacted::{Headline, absent_from, check_all, with_index},
 };
 use crate::message::tree::Secrecy;
 use crate::source::session::{Excerpt, Index, RedactedCopy, Selection, Session, WriteOptions};
 pub(crate) use cut::cited_exchanges;
 use cut::{Cut, Cutter, Edge};
 pub(crate) use exchanges::packets_of;
+use fidelity::Fidelity;
+pub(crate) use fidelity::Loss;
 
 /// The seconds to keep before and after the evidence, in the order in which they are tried.
 const MARGINS: [i64; 4] = [0, 2, 15, 120];
@@ -25,9 +28,8 @@ const MARGINS: [i64; 4] = [0, 2, 15, 120];
 /// How many clients the search tries to drop from an excerpt. Each try reads the capture once.
 const MAX_DROPPED_CLIENTS: usize = 6;
 
-/// A duration or rate counts as unchanged within a tenth. A fault that lasts to the end of a capture
-/// is measured to the last exchange of any client, which an excerpt need not have.
-const TOLERANCE_DIVISOR: u64 = 10;
+/// A larger candidate is first checked unredacted, because redaction costs many times more than a check.
+const MAX_CHEAP_BYTES: u64 = 4 << 20;
 
 /// Whether an excerpt has the original packets, which may be masked, or redacted ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,30 +53,6 @@ pub(crate) struct FindingExcerpt<'s> {
 pub(crate) enum Packets<'s> {
     Original(Box<Excerpt<'s>>),
     Redacted(Box<RedactedCopy>),
-}
-
-/// Why no excerpt shows a finding.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Loss {
-    Keys,
-    MaskedBytes,
-    RedactedBytes,
-    NotInPackets,
-}
-
-/// How well an excerpt reproduces a finding. The fields are compared in order of importance.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-struct Fidelity {
-    is_reported: bool,
-    invents_nothing: bool,
-    /// A warning or error has not become a note.
-    keeps_severity: bool,
-    /// The excerpt reports the finding as a cause, not a symptom, and with the same advice.
-    has_same_conclusion: bool,
-    /// How many of the finding's counts and durations are unchanged in the excerpt.
-    n_same_figures: usize,
-    /// The finding's summary in the excerpt differs at most in digits, such as exchange numbers.
-    has_same_words: bool,
 }
 
 /// All findings of a capture, in the order of `check`.
@@ -102,10 +80,19 @@ pub(crate) fn excerpt_of<'s>(
     options: WriteOptions<'_>,
 ) -> io::Result<FindingExcerpt<'s>> {
     with_index(session, |index| {
-        let search = ExcerptSearch { session, index, findings, wanted, payloads, options };
+        let search = ExcerptSearch {
+            session,
+            index,
+            findings,
+            wanted,
+            payloads,
+            max_redacted_bytes: u64::MAX,
+            options,
+        };
         match payloads {
             Payloads::Original(Secrecy::Hide) => search.run_masked(),
-            _ => Ok(search.run()?.excerpt),
+            Payloads::Original(Secrecy::Show) => Ok(search.run()?.excerpt),
+            Payloads::Redacted => search.run_redacted(),
         }
     })
 }
@@ -122,23 +109,14 @@ impl FindingExcerpt<'_> {
     }
 }
 
-impl fmt::Display for Loss {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Loss::Keys => "it compares record keys, which redaction masks",
-            Loss::MaskedBytes => "it depends on bytes that are masked",
-            Loss::RedactedBytes => "it depends on bytes that redaction removes",
-            Loss::NotInPackets => "it concerns the capture file rather than its Kafka traffic",
-        })
-    }
-}
-
 struct ExcerptSearch<'s, 'a> {
     session: &'s Session,
     index: &'a Index,
     findings: &'a [Entry],
     wanted: &'a Entry,
     payloads: Payloads,
+    /// A larger candidate keeps its original packets, although `payloads` asks for redaction.
+    max_redacted_bytes: u64,
     options: WriteOptions<'a>,
 }
 
@@ -163,16 +141,23 @@ impl<'s> ExcerptSearch<'s, '_> {
         Ok(self.attempt(Cutter::new(self.index, self.wanted).evidence())?.excerpt)
     }
 
+    /// Of the large candidates, redacts only the best. If that changes the finding, the search starts
+    /// again and redacts each of them.
+    fn run_redacted(&self) -> io::Result<FindingExcerpt<'s>> {
+        let best = ExcerptSearch { max_redacted_bytes: MAX_CHEAP_BYTES, ..*self }.run()?;
+        if matches!(best.excerpt.packets, Packets::Redacted(_)) {
+            return Ok(best.excerpt);
+        }
+        let redacted = self.attempt(best.cut)?.excerpt;
+        if redacted.loss.is_none() && redacted.fidelity >= best.excerpt.fidelity {
+            return Ok(redacted);
+        }
+        Ok(self.run()?.excerpt)
+    }
+
     fn run(&self) -> io::Result<Candidate<'s>> {
         let cutter = Cutter::new(self.index, self.wanted);
-        let full = Fidelity {
-            is_reported: true,
-            invents_nothing: true,
-            keeps_severity: true,
-            has_same_conclusion: true,
-            n_same_figures: figures(self.wanted).len(),
-            has_same_words: true,
-        };
+        let full = Fidelity::full(self.wanted);
         let mut best = self.attempt(cutter.evidence())?;
         if best.excerpt.fidelity == full {
             return Ok(best);
@@ -225,18 +210,15 @@ impl<'s> ExcerptSearch<'s, '_> {
     /// Writes a candidate excerpt, runs `check` on it, and rates how well it shows the finding.
     fn attempt(&self, cut: Cut) -> io::Result<Candidate<'s>> {
         let (packets, entries) = match self.payloads {
-            Payloads::Redacted => self.redacted(&cut)?,
+            Payloads::Redacted if cut.n_bytes <= self.max_redacted_bytes => self.redacted(&cut)?,
+            Payloads::Redacted => self.original(&cut, Secrecy::Show)?,
             Payloads::Original(secrecy) => self.original(&cut, secrecy)?,
         };
         if (self.options.stop)() {
             return Err(io::ErrorKind::Interrupted.into());
         }
         let added = absent_from(self.findings, entries.iter());
-        let fidelity = Fidelity {
-            invents_nothing: added.is_empty(),
-            keeps_severity: notes_in(&entries, [self.wanted].into_iter()).is_empty(),
-            ..fidelity(self.wanted, &entries)
-        };
+        let fidelity = Fidelity::of(self.wanted, &entries, added.is_empty());
         let excerpt = FindingExcerpt {
             packets,
             exchanges: cut.exchanges.clone(),
@@ -273,66 +255,10 @@ impl<'s> ExcerptSearch<'s, '_> {
     }
 
     fn loss(&self) -> Loss {
-        match (self.payloads, &self.wanted.root) {
-            (Payloads::Original(Secrecy::Show), _) => Loss::NotInPackets,
-            (Payloads::Original(Secrecy::Hide), _) => Loss::MaskedBytes,
-            (_, Root::Finding(finding)) if finding.kind == Kind::Capture => Loss::NotInPackets,
-            (_, Root::Incident(incident)) if incident.kind.compares_keys() => Loss::Keys,
-            (Payloads::Redacted, _) => Loss::RedactedBytes,
+        match self.payloads {
+            Payloads::Original(Secrecy::Show) => Loss::NotInPackets,
+            Payloads::Original(Secrecy::Hide) => Loss::MaskedBytes,
+            Payloads::Redacted => Loss::by_redaction(self.wanted),
         }
     }
-}
-
-/// Rates how well an excerpt's findings reproduce the finding `wanted`, ignoring unrelated ones.
-fn fidelity(wanted: &Entry, entries: &[Entry]) -> Fidelity {
-    let headline = Headline::of(wanted);
-    let of_entry = |entry: &Entry| {
-        if Headline::of(entry) != headline {
-            return Fidelity {
-                is_reported: parts(entry).iter().any(|(part, _)| *part == headline),
-                ..Fidelity::default()
-            };
-        }
-        // The subject of an error has its code. The rest is the broker's message, which may be redacted.
-        let is_error = matches!(&wanted.root, Root::Finding(it) if it.kind == Kind::ErrorResponse);
-        let has_same_conclusion = match (&wanted.root, &entry.root) {
-            (Root::Incident(wanted), Root::Incident(found)) => wanted.advice == found.advice,
-            _ => {
-                wanted.severity() == entry.severity()
-                    && (is_error || wanted.summary() == entry.summary())
-            }
-        };
-        Fidelity {
-            is_reported: wanted.about().error_code == entry.about().error_code,
-            invents_nothing: false,
-            keeps_severity: false,
-            has_same_conclusion,
-            n_same_figures: n_same_figures(wanted, entry),
-            has_same_words: is_error || words(wanted) == words(entry),
-        }
-    };
-    entries.iter().map(of_entry).max().unwrap_or_default()
-}
-
-fn n_same_figures(wanted: &Entry, found: &Entry) -> usize {
-    let found = figures(found);
-    let is_same = |name: &str, value: i64| {
-        let is_timed = name.ends_with("_ms") || name.ends_with("_per_second");
-        let tolerance = if is_timed { value.unsigned_abs() / TOLERANCE_DIVISOR } else { 0 };
-        found.get(name).is_some_and(|other| other.abs_diff(value) <= tolerance)
-    };
-    figures(wanted).into_iter().filter(|&(name, value)| is_same(name, value)).count()
-}
-
-/// The counts and durations that a finding states, by name. Too small an excerpt changes them.
-fn figures(entry: &Entry) -> BTreeMap<&'static str, i64> {
-    let mut figures = BTreeMap::from([("count", entry.count() as i64)]);
-    if let Root::Incident(incident) = &entry.root {
-        figures.extend(incident.figures.iter().copied());
-    }
-    figures
-}
-
-fn words(entry: &Entry) -> String {
-    entry.message().replace(|c: char| c.is_numeric() || c == '.', "")
 }

@@ -1,24 +1,28 @@
 //! `export --finding`: selects a finding of `check`, and writes it as a capture.
 
-use std::ops::RangeInclusive;
-
 use anyhow::anyhow;
 
 use super::pcap;
 use crate::analysis::check::{
-    Differences, Entry,
+    Differences, Entry, Place,
     excerpt::{Packets, Payloads, cited_exchanges, excerpt_of, findings},
+    places, redact_text,
     redacted::Headline,
 };
 use crate::analysis::model::escape_unquoted;
-use crate::cli::{args::ExportArgs, support::output::Output};
+use crate::cli::{
+    args::{ExportArgs, ExportFormat},
+    support::output::Output,
+};
 use crate::output::render::Fact;
 use crate::protocol::event::counted;
-use crate::source::session::{Session, WriteOptions};
+use crate::source::session::{Index, Session, WriteOptions};
 
 /// A finding, and the others of its capture.
 pub(super) struct SelectedFinding {
     pub(super) entry: Entry,
+    /// The place of its primary evidence in the original messages.
+    pub(super) place: Option<Place>,
     all: Vec<Entry>,
 }
 
@@ -34,16 +38,31 @@ impl SelectedFinding {
                 counted(len, "finding")
             ),
         })?;
-        Ok(SelectedFinding { entry, all })
+        let primary = entry.primary_evidence();
+        let place = places(session, &session.index(), primary.as_slice()).pop().flatten();
+        Ok(SelectedFinding { entry, place, all })
     }
 
-    /// The exchanges for a document or a table.
-    pub(super) fn ranges(&self, session: &Session) -> anyhow::Result<Vec<RangeInclusive<usize>>> {
-        let numbers = cited_exchanges(&session.index(), &self.entry);
-        if numbers.is_empty() {
-            return Err(anyhow!("{} cites no exchanges; export it as pcap", self.headline()));
+    /// Removes from the finding's text what redaction removes from the capture.
+    pub(super) fn redact(&mut self, session: &Session) -> anyhow::Result<()> {
+        self.entry = redact_text(session, &self.all, &self.entry)?;
+        Ok(())
+    }
+
+    /// The exchanges for a document or a table. Only Markdown can do without any.
+    pub(super) fn numbers(
+        &self,
+        index: &Index,
+        format: ExportFormat,
+    ) -> anyhow::Result<Vec<usize>> {
+        let numbers = cited_exchanges(index, &self.entry);
+        if numbers.is_empty() && format != ExportFormat::Markdown {
+            return Err(anyhow!(
+                "{} cites no exchanges; export it as pcap or Markdown",
+                self.headline()
+            ));
         }
-        Ok(numbers.into_iter().map(|n| n..=n).collect())
+        Ok(numbers)
     }
 
     /// Describes the finding at the top of a document. Its text may quote what redaction removes.

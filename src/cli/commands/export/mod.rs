@@ -178,8 +178,8 @@ impl ExportArgs {
 fn print_redaction(report: &RedactionReport, output: &mut Output) {
     output.report(&format!("redaction removed {report}"));
     output.report(
-        "not redacted: IP addresses and ports; host, topic, group and user names; client and \
-         transactional ids; header keys; non-secret configs; errors; sizes, offsets and timestamps",
+        "not redacted: IP addresses and ports; host, topic, group, user and software names; \
+         client and transactional ids; header keys; non-secret configs; errors; sizes, offsets and timestamps",
     );
     if report.n_unverified > 0 {
         output.report(&format!(

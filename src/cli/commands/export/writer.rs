@@ -13,12 +13,18 @@ use crate::output::render::{
     markdown::MAX_ISSUE_CHARS,
 };
 
+const REDACTION_NOTICE: &str = "This document is redacted. Asterisks replace record keys, values and \
+    header values, compressed bytes, secrets, application-defined fields and bytes that could not be \
+    decoded. The CRCs of batches were computed again, so they are not those that were sent.";
+
 /// Adds a part of a document that precedes its sections.
 type FrontMatter<'a> = &'a dyn Fn(&mut Document<'_>, Budget) -> fmt::Result;
 
 /// What a document has besides its sections.
 #[derive(Default)]
 pub(super) struct Outline<'a> {
+    /// The finding with which Markdown starts.
+    pub(super) lead: Option<FrontMatter<'a>>,
     pub(super) title: String,
     pub(super) facts: Vec<Fact>,
     /// The findings and charts, or the problems of the messages.
@@ -49,7 +55,11 @@ impl Outline<'_> {
         output::stream(&mut target, |out| {
             let out = &mut CharCounter { out, n_chars: &mut n_chars };
             let mut document = Document { markup, out };
+            self.lead.iter().try_for_each(|add| add(&mut document, budget))?;
             document.open(&self.title, &self.facts)?;
+            if args.redact {
+                document.paragraph(REDACTION_NOTICE)?;
+            }
             self.overview.iter().try_for_each(|add| add(&mut document, budget))?;
             cut_note.iter().try_for_each(|note| document.paragraph(note))?;
             self.list.iter().try_for_each(|add| add(&mut document, budget))?;

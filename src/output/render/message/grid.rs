@@ -1,7 +1,7 @@
 //! The hex grid: sixteen bytes per row, coloured by section, with an ASCII column. Secret bytes are
 //! shown as asterisks.
 
-use std::fmt;
+use std::{fmt, ops::Range};
 
 use super::grid_byte::GridByte;
 use crate::analysis::model::Truncation;
@@ -26,19 +26,19 @@ pub fn fitted_grid(
     truncation: Truncation,
     palette: Palette,
 ) -> fmt::Result {
-    grid_up_to(out, tree, BufferId::FRAME, usize::MAX, truncation, palette)
+    partial_grid(out, tree, BufferId::FRAME, 0..usize::MAX, truncation, palette)
 }
 
-/// Writes up to `max_bytes` bytes of one buffer: a header row, then one row per sixteen bytes.
-pub(super) fn grid_up_to(
+/// Writes some `bytes` of one buffer, which start a row: a header row, then one row per sixteen bytes.
+pub(super) fn partial_grid(
     out: &mut impl fmt::Write,
     tree: &Tree,
     buffer: BufferId,
-    max_bytes: usize,
+    bytes: Range<usize>,
     truncation: Truncation,
     palette: Palette,
 ) -> fmt::Result {
-    let len = tree.buffer_len(buffer).min(max_bytes);
+    let len = tree.buffer_len(buffer).min(bytes.end);
     let sections = sections_up_to(tree, buffer, len);
     let width = label_width(len);
     let full_width = width + 1 + 4 * BYTES_PER_ROW + "  ||".len();
@@ -57,7 +57,7 @@ pub(super) fn grid_up_to(
     }
     writeln!(out, "{dim:#}")?;
     let mut shown_from = 0;
-    for at in (0..len).step_by(BYTES_PER_ROW) {
+    for at in (bytes.start..len).step_by(BYTES_PER_ROW) {
         if at < shown_from {
             continue;
         }

@@ -3,6 +3,7 @@
 mod byte_runs;
 mod copying;
 mod error_notes;
+mod field_context;
 mod grid;
 mod grid_byte;
 mod legend;
@@ -18,6 +19,7 @@ mod tree_row;
 pub(super) use byte_runs::{ByteRun, GridRow, grid_rows};
 pub(crate) use copying::{CopyRefusal, check_copyable, field_value, reveals_secret};
 pub(crate) use error_notes::notes;
+pub(super) use field_context::FieldContext;
 pub use grid::fitted_grid;
 #[cfg(test)]
 pub(crate) use grid::sections_up_to;
@@ -36,7 +38,7 @@ pub(crate) use tree_row::{EQUALS, RowText, ValueText};
 use std::fmt::{self, Write};
 
 use crate::analysis::model::{Truncation, Wording, range_in};
-use crate::message::tree::{Batch, BatchTree, Buffer, NodeProblem, Tree};
+use crate::message::tree::{Batch, BatchTree, NodeProblem, Tree};
 use crate::output::render::text::{Palette, fitted_width, reflowed};
 use crate::protocol::event::{Code, Severity, counted, n_bytes};
 use crate::protocol::wire::BufferId;
@@ -175,6 +177,13 @@ fn decompressed(
     }
 }
 
+/// The line above the grid of a decompressed buffer; `None` for the frame.
+fn buffer_title(tree: &Tree, id: BufferId) -> Option<String> {
+    let source = range_in(tree, tree.buffers().get(usize::from(id.0))?.source?);
+    let (number, size) = (tree.buffer_number(id), tree.buffer_len(id));
+    Some(format!("buffer {number}: {size} bytes, decompressed from {source}"))
+}
+
 /// Writes grids of decompressed bytes until their `budget` is spent.
 struct BufferGrids {
     truncation: Truncation,
@@ -185,20 +194,18 @@ struct BufferGrids {
 impl BufferGrids {
     fn write(&mut self, out: &mut impl Write, tree: &Tree, id: BufferId) -> fmt::Result {
         let BufferGrids { truncation, palette, .. } = *self;
-        let Some(Buffer { source: Some(source), .. }) = tree.buffers().get(usize::from(id.0))
-        else {
+        let Some(title) = buffer_title(tree, id) else {
             return Ok(());
         };
-        let (number, size, source) =
-            (tree.buffer_number(id), tree.buffer_len(id), range_in(tree, *source));
-        writeln!(out, "\nbuffer {number}: {size} bytes, decompressed from {source}")?;
+        writeln!(out, "\n{title}")?;
+        let size = tree.buffer_len(id);
         if size > MAX_GRID_BYTES && truncation != Truncation::Wide {
             return writeln!(out, "more than {MAX_GRID_BYTES} bytes; use --wide to show them");
         }
         let shown = size.min(self.budget);
         self.budget -= shown;
         if shown > 0 {
-            grid::grid_up_to(out, tree, id, shown, truncation, palette)?;
+            grid::partial_grid(out, tree, id, 0..shown, truncation, palette)?;
             writeln!(out, "{}", legend(tree, id, palette))?;
         }
         if shown < size {

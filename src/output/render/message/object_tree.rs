@@ -56,9 +56,22 @@ pub(super) fn tree_about(
         }
         Truncation::Wide => Rows::all(tree),
     };
+    tree_rows(out, tree, &rows, wording, truncation, palette)?;
+    rows.omitted().map_or(Ok(()), |more| writeln!(out, "... {more}; use --wide to show them"))
+}
+
+/// Writes the nodes that have `rows`.
+pub(super) fn tree_rows(
+    out: &mut impl fmt::Write,
+    tree: &Tree,
+    rows: &Rows<'_>,
+    wording: Wording,
+    truncation: Truncation,
+    palette: Palette,
+) -> fmt::Result {
     let mut writer = TreeWriter {
         tree,
-        rows: &rows,
+        rows,
         misread: MisreadRegion::of(tree),
         wording,
         truncation,
@@ -68,8 +81,7 @@ pub(super) fn tree_about(
         format: None,
     };
     writer.visit(NodeId::ROOT, &mut Vec::new())?;
-    writer.measure_and_write()?;
-    rows.omitted().map_or(Ok(()), |more| writeln!(out, "... {more}; use --wide to show them"))
+    writer.measure_and_write()
 }
 
 /// Buffers the first rows to measure the columns, then streams the rest.

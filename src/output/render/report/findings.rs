@@ -11,6 +11,9 @@ use crate::analysis::model::{escape_str, escape_unquoted, timestamp};
 use crate::output::render::text::{Palette, time_of_day};
 use crate::protocol::event::{counted, times};
 
+/// The exchanges or connections that a line of text lists.
+pub(super) const LISTED_EVIDENCE: usize = 5;
+
 /// Writes the lines of one finding, each followed by `suffix`.
 pub(super) fn finding_text(
     out: &mut impl Write,
@@ -20,20 +23,18 @@ pub(super) fn finding_text(
     extent: Extent,
 ) -> fmt::Result {
     match extent {
-        Extent::First(_) => {
-            let text = format!(
-                "{}: {}{}{suffix}",
-                escape_str(&finding.subject),
-                escape_unquoted(&finding.detail),
-                locations(&finding.occurrences, finding.count)
-            );
-            line(out, finding, palette, &text)
-        }
+        Extent::First(_) => line(out, finding, palette, &(finding_summary(finding) + suffix)),
         Extent::All => finding.occurrences.iter().try_for_each(|occurrence| {
             let text = occurrence_text(&finding.subject, &finding.detail, occurrence);
             line(out, finding, palette, &(text + suffix))
         }),
     }
+}
+
+/// The subject, the detail and the first occurrences, escaped.
+pub(super) fn finding_summary(finding: &Finding) -> String {
+    let (subject, detail) = (escape_str(&finding.subject), escape_unquoted(&finding.detail));
+    format!("{subject}: {detail}{}", first_locations(finding))
 }
 
 fn line(out: &mut impl Write, finding: &Finding, palette: Palette, text: &str) -> fmt::Result {
@@ -73,7 +74,9 @@ pub(super) fn occurrence_text(subject: &str, detail: &str, occurrence: &Occurren
 }
 
 /// Summarises where a finding occurred, e.g. ` (3 times: exchanges 7, 9, 12)`.
-pub(super) fn locations(occurrences: &[Occurrence], count: u64) -> String {
+pub(super) fn first_locations(finding: &Finding) -> String {
+    let (all, count) = (finding.occurrences.as_slice(), finding.count);
+    let occurrences = all.get(..LISTED_EVIDENCE).unwrap_or(all);
     let numbers = |number: fn(&Occurrence) -> Option<u64>| {
         let mut numbers: Vec<u64> = occurrences.iter().filter_map(number).collect();
         numbers.dedup();

@@ -8,8 +8,8 @@ use std::{
 use serde_json::{Map, Value as Json, json};
 
 use super::findings::{
-    evidence_json, finding_json, finding_text, locations, occurrence_text, occurrences_json,
-    severity_counts,
+    LISTED_EVIDENCE, evidence_json, finding_json, finding_summary, finding_text, first_locations,
+    occurrence_text, occurrences_json, severity_counts,
 };
 use crate::analysis::check::{
     Circumstance, Entry, Evidence, Extent, Finding, Incident, Kind, Occurrence, Place, Places,
@@ -19,9 +19,6 @@ use crate::analysis::history::{is_retried, periods::Period};
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted, timestamp};
 use crate::output::render::text::{Palette, merged, time_of_day, wrap};
 use crate::protocol::event::{Text, counted};
-
-/// The exchanges or connections that a line of text lists.
-const LISTED_EVIDENCE: usize = 5;
 
 const LISTED_PERIODS: usize = 3;
 
@@ -65,10 +62,8 @@ pub(crate) fn entries_text<'e>(
         match &entry.root {
             Root::Incident(incident) => {
                 let (name, style) = (entry.severity().name(), palette.severity(entry.severity()));
-                let headline =
-                    format!("[{}] {}{number}", entry.kind(), escape_unquoted(&entry.headline()));
                 let label = format!("{style}{name}{style:#} ");
-                paragraph(out, &label, name.len() + 1, &headline, width)?;
+                paragraph(out, &label, name.len() + 1, &entry_headline(entry), width)?;
                 incidents.extend(incident.with_symptoms());
             }
             Root::Finding(_) if extent == Extent::All && !entry.parts.is_empty() => {
@@ -81,17 +76,11 @@ pub(crate) fn entries_text<'e>(
             }
         }
         let dim = palette.dim();
-        let primary = entry.evidence().get(entry.primary_idx());
-        let place = primary.and_then(|piece| Some(place_text(piece, places.of(piece)?)));
-        let max_hosts = if extent == Extent::All { usize::MAX } else { LISTED_HOSTS };
-        for (label, text) in entry_details(entry, max_hosts, extent) {
-            let see = place.as_ref().filter(|_| label == DetailLabel::Evidence);
-            for (name, text) in
-                [(label.name(), &text)].into_iter().chain(see.map(|place| ("see", place)))
-            {
-                let label = format!("  {dim}{:<9}{dim:#} ", format!("{name}:"));
-                paragraph(out, &label, 12, text, width)?;
-            }
+        let primary = entry.primary_evidence();
+        for (name, text) in details_with_place(entry, primary.and_then(|it| places.of(it)), extent)
+        {
+            let label = format!("  {dim}{:<9}{dim:#} ", format!("{name}:"));
+            paragraph(out, &label, 12, &text, width)?;
         }
         if extent == Extent::All {
             for incident in incidents {
@@ -117,6 +106,33 @@ pub(crate) fn entries_text<'e>(
         }
         None => Ok(()),
     }
+}
+
+/// What follows the severity in the first line of an entry, escaped.
+pub(crate) fn entry_headline(entry: &Entry) -> String {
+    let text = match &entry.root {
+        Root::Incident(_) => escape_unquoted(&entry.headline()),
+        Root::Finding(finding) => finding_summary(finding),
+    };
+    format!("[{}] {text}{}", entry.kind(), entry.number_suffix())
+}
+
+/// Like [`entry_details`], with a line for the `place` of the primary evidence.
+pub(crate) fn details_with_place(
+    entry: &Entry,
+    place: Option<&Place>,
+    extent: Extent,
+) -> Vec<(&'static str, String)> {
+    let max_hosts = if extent == Extent::All { usize::MAX } else { LISTED_HOSTS };
+    let mut lines = Vec::new();
+    for (label, text) in entry_details(entry, max_hosts, extent) {
+        lines.push((label.name(), text));
+        if label == DetailLabel::Evidence {
+            let located = entry.primary_evidence().zip(place);
+            lines.extend(located.map(|(piece, place)| ("see", place_text(piece, place))));
+        }
+    }
+    lines
 }
 
 /// E.g. `exchange 7, response, Topics[0].ErrorCode` or `packet 31, connection 2`.
@@ -225,14 +241,12 @@ fn symptom_texts(findings: &[Finding], extent: Extent) -> Vec<String> {
 }
 
 fn symptom_text(finding: &Finding) -> String {
-    let (kind, subject) = (finding.kind.name(), escape_str(&finding.subject));
-    let all = finding.occurrences.as_slice();
-    let locations = locations(all.get(..LISTED_EVIDENCE).unwrap_or(all), finding.count);
+    let kind = finding.kind.name();
     // The description of an error code is long and adds nothing to its cause.
-    match finding.kind {
-        Kind::ErrorResponse => format!("[{kind}] {subject}{locations}"),
-        _ => format!("[{kind}] {subject}: {}{locations}", escape_unquoted(&finding.detail)),
+    if finding.kind == Kind::ErrorResponse {
+        return format!("[{kind}] {}{}", escape_str(&finding.subject), first_locations(finding));
     }
+    format!("[{kind}] {}", finding_summary(finding))
 }
 
 /// E.g. `sarama at 10.0.0.7, 10.0.0.9 and 3 more`; `None` if that would say nothing new.

@@ -20,8 +20,8 @@ pub(crate) use difference_json::{difference_json, difference_path};
 pub(crate) use findings::piece_json;
 pub(crate) use incidents::cluster_text;
 pub(crate) use incidents::{
-    LISTED_HOSTS, entries_summary, entries_text, entry_details, entry_json, entry_row_json,
-    selection_summary,
+    LISTED_HOSTS, details_with_place, entries_summary, entries_text, entry_details, entry_headline,
+    entry_json, entry_row_json, selection_summary,
 };
 pub(crate) use stats::{
     AccountBuilder, account_text, changes_table, ending_cells, ending_text, endings_table,

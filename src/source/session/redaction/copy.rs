@@ -6,6 +6,7 @@ use std::{
     io::{self, BufWriter, Seek, Write},
 };
 
+use super::Numbering;
 use super::capture::{RedactedCapture, write_redacted_capture};
 use crate::files;
 use crate::source::session::{Capture, Options, Selection, Session, WriteOptions};
@@ -39,9 +40,27 @@ impl RedactedCopy {
         Ok(RedactedCopy { session, written, file })
     }
 
+    /// Makes texts about the copy cite the numbers of the `original`, and returns those numbers.
+    pub(crate) fn cite_numbers_of(&self, original: &Session) -> &Numbering {
+        let numbering = || Numbering::new(&original.index(), &self.session.index());
+        self.session.cited_numbers.get_or_init(numbering)
+    }
+
     pub(crate) fn write_to(&self, mut out: impl Write) -> io::Result<()> {
         let mut file = &self.file;
         file.rewind()?;
         io::copy(&mut file, &mut out).map(drop)
+    }
+}
+
+impl Session {
+    /// The number by which a text cites exchange `n`.
+    pub(crate) fn cited_exchange(&self, n: u32) -> u32 {
+        self.cited_numbers.get().and_then(|numbers| numbers.exchange(n)).unwrap_or(n)
+    }
+
+    /// The number by which a text cites connection `n`.
+    pub(crate) fn cited_connection(&self, n: u32) -> u32 {
+        self.cited_numbers.get().and_then(|numbers| numbers.connection(n)).unwrap_or(n)
     }
 }

@@ -4,6 +4,7 @@ mod boundaries;
 mod capture;
 mod connection;
 mod copy;
+mod numbering;
 mod packet;
 mod topic_names;
 
@@ -11,3 +12,4 @@ pub(crate) use boundaries::unconfirmed_exchanges;
 #[cfg(feature = "internals")]
 pub(crate) use capture::write_redacted_capture;
 pub(crate) use copy::RedactedCopy;
+pub(super) use numbering::Numbering;

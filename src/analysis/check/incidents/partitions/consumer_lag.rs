@@ -407,6 +407,7 @@ fn advice_for_slow_transfers(
         let percent = sum(transfers.map(|it| it.length().max(0))) / (period.length() / 100).max(1);
         let has_paused = connection.tcp.stalls.iter().any(|it| it.cause == StallCause::ZeroWindow);
         (percent > 50 && !has_paused).then(|| {
+            let n = traffic.session.cited_connection(n);
             format!(
                 "find what limits the transfer, such as the receive window or the path: connection \
                  {n} was receiving responses for {percent}% of that time"

@@ -160,7 +160,7 @@ fn incident(
         let label = &episode.partition;
         let update = episode.update;
         let leader = update.leader?;
-        let n = update.n;
+        let n = traffic.session.cited_exchange(update.n);
         for exchange in &episode.stale {
             longest = longest.max(exchange.time().saturating_sub(update.time));
             stale.entry(exchange.n).or_insert_with(|| {
@@ -187,7 +187,7 @@ fn incident(
         list(&scope.brokers),
         duration(longest),
         if first.update.is_hint { "a leader hint" } else { "Metadata" },
-        first.update.n,
+        traffic.session.cited_exchange(first.update.n),
     );
     let rejected = episodes.iter().flat_map(|episode| &episode.rejected);
     Some(Incident {

@@ -165,6 +165,7 @@ fn incident(
     if let Some(Suspect { offset, n, field, description, .. }) = &named {
         let detail = format!("the record at offset {offset} {description}");
         evidence.name(*n, partition, Shown::Own(field.clone()), detail);
+        let n = traffic.session.cited_exchange(*n);
         summary += &format!("; the record at offset {offset} (exchange {n}) {description}");
         figures.push(("record_offset", *offset));
     } else if let Some(codec) = codec {

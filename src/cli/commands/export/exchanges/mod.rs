@@ -1,5 +1,6 @@
 //! Exports the exchanges of a capture as a document, JSON lines or a table.
 
+mod issue;
 mod page;
 
 use std::{
@@ -71,16 +72,20 @@ pub(super) fn run(
         infer_topic_names(&session);
     }
     warn_unresolved(selection.filter.as_ref(), &session, output);
-    let finding = args.finding.map(|n| SelectedFinding::new(&session, n));
-    let finding = finding.transpose()?;
-    let ranges = &match &finding {
+    let mut finding = args.finding.map(|n| SelectedFinding::new(&session, n)).transpose()?;
+    match &mut finding {
         Some(finding) if format == ExportFormat::Pcap => {
             finding.write_capture(args, &session, output)?;
             return Ok(Outcome::Success);
         }
-        Some(finding) => finding.ranges(&session)?,
-        None => ranges.to_vec(),
-    };
+        Some(finding) if format == ExportFormat::Markdown && args.redact => {
+            finding.redact(&session)?;
+        }
+        _ => {}
+    }
+    let cited = finding.as_ref().map(|it| it.numbers(&session.index(), format)).transpose()?;
+    let cites_nothing = cited.as_ref().is_some_and(Vec::is_empty);
+    let ranges = &cited.map_or(ranges.to_vec(), |it| it.into_iter().map(|n| n..=n).collect());
     let len = session.index().len();
     let write_empty = |output: &mut Output| {
         // Write the columns without rows, as tools that read many files expect.
@@ -94,7 +99,7 @@ pub(super) fn run(
         }
         Ok(Outcome::Failure)
     };
-    if len == 0 {
+    if len == 0 && !cites_nothing {
         // Failed connections are worth reporting too.
         let is_whole_capture = format == ExportFormat::Pcap && ranges.is_empty();
         if is_whole_capture && pcap::write(args, &session, &[], output)? {
@@ -115,9 +120,13 @@ pub(super) fn run(
         output.report(&format!("{} was not replaced", path.display()));
         return Ok(outcome);
     }
-    let mut numbers = selection.numbers_among(&session, &session.index(), ranges);
+    let mut numbers = if cites_nothing {
+        Vec::new()
+    } else {
+        selection.numbers_among(&session, &session.index(), ranges)
+    };
     warn_undecided(selection.filter.as_ref(), output);
-    if numbers.is_empty() {
+    if numbers.is_empty() && !cites_nothing {
         if outcome == Outcome::Success {
             note_no_match(selection.filter.as_ref(), &session.index(), output);
         }

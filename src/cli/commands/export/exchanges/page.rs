@@ -35,6 +35,11 @@ impl SelectedExchanges<'_> {
         name: &str,
         output: &mut Output,
     ) -> anyhow::Result<()> {
+        if format == ExportFormat::Markdown
+            && let Some(finding) = self.finding.take()
+        {
+            return self.issue(&finding, name, output);
+        }
         let (entries, differences) = self.redacted_findings.take().unzip();
         let (index, numbers) = (self.session.index(), self.numbers.as_slice());
         if is_single_page(self.args, format, numbers)
@@ -69,21 +74,38 @@ impl SelectedExchanges<'_> {
                 let verdicts = overview.as_ref().map_or(&unchecked, |it| &it.verdicts);
                 self.list(document, &index, &contents, verdicts)
             }),
-            omitted: omitted_note("messages of ", "exchanges", numbers.len(), n_written),
+            omitted: self.omitted_note(n_written),
+            ..Outline::default()
         };
         let cited = BTreeSet::from_iter(listed_exchanges(findings));
         let (fields, fold) = (cited_fields(findings), Fold::for_exchanges(contents.included.len()));
         let add = |document: &mut Document<'_>, exchange: Exchange, budget: Budget| {
-            let title = exchange_title(&index, &exchange);
-            let facts = exchange_facts(&index, &exchange);
-            document.exchange_start(exchange.n as usize, &title, &facts, fold)?;
             let limit = budget.limit(cited.contains(&exchange.n));
-            self.messages(document, &exchange, 3, limit, &fields)?;
-            document.exchange_end(fold)
+            self.exchange(document, &index, &exchange, fold, limit, &fields)
         };
         let included = contents.included.iter().filter_map(|&n| index.exchange(n));
         let demands = self.demands(included.clone(), &cited);
         outline.write(self.args, markup, demands, included, add, output)
+    }
+
+    pub(super) fn omitted_note(&self, n_written: usize) -> Option<String> {
+        omitted_note("messages of ", "exchanges", self.numbers.len(), n_written)
+    }
+
+    /// Adds the section of an exchange.
+    pub(super) fn exchange(
+        &self,
+        document: &mut Document<'_>,
+        index: &Index,
+        exchange: &Exchange,
+        fold: Fold,
+        limit: Limit,
+        fields: &CitedFields<'_>,
+    ) -> fmt::Result {
+        let (title, facts) = (exchange_title(index, exchange), exchange_facts(index, exchange));
+        document.exchange_start(exchange.n as usize, &title, &facts, fold)?;
+        self.messages(document, exchange, 3, limit, fields)?;
+        document.exchange_end(fold)
     }
 
     /// Writes one exchange, whose messages need no budget.
@@ -125,7 +147,7 @@ impl SelectedExchanges<'_> {
         problems
     }
 
-    fn facts(&self, name: &str, index: &Index) -> Vec<Fact> {
+    pub(super) fn facts(&self, name: &str, index: &Index) -> Vec<Fact> {
         let mut facts = vec![
             Fact::new("From", name),
             Fact::new("Exchanges", format!("{} of {}", self.numbers.len(), index.len())),
@@ -183,7 +205,7 @@ impl SelectedExchanges<'_> {
     }
 
     /// Adds the exchange list.
-    fn list(
+    pub(super) fn list(
         &self,
         document: &mut Document<'_>,
         index: &Index,

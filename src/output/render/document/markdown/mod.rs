@@ -3,6 +3,10 @@
 //! Text from the wire appears only in code spans and blocks, so it cannot become markup or a
 //! mention.
 
+mod finding;
+
+pub(crate) use finding::{finding, n_fitting_rows, proving_field};
+
 use std::fmt::{self, Write};
 
 use super::section::{Fact, MessageSection};
@@ -38,10 +42,14 @@ pub fn exchange_list(
     writeln!(out, "| {} |", headings.join(" | "))?;
     writeln!(out, "|{}", " --- |".repeat(headings.len()))?;
     for cells in rows {
-        let cells: Vec<String> = cells.iter().map(|cell| cell_text(cell)).collect();
-        writeln!(out, "| {} |", cells.join(" | "))?;
+        writeln!(out, "{}", table_row(&cells))?;
     }
     writeln!(out)
+}
+
+fn table_row(cells: &[String]) -> String {
+    let cells: Vec<String> = cells.iter().map(|cell| cell_text(cell)).collect();
+    format!("| {} |", cells.join(" | "))
 }
 
 /// Writes a message: its heading, facts, faults, tree, problems and grids.

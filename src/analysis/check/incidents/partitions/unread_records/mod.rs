@@ -207,7 +207,7 @@ fn state(
         1 => ("the partition is", "it"),
         _ => ("the partitions are", "them"),
     };
-    let n = wait.ownership.n;
+    let n = traffic.session.cited_exchange(wait.ownership.n);
     match wait.obstacle {
         Obstacle::Unassigned => format!("{they_are} not assigned to any member"),
         Obstacle::NoMembers => format!(
@@ -238,8 +238,9 @@ fn state(
              {them}"
         ),
         Obstacle::FailedFetches => {
-            let n = wait.failure.unwrap_or(n);
-            let errors = exchange(traffic, n).map(|fetch| traffic.index.sent_errors(&fetch));
+            let failed = wait.failure.unwrap_or(wait.ownership.n);
+            let n = traffic.session.cited_exchange(failed);
+            let errors = exchange(traffic, failed).map(|fetch| traffic.index.sent_errors(&fetch));
             let code = errors.and_then(|errors| ErrorCode(*errors.first()?).name());
             let outcome = match code {
                 Some(name) => format!("fail with {name}"),
