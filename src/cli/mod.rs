@@ -23,7 +23,7 @@ use crate::platform;
 use crate::protocol::schema::{Catalogue, load_release};
 use crate::traffic::capture::StandardInput;
 use args::{Args, usage_error, wildcards};
-use support::{input_kind, output::Output, value_schemas};
+use support::{input_kind, output::Output, progress, value_schemas};
 
 /// The result of a command that ran without an error. It determines the exit status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,6 +63,7 @@ fn run_words(words: &[OsString]) -> ExitCode {
         .split_api_versions()
         .and_then(|()| apply_global_args(&args))
         .and_then(|()| commands::run(&args, &mut output));
+    progress::end_status();
     ExitCode::from(conclude(result, &mut output))
 }
 

@@ -23,11 +23,11 @@ pub(crate) use os::{
     CONFIG_LOCATION, HOME_VARIABLE, SHELL_EXPANDS_WILDCARDS, TEMPORARY_DIR_VARIABLE, config_dir,
     enable_escape_sequences,
     files::{
-        CAN_MAP_BEYOND_END, create_private, create_unnamed, duplicate, file_id, is_device_name,
-        is_regular_file, keep_access, link_unnamed, make_private, new_file_permissions,
-        raise_file_limit,
+        CAN_MAP_BEYOND_END, create_private, create_unnamed, duplicate, file_id, has_no_reader,
+        is_device_name, is_regular_file, keep_access, link_unnamed, make_private,
+        new_file_permissions, raise_file_limit,
     },
-    is_broken_pipe, is_in_foreground, lower_priority, open_terminal,
+    is_background_job, is_broken_pipe, is_in_foreground, lower_priority, open_terminal,
     process::{Group, enlarge_pipe, is_root, pipe_as_file, request_statistics},
     report_truncated_maps, signals, state_dir, with_main_stack, with_terminal_restore,
 };

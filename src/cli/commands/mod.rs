@@ -25,7 +25,7 @@ mod stats;
 use super::{
     Outcome,
     args::{Args, Command},
-    support::output::Output,
+    support::{output::Output, progress},
 };
 use crate::analysis::model::RecordRow;
 
@@ -34,6 +34,9 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
     // The exit status of these is a verdict that scripts rely on.
     if let Some(Command::Check(_) | Command::Decode(_) | Command::Diff(_)) = args.command {
         output.outlive_reader();
+    }
+    if args.command.is_some() {
+        progress::allow_status();
     }
     match &args.command {
         Some(Command::List(list)) => list::run(list, output),

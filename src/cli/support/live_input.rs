@@ -10,7 +10,7 @@ use std::{
 
 use anyhow::anyhow;
 
-use super::{indexing, interrupt::Interrupt, output::Output, proxy_input::start_proxy};
+use super::{indexing, interrupt::Interrupt, output::Output, progress, proxy_input::start_proxy};
 use crate::cli::{
     args::{InputArgs, LiveArgs},
     is_closed_pipe,
@@ -186,6 +186,7 @@ impl LiveInput<'_> {
         {
             capture.finish();
         }
+        progress::working(Some(&session));
         Ok(session)
     }
 
@@ -195,6 +196,7 @@ impl LiveInput<'_> {
         let Some(monitor) = self.monitor().filter(|_| self.reporter.is_some()) else {
             return Ok(());
         };
+        progress::end_status();
         let interrupt = Interrupt::register()?;
         let goes_on = || !interrupt.is_signalled() && !monitor.status().has_ended;
         if monitor.status().is_proxy() && goes_on() {

@@ -13,7 +13,7 @@ pub(super) mod left_out;
 pub(super) mod live_input;
 pub(super) mod output;
 pub(super) mod paste_input;
-mod progress;
+pub(super) mod progress;
 mod proxy_input;
 pub(super) mod screen;
 pub(super) mod segment_input;

@@ -7,7 +7,7 @@ use std::{
 
 use serde::Serialize;
 
-use super::left_out::LeftOut;
+use super::{left_out::LeftOut, progress};
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::QueryError;
 use crate::cli::args::ColorWhen;
@@ -56,6 +56,7 @@ impl LabelledStdout {
 
 impl Write for LabelledStdout {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        progress::before_output();
         self.attempt(bytes.len(), |stdout| stdout.write(bytes))
     }
 
@@ -145,12 +146,13 @@ impl Output {
     /// Like [`Output::report`], but does not wait for standard output, which may be blocked.
     pub(in crate::cli) fn report_at_once(message: &str) {
         let one_line = message.split_whitespace().collect::<Vec<_>>().join(" ");
-        let _ = writeln!(io::stderr(), "kafscope: {}", escape_user_input(&one_line));
+        let escaped = escape_user_input(&one_line);
+        progress::without_status(|| drop(writeln!(io::stderr(), "kafscope: {escaped}")));
     }
 
     /// Prints the expression with the location of `error` marked.
     pub(in crate::cli) fn underline(&mut self, error: &QueryError) {
-        let _ = writeln!(io::stderr(), "{}", error.pointer());
+        progress::without_status(|| drop(writeln!(io::stderr(), "{}", error.pointer())));
     }
 
     /// Prints a note to standard error, unless [`MAX_NOTES`] has been reached.

@@ -9,7 +9,7 @@ use std::{
 
 use serde_json::{Value as Json, json};
 
-use super::{input, output::Output};
+use super::{input, output::Output, progress};
 use crate::analysis::model::hex;
 use crate::cli::args::hex_argument;
 use crate::output::render::number_line;
@@ -108,7 +108,10 @@ impl PasteInput {
         output: &mut Output,
     ) -> anyhow::Result<Option<PasteInput>> {
         let name = name(path);
-        match Paste::parse(Catalogue::current(), &content(path)?, options) {
+        progress::pause_status();
+        let content = content(path)?;
+        progress::working(None);
+        match Paste::parse(Catalogue::current(), &content, options) {
             Ok(paste) => {
                 Ok(Some(PasteInput { name, paste, topic: None, is_redacted: false, reading: 0 }))
             }

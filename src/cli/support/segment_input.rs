@@ -11,7 +11,7 @@ use std::{
 use anyhow::{Context, anyhow};
 use walkdir::WalkDir;
 
-use super::{input, output::Output};
+use super::{input, output::Output, progress};
 use crate::analysis::model::escape_user_input;
 use crate::cli::args::{DecodeArgs, ExchangeOptions, TopicArg};
 use crate::files::matching_paths;
@@ -99,6 +99,7 @@ pub(in crate::cli) fn open_logs(
         1 => first.display().to_string(),
         n => format!("{} and {} more", first.display(), n - 1),
     };
+    progress::working(None);
     Ok(Some(Logs { notes: found.notes, ..Logs::new(name, found.files, topic) }))
 }
 

@@ -2,7 +2,7 @@
 
 use std::{
     fs::{File, Metadata, Permissions},
-    io,
+    io::{self, IsTerminal, Seek},
     os::{
         fd::AsFd,
         unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt, fchown},
@@ -34,6 +34,11 @@ pub(crate) fn file_id(file: &File) -> io::Result<FileId> {
 /// Whether an open file is neither a directory, a pipe nor a device.
 pub(crate) fn is_regular_file(file: &File) -> bool {
     file.metadata().is_ok_and(|it| it.is_file())
+}
+
+/// Whether an open file is neither a terminal nor a pipe, so that nobody watches what is written to it.
+pub(crate) fn has_no_reader(mut file: &File) -> bool {
+    !file.is_terminal() && file.stream_position().is_ok()
 }
 
 /// Whether `path` names a device that is not in the file system.

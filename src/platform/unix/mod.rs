@@ -55,6 +55,11 @@ pub(crate) fn is_in_foreground() -> bool {
     rustix::termios::tcgetpgrp(io::stdin()) == Ok(rustix::process::getpgrp())
 }
 
+/// Whether standard error is a terminal on which another job, or the shell's prompt, has the foreground.
+pub(crate) fn is_background_job() -> bool {
+    rustix::termios::tcgetpgrp(io::stderr()).is_ok_and(|group| group != rustix::process::getpgrp())
+}
+
 /// Whether a write failed because the reader has closed the pipe.
 pub(crate) fn is_broken_pipe(error: &io::Error) -> bool {
     error.kind() == io::ErrorKind::BrokenPipe

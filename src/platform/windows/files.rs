@@ -21,6 +21,10 @@ pub(crate) fn is_regular_file(file: &File) -> bool {
         && file.metadata().is_ok_and(|it| it.is_file())
 }
 
+pub(crate) fn has_no_reader(file: &File) -> bool {
+    is_regular_file(file)
+}
+
 /// `NUL`, `CON` or `\\.\pipe\NAME`, but not `\\.\C:\NAME`.
 pub(crate) fn is_device_name(path: &Path) -> bool {
     let path = path::absolute(path).unwrap_or_default();

@@ -58,6 +58,10 @@ pub(crate) fn is_in_foreground() -> bool {
     io::stdin().is_terminal()
 }
 
+pub(crate) fn is_background_job() -> bool {
+    false
+}
+
 pub(crate) fn is_broken_pipe(error: &io::Error) -> bool {
     error.kind() == io::ErrorKind::BrokenPipe
         || error.raw_os_error() == Some(ERROR_PIPE_NOT_CONNECTED.cast_signed())

@@ -23,6 +23,7 @@ mod misread;
 mod packet_scan;
 mod pipeline;
 mod position;
+mod reading;
 mod record_counter;
 mod redaction;
 mod relays;
@@ -50,6 +51,7 @@ pub use index::{
 pub(crate) use index::{InferredNames, Precision, TcpTrouble};
 pub(crate) use packet_scan::{WriteOptions, write_all_packets};
 pub(crate) use position::Position;
+pub(crate) use reading::LastPacket;
 #[cfg(feature = "internals")]
 pub(crate) use redaction::write_redacted_capture;
 pub(crate) use redaction::{RedactedCopy, unconfirmed_exchanges};
@@ -145,6 +147,7 @@ pub struct Session {
     offered_names: Mutex<Option<Arc<InferredNames>>>,
     search_budget: Arc<SearchBudget>,
     bytes_read: AtomicU64,
+    last_packet: LastPacket,
     finished: AtomicBool,
     stopped: AtomicBool,
     abandoned: AtomicBool,
@@ -187,6 +190,7 @@ impl Session {
             relay_scan: Mutex::default(),
             cluster: Mutex::default(),
             bytes_read: AtomicU64::new(0),
+            last_packet: LastPacket::default(),
             finished: AtomicBool::new(false),
             stopped: AtomicBool::new(false),
             abandoned: AtomicBool::new(false),
@@ -387,6 +391,7 @@ impl Session {
 
     /// The bytes of a message, including its size prefix, with the packets that they came from.
     pub fn bytes(&self, message: &Message) -> ReassembledMessage {
+        self.last_packet.note(message);
         let horizon = self.capture.window().map(|_| self.capture.horizon());
         if horizon.as_ref().is_none_or(|it| it.precedes(message)) {
             self.reassemble(message)

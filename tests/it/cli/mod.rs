@@ -17,6 +17,8 @@ mod manual_links;
 mod many_topics;
 mod production;
 mod program;
+#[cfg(unix)]
+mod progress;
 mod records_command;
 mod transcripts;
 mod usage;

@@ -119,6 +119,11 @@ impl Terminal {
         self.home.path()
     }
 
+    /// Whether the program has written `text`, even if it is no longer on the screen.
+    pub(crate) fn has_written(&self, text: &str) -> bool {
+        String::from_utf8_lossy(&self.shared.output.lock().unwrap()).contains(text)
+    }
+
     /// Types keys.
     pub(crate) fn send(&mut self, keys: &str) {
         let mut keyboard = self.keys.lock().unwrap();

@@ -8,7 +8,7 @@ use std::{
 use anyhow::{Context, anyhow};
 
 use crate::analysis::model::escape_user_input;
-use crate::cli::support::output::Output;
+use crate::cli::support::{output::Output, progress};
 use crate::files::{Access, OutputFile};
 use crate::platform;
 
@@ -34,6 +34,10 @@ impl<'o> Target<'o> {
             return Ok(Target { output, file: None });
         };
         let file = OutputFile::create(path, access).map_err(|error| labelled(path, error))?;
+        // A device or a pipe may lead to the terminal.
+        if !file.is_pending() {
+            progress::end_status();
+        }
         Ok(Target { output, file: Some((file, path.to_owned())) })
     }
 
@@ -88,6 +92,7 @@ pub(super) fn confirm_replacing(path: &Path) -> anyhow::Result<()> {
     if !(platform::is_in_foreground() && stderr.is_terminal()) {
         return Err(anyhow!("{name} is a packet capture; use --force to replace it"));
     }
+    progress::pause_status();
     let shown = escape_user_input(&name);
     write!(stderr, "kafscope: {shown} is a packet capture; replace it? [y/N] ")?;
     let mut answer = String::new();

@@ -35,6 +35,7 @@ pub(super) fn framing(missing: &[Range<usize>]) -> Framing<'_> {
 impl Session {
     /// Like [`Session::bytes`], but borrows a message that lies within one packet.
     pub(crate) fn frame(&self, message: &Message) -> Frame<'_> {
+        self.last_packet.note(message);
         let (bytes, missing) = match self.contiguous(message) {
             Some(bytes) => (Cow::Borrowed(bytes), Vec::new()),
             None => {
