@@ -2,7 +2,10 @@
 
 use uuid::Uuid;
 
-use super::{NodeId, Tree, damage::is_malformed};
+use super::{
+    NodeId, Tree,
+    damage::{is_damaged, is_malformed},
+};
 use crate::protocol::event::{Node, Role, Section, Value};
 use crate::protocol::schema::{metadata_secrets, secrets::is_secret_metadata_record};
 use crate::protocol::wire::{Span, gaps};
@@ -52,13 +55,19 @@ pub(super) fn is_metadata_secret(tree: &Tree, id: NodeId, log: Log) -> bool {
     })
 }
 
-/// The secrets of the metadata records among the leaves of a tree whose fields may be misread.
+/// The secrets of the metadata records among the leaves of a tree whose fields may be misread. If
+/// the tree has no damage, its bytes are not assumed to have any either.
 pub(super) fn in_stray_metadata_records(tree: &Tree, log: Log) -> Vec<Span> {
+    let search = if is_damaged(tree) {
+        metadata_secrets::secret_ranges
+    } else {
+        metadata_secrets::after_intact_headers
+    };
     let mut spans = Vec::new();
     for run in doubtful_runs(tree, log) {
         let bytes = tree.raw_bytes(Span::new(run.buffer, 0, run.end()));
         for captured in gaps::captured(run.at..run.end(), tree.gaps_in(run.buffer)) {
-            let ranges = metadata_secrets::secret_ranges(bytes, captured).into_iter();
+            let ranges = search(bytes, captured).into_iter();
             spans.extend(ranges.map(|it| Span::new(run.buffer, it.start, it.end)));
         }
     }

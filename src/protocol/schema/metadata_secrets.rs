@@ -26,18 +26,8 @@ const MAX_SALT_LEN: usize = 126;
 /// The secrets of the values that start in `searched`. If the end of one cannot be found, its range
 /// extends to the end of `bytes`. The ranges may overlap.
 pub(crate) fn secret_ranges(bytes: &[u8], searched: Range<usize>) -> Vec<Range<usize>> {
-    let mut ranges = Vec::new();
-    for at in searched {
-        let Some(&start) = bytes.get(at..).and_then(<[u8]>::first_chunk) else {
-            break;
-        };
-        match start {
-            [1, 4, 0, kind] if is_resource_type(kind) => ranges.extend(config(bytes, at + 4)),
-            [1, 11, 0, _] => ranges.extend(salt(bytes, at + 3)),
-            // The compact length of a key.
-            [0x21 | 0x41, ..] => ranges.extend(salt_and_keys(bytes, at).into_iter().flatten()),
-            _ => {}
-        }
+    let mut ranges = after_intact_headers(bytes, searched.clone());
+    for (at, start) in starts(bytes, searched) {
         // After a damaged header, only an intact config is evidence enough.
         let intact_value = |at| Config::read(bytes, at)?.secret_value(bytes);
         if is_config_header_with_wrong_byte(start) {
@@ -49,6 +39,28 @@ pub(crate) fn secret_ranges(bytes: &[u8], searched: Range<usize>) -> Vec<Range<u
     }
     ranges.retain(|range| !range.is_empty());
     ranges
+}
+
+/// Like [`secret_ranges`], but assumes no damage to a config's header. An array of three, an error code
+/// and three strings look like a config with a wrong first byte.
+pub(crate) fn after_intact_headers(bytes: &[u8], searched: Range<usize>) -> Vec<Range<usize>> {
+    let mut ranges = Vec::new();
+    for (at, start) in starts(bytes, searched) {
+        match start {
+            [1, 4, 0, kind] if is_resource_type(kind) => ranges.extend(config(bytes, at + 4)),
+            [1, 11, 0, _] => ranges.extend(salt(bytes, at + 3)),
+            // The compact length of a key.
+            [0x21 | 0x41, ..] => ranges.extend(salt_and_keys(bytes, at).into_iter().flatten()),
+            _ => {}
+        }
+    }
+    ranges.retain(|range| !range.is_empty());
+    ranges
+}
+
+/// Each offset in `searched` that has four bytes, with those bytes.
+fn starts(bytes: &[u8], searched: Range<usize>) -> impl Iterator<Item = (usize, [u8; 4])> {
+    searched.map_while(|at| Some((at, *bytes.get(at..)?.first_chunk()?)))
 }
 
 /// Whether a record's whole `value` starts like a metadata record with a secret, valid or not.

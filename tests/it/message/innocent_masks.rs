@@ -115,6 +115,19 @@ fn valid_responses_are_not_masked_in_pastes_without_their_request() {
     }
 }
 
+/// The length 04 and the error code 00 10 are a config record's header, apart from its first byte.
+#[test]
+fn three_groups_with_an_error_are_not_a_config_record() {
+    let group = json!({"ErrorCode": 16, "GroupId": "billing", "GroupState": "Dead"});
+    let values = json!({"Groups": [group, group, group]});
+    let body = encoded("ConsumerGroupDescribeResponse", 0, &values);
+    let mut traffic = connected();
+    traffic.send(1, Direction::Response, &framed(&[&[0, 0, 0, 7, 0], &body]));
+    let shown = traffic.run(&["show", "1", "--json"]).stdout;
+    assert!(shown.contains("Dead"), "{shown}");
+    assert_unmasked(&shown);
+}
+
 /// A partition above 255 leaves few zeros between two topic ids.
 #[test]
 fn topic_ids_and_names_after_a_name_of_22_characters_are_not_a_token() {
