@@ -101,9 +101,23 @@ fn config(bytes: &[u8], at: usize) -> Option<Range<usize>> {
     }
     let near = bytes.get(at..bytes.len().min(at + MAX_CONFIG_DISTANCE))?;
     let may_be_secret = config.is_some_and(|it| !is_public_config(it.name))
+        || has_garbled_name(bytes, at) == Some(true)
         || config_secrets::first_sensitive(near).is_some()
         || !url_secrets::secret_ranges(near).is_empty();
     may_be_secret.then_some(at..bytes.len())
+}
+
+/// Whether the config whose resource name is at `at` has a dotted name with one foreign byte. If a byte
+/// of the name is missing, that is the length of the value.
+fn has_garbled_name(bytes: &[u8], at: usize) -> Option<bool> {
+    let mut cursor = cursor_at(bytes, at)?;
+    let (resource, name) = (compact(&mut cursor)?, compact(&mut cursor)?);
+    let n_foreign = name.iter().filter(|byte| !is_in_name(byte)).count();
+    Some(is_text(resource) && name.contains(&b'.') && n_foreign == 1)
+}
+
+fn is_in_name(byte: &u8) -> bool {
+    byte.is_ascii_alphanumeric() || b"._-".contains(byte)
 }
 
 struct Config<'a> {
@@ -117,7 +131,6 @@ impl<'a> Config<'a> {
     fn read(bytes: &'a [u8], at: usize) -> Option<Config<'a>> {
         let mut cursor = cursor_at(bytes, at)?;
         let (resource, name) = (compact(&mut cursor)?, compact(&mut cursor)?);
-        let is_in_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"._-".contains(byte);
         if !is_text(resource)
             || !name.first()?.is_ascii_alphabetic()
             || !name.iter().all(is_in_name)

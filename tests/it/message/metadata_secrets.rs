@@ -104,6 +104,22 @@ fn damaged_batches_are_masked() {
 }
 
 #[test]
+fn a_config_whose_name_lacks_any_one_byte_is_masked() {
+    // Each length is a printable byte, so that the names and the value are one run of text.
+    let (name, secret) = ("listener.name.ext.ssl.key.password", "8DD815E62588ADD82AF47FFA55CC7350");
+    let intact = batch([&config(name, secret), &config("log.retention.ms", "1000")]);
+    let name_at = intact.windows(name.len()).position(|it| it == name.as_bytes()).unwrap();
+    for at in name_at..name_at + name.len() {
+        let bytes = [&intact[..at], &intact[at + 1..]].concat();
+        let shown = kafscope(&["decode", "--json", "-"], hex(&bytes)).stdout;
+        assert!(
+            shown.contains("secrets_hidden") && !shows_part_of(&shown, secret.as_bytes()),
+            "{shown}"
+        );
+    }
+}
+
+#[test]
 fn a_few_rows_of_a_segment_are_masked() {
     let mut random = Random(2);
     for planted in [secret_config(&mut random), credential(&mut random)] {
