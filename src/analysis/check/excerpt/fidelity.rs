@@ -47,6 +47,10 @@ impl Fidelity {
         }
     }
 
+    pub(super) fn without_words(self) -> Fidelity {
+        Fidelity { has_same_words: false, ..self }
+    }
+
     /// Rates the `entries` of an excerpt.
     pub(super) fn of(wanted: &Entry, entries: &[Entry], invents_nothing: bool) -> Fidelity {
         let best = entries.iter().map(|entry| Fidelity::of_entry(wanted, entry)).max();

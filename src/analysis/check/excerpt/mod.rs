@@ -158,8 +158,12 @@ impl<'s> ExcerptSearch<'s, '_> {
     fn run(&self) -> io::Result<Candidate<'s>> {
         let cutter = Cutter::new(self.index, self.wanted);
         let full = Fidelity::full(self.wanted);
+        let is_ideal = |it: &Candidate<'_>| {
+            it.excerpt.fidelity
+                == if self.is_stand_in(&it.cut) { full.without_words() } else { full }
+        };
         let mut best = self.attempt(cutter.evidence())?;
-        if best.excerpt.fidelity == full {
+        if is_ideal(&best) {
             return Ok(best);
         }
         let mut is_widened = false;
@@ -169,7 +173,7 @@ impl<'s> ExcerptSearch<'s, '_> {
                 best = wider;
                 is_widened = true;
             }
-            if best.excerpt.fidelity == full {
+            if is_ideal(&best) {
                 break;
             }
         }
@@ -210,15 +214,18 @@ impl<'s> ExcerptSearch<'s, '_> {
     /// Writes a candidate excerpt, runs `check` on it, and rates how well it shows the finding.
     fn attempt(&self, cut: Cut) -> io::Result<Candidate<'s>> {
         let (packets, entries) = match self.payloads {
-            Payloads::Redacted if cut.n_bytes <= self.max_redacted_bytes => self.redacted(&cut)?,
-            Payloads::Redacted => self.original(&cut, Secrecy::Show)?,
+            Payloads::Redacted if self.is_stand_in(&cut) => self.original(&cut, Secrecy::Show)?,
+            Payloads::Redacted => self.redacted(&cut)?,
             Payloads::Original(secrecy) => self.original(&cut, secrecy)?,
         };
         if (self.options.stop)() {
             return Err(io::ErrorKind::Interrupted.into());
         }
         let added = absent_from(self.findings, entries.iter());
-        let fidelity = Fidelity::of(self.wanted, &entries, added.is_empty());
+        let mut fidelity = Fidelity::of(self.wanted, &entries, added.is_empty());
+        if self.is_stand_in(&cut) {
+            fidelity = fidelity.without_words();
+        }
         let excerpt = FindingExcerpt {
             packets,
             exchanges: cut.exchanges.clone(),
@@ -227,6 +234,12 @@ impl<'s> ExcerptSearch<'s, '_> {
             fidelity,
         };
         Ok(Candidate { cut, excerpt })
+    }
+
+    /// Whether the original packets of `cut` are checked in place of redacted ones. Their words do not
+    /// count, since they may quote a key that no redacted excerpt can match.
+    fn is_stand_in(&self, cut: &Cut) -> bool {
+        cut.n_bytes > self.max_redacted_bytes
     }
 
     fn redacted(&self, cut: &Cut) -> io::Result<(Packets<'s>, Vec<Entry>)> {
