@@ -123,7 +123,7 @@ fn three_groups_with_an_error_are_not_a_config_record() {
     let body = encoded("ConsumerGroupDescribeResponse", 0, &values);
     let mut traffic = connected();
     traffic.send(1, Direction::Response, &framed(&[&[0, 0, 0, 7, 0], &body]));
-    let shown = traffic.run(&["show", "1", "--json"]).stdout;
+    let shown = traffic.run(&["show", "--filter", "true", "--json"]).stdout;
     assert!(shown.contains("Dead"), "{shown}");
     assert_unmasked(&shown);
 }
