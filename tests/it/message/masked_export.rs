@@ -18,7 +18,7 @@ use serde_json::{Value as Json, json};
 
 use crate::support::{
     batch_builder::Batch,
-    capture_builder::{Traffic, lines},
+    capture_builder::{SegmentKind, Traffic, lines},
     planted_secrets::{MARKER, connected, export, leaks},
     program::kafscope,
     random::Random,
@@ -323,6 +323,44 @@ fn an_excerpt_embeds_only_the_keys_of_its_connections() {
     assert_eq!(n_sessions(&[]), 0);
     assert_eq!(n_sessions(&["1", "--show-secrets"]), 1);
     assert_eq!(n_sessions(&["--show-secrets"]), 2);
+}
+
+#[test]
+fn plaintext_on_the_ports_of_a_tls_connection_is_masked() {
+    let token = json!({"AuthBytes": hex(format!("\0alice\0{MARKER}").as_bytes())});
+    let [login, _] = frames(1, ("SaslAuthenticate", 1), &token, &json!({}));
+    let mut random = Random(4);
+    for round in 0..30 {
+        let mut traffic = Traffic::new();
+        traffic.exchange(2, "app", ("ApiVersions", 0), &json!({}), &json!({}));
+        let mut records = Vec::new();
+        for direction in [Direction::Request, Direction::Response].repeat(2) {
+            let header =
+                if records.is_empty() { [22, 3, 1, 0, 65, 1] } else { [23, 3, 3, 0, 65, 1] };
+            let content = (0..64).map(|_| random.below(256) as u8);
+            let record = Vec::from_iter(header.into_iter().chain(content));
+            traffic.send(1, direction, &record);
+            traffic.lose(1, direction, [0, 1_400, 30 << 20][random.below(3)]);
+            traffic.wait(1_000);
+            records.push(record);
+        }
+        if let Some(&kind) = [SegmentKind::Fin, SegmentKind::Reset].get(round % 3) {
+            traffic.close(1, Direction::Request, kind);
+        }
+        // The next connection has other sequence numbers, and its handshake is not captured.
+        traffic.wait(1_000 << random.below(18));
+        for direction in [Direction::Request, Direction::Response] {
+            traffic.lose(1, direction, (100 + random.below(3_800) as u32) << 20);
+        }
+        for _ in 0..=random.below(3) {
+            traffic.send(1, Direction::Request, &login);
+            traffic.wait(1_000);
+        }
+        let (masked, _) = export(&traffic.file(), "pcap", &[]);
+        assert!(!leaks(&masked), "{round}");
+        let is_kept = |record: &Vec<u8>| masked.windows(record.len()).any(|it| it == record);
+        assert!(records.iter().all(is_kept), "{round}");
+    }
 }
 
 /// The kind and count of each warning and error.
