@@ -8,17 +8,15 @@ use memchr::{memchr2_iter, memmem};
 use super::{
     NodeId, Tree,
     damage::{is_damaged, is_malformed},
-    secrets::disjoint,
+    secrets::{disjoint, within},
 };
 use crate::protocol::event::{Role, Value};
 use crate::protocol::schema::{
-    secrets::{is_error_message, is_public_config, is_text},
+    error_secrets::{self, MIN_QUOTE_LEN},
+    secrets::{is_credential_config, is_error_message, is_public_config, is_text},
     url_secrets,
 };
 use crate::protocol::wire::Span;
-
-/// A shorter value, such as `true` or `3`, would hide ordinary words of the message.
-const MIN_QUOTE_LEN: usize = 6;
 
 /// The `ResourceType` whose configs are loggers and their levels.
 const BROKER_LOGGER: i8 = 8;
@@ -71,6 +69,30 @@ impl Tree {
     }
 }
 
+/// The secrets in the error messages of `message` that are recognised without its request.
+pub(super) fn in_rejections(tree: &Tree, message: NodeId) -> Vec<Span> {
+    let is_secret: fn(&[u8]) -> bool = match tree.node(message).map(|node| node.name) {
+        Some("AlterConfigsResponse" | "IncrementalAlterConfigsResponse") => {
+            |name| !is_harmless_name(name)
+        }
+        Some("CreateTopicsResponse") => is_credential_config,
+        _ => return Vec::new(),
+    };
+    let is_error = |&id: &NodeId| tree.node(id).is_some_and(|node| is_error_message(node.name));
+    let mut quotes = Vec::new();
+    for span in tree.descendants(message).filter(is_error).map(|id| tree.value_span(id)) {
+        let text = tree.raw_bytes(span);
+        quotes.extend(url_secrets::secret_ranges(text).into_iter().map(|it| within(span, it)));
+        // A name that a gap cuts is unknown, although the whole one may be public.
+        let is_secret = if touches_gap(tree, span) { is_credential_config } else { is_secret };
+        // The reason may repeat the value.
+        let values = error_secrets::secret_ranges(text, is_secret).into_iter();
+        let found = Needles::new(values.filter_map(|it| text.get(it))).find(tree, &[span]);
+        quotes.extend(found.into_iter().filter(|&quote| !splits_word(tree, quote)));
+    }
+    quotes
+}
+
 fn is_intact(tree: &Tree) -> bool {
     !is_damaged(tree) && !tree.has_gaps()
 }
@@ -115,10 +137,15 @@ fn is_harmless_config(tree: &Tree, id: NodeId) -> bool {
         return false;
     }
     let resource_type = tree.ancestors(id).find_map(|id| tree.field(id, "ResourceType"));
-    let prefixed = tree.config_name(id).and_then(|name| name.strip_prefix(b"listener.name."));
-    let unprefixed = prefixed.and_then(|name| name.splitn(2, |&byte| byte == b'.').nth(1));
     resource_type.and_then(|id| tree.raw_value(id)) == Some(Value::Int8(BROKER_LOGGER))
-        || unprefixed.is_some_and(is_public_config)
+        || tree.config_name(id).is_some_and(is_harmless_name)
+}
+
+/// Whether `name` is a public config, with or without a `listener.name.X.` prefix.
+fn is_harmless_name(name: &[u8]) -> bool {
+    let prefixed = name.strip_prefix(b"listener.name.");
+    let unprefixed = prefixed.and_then(|name| name.splitn(2, |&byte| byte == b'.').nth(1));
+    is_public_config(unprefixed.unwrap_or(name))
 }
 
 /// Whether `quote` starts or ends inside a longer word or config name of its message.

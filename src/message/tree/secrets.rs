@@ -6,11 +6,12 @@ use super::{
     NodeId, Stored, Tree,
     damage::{has_role, is_damaged, is_malformed},
     metadata_log::{Log, in_stray_metadata_records, is_metadata_secret},
+    quoted_secrets::in_rejections,
 };
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Node, Role, Section, Shape, Value};
 use crate::protocol::schema::{
-    config_secrets, connect_secrets, metadata_secrets,
+    config_secrets, connect_secrets, error_secrets, metadata_secrets,
     secrets::{
         HIDDEN, Sensitivity, is_credential_config, is_public_config, is_secret_metadata_record,
         secret_fields, secret_request_start,
@@ -129,6 +130,7 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, first_log: Log) -> Vec<Spa
                 in_message(tree, id, &mut leaves);
                 spans.extend(in_malformed_configs(tree, id));
                 spans.extend(in_urls(tree, id));
+                spans.extend(in_rejections(tree, id));
             }
             _ => {}
         }
@@ -274,7 +276,7 @@ fn in_urls(tree: &Tree, message: NodeId) -> Vec<Span> {
 }
 
 /// The span of `range`, which counts from the start of `outer`.
-fn within(outer: Span, range: Range<usize>) -> Span {
+pub(super) fn within(outer: Span, range: Range<usize>) -> Span {
     Span::new(outer.buffer, outer.at + range.start, outer.at + range.end)
 }
 
@@ -301,14 +303,15 @@ fn in_misidentified(tree: &Tree) -> Option<Span> {
     Some(Span::new(BufferId::FRAME, start?, frame.len()))
 }
 
-/// Whatever has the form of a token in a frame whose fields may be misread, unless it is record data.
+/// Whatever has the form of a token or of a quoted credential in a frame whose fields may be misread,
+/// unless it is record data.
 fn in_stray_tokens(tree: &Tree) -> Vec<Span> {
     if has_role(tree, &[Role::Batch, Role::Message, Role::Payload]) {
         return Vec::new();
     }
     let frame = condensed(tree, BufferId::FRAME);
-    let ranges = token_secrets::secret_ranges(&frame.bytes);
-    ranges
+    token_secrets::secret_ranges(&frame.bytes)
+        .chain(error_secrets::secret_ranges(&frame.bytes, is_credential_config))
         .map(|it| Span::new(BufferId::FRAME, frame.original(it.start), frame.original(it.end)))
         .collect()
 }

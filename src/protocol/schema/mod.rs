@@ -11,6 +11,7 @@ pub(crate) mod connect_secrets;
 mod definition;
 mod embedded;
 pub(crate) mod error_codes;
+pub(crate) mod error_secrets;
 mod load;
 pub(crate) mod metadata_secrets;
 mod narrow;

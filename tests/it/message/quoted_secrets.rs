@@ -18,6 +18,10 @@ use crate::support::{
 const API: (&str, i16) = ("AlterConfigs", 1);
 const MASKED: &str = "Invalid value *** for configuration plugin.key";
 
+/// Kafka puts the cause of a failed reconfiguration in the place of a value.
+const WRAPPED_CAUSE: &str = "Invalid value org.apache.kafka.common.config.ConfigException: Keystore \
+    not found for configuration Invalid dynamic configuration";
+
 fn request(value: &str) -> Json {
     let configs = json!([{"Name": "plugin.key", "Value": value}]);
     json!({"Resources": [{"ResourceType": 4, "ResourceName": "1", "Configs": configs}]})
@@ -208,7 +212,7 @@ fn a_fixed_text_does_not_give_the_password_away() {
 #[test]
 fn a_response_that_is_cut_after_its_error_keeps_it() {
     let jaas = "org.apache.kafka.common.security.plain.PlainLoginModule required password=x;";
-    let rejection = rejection("org.apache.kafka.common.config.ConfigException");
+    let rejection = json!({"Responses": [{"ErrorCode": 40, "ErrorMessage": WRAPPED_CAUSE}]});
     let body = encoded("AlterConfigsResponse", API.1, &rejection);
     let (catalogue, api) = (Catalogue::current(), ApiKey::parse(API.0).unwrap());
     let response = response_frame(catalogue, api, API.1, 7, &body);
@@ -219,7 +223,7 @@ fn a_response_that_is_cut_after_its_error_keeps_it() {
     traffic.lose(1, Direction::Response, 3);
     traffic.exchange(1, "app", ("ApiVersions", 0), &json!({}), &json!({}));
     let shown = traffic.run(&["show", "--filter", "n > 1", "--response", "--json"]).stdout;
-    assert!(shown.contains(rejection["Responses"][0]["ErrorMessage"].as_str().unwrap()), "{shown}");
+    assert!(shown.contains(WRAPPED_CAUSE), "{shown}");
 }
 
 #[test]
@@ -242,4 +246,93 @@ fn a_quoted_token_of_a_secret_is_masked() {
             assert!(output.contains(&reason("***")) && !leaks(&output), "{output}");
         }
     }
+}
+
+/// What a capture and a paste show of a rejection whose request they lack.
+fn outputs_without_request(api: (&str, i16), message: &str) -> [String; 3] {
+    let result = json!({"ErrorCode": 40, "ErrorMessage": message, "ResourceType": 4});
+    let (values, name) = (json!({"Responses": [result]}), format!("{}Response", api.0));
+    let mut traffic = connected();
+    traffic.orphan_response(1, api, &values);
+    traffic.exchange(1, "app", ("ApiVersions", 0), &json!({}), &json!({}));
+    let (key, body) = (ApiKey::parse(api.0).unwrap(), encoded(&name, api.1, &values));
+    let paste = hex(&response_frame(Catalogue::current(), key, api.1, 7, &body));
+    let ty = format!("{name}:{}", api.1);
+    assert!(!leaks(export(&traffic.file(), "pcap", &[]).0), "{api:?}: {message}");
+    assert!(!leaks(traffic.run(&["check", "--all"]).stdout), "{api:?}: {message}");
+    [
+        traffic.run(&["show", "--filter", "true", "--json", "--tree"]).stdout,
+        kafscope(&["decode", "--json", "-"], &paste).stdout,
+        kafscope(&["decode", "--json", "--as", &ty, "-"], hex(&body)).stdout,
+    ]
+}
+
+#[test]
+fn a_rejection_is_masked_without_its_request() {
+    let apis = [("AlterConfigs", 0), ("AlterConfigs", 2), ("IncrementalAlterConfigs", 1)];
+    let mut random = Random(3);
+    for text in [
+        MASKED,
+        "Invalid value *** for configuration listener.name.in.plugin.secret: Not a number",
+        "Invalid value ConfigException: Invalid value *** for configuration password: Too short \
+         for configuration Invalid dynamic configuration",
+        "Invalid value *** for configuration apikey: Class *** could not be found.",
+        "Value not specified for key '***' in JAAS config",
+        "Invalid login module control flag '***' in JAAS config",
+    ] {
+        for api in apis {
+            let secret = format!("{}{MARKER} '{}", random.word(), random.word());
+            let outputs = outputs_without_request(api, &text.replace("***", &secret));
+            assert!(!outputs.iter().any(leaks), "{api:?}: {outputs:?}");
+            assert!(outputs[2].contains(text), "{}", outputs[2]);
+        }
+    }
+}
+
+#[test]
+fn a_rejection_without_its_request_keeps_what_is_not_a_secret() {
+    for message in [
+        WRAPPED_CAUSE,
+        "Invalid value forever for configuration retention.ms: Not a number of type LONG",
+        "Invalid value PKCS13 for configuration listener.name.in.ssl.keystore.type.",
+        "Invalid value [hidden] for configuration ssl.key.password",
+        "Invalid value true for configuration plugin.key",
+    ] {
+        for output in outputs_without_request(API, message) {
+            assert!(output.contains(message), "{output}");
+        }
+    }
+}
+
+#[test]
+fn a_url_in_a_rejection_is_masked_without_its_request() {
+    let text = "The option contains a URL (htps://svc:***@idp/token) that is malformed";
+    for output in outputs_without_request(API, &text.replace("***", MARKER)) {
+        assert!(output.contains(text) && !leaks(&output), "{output}");
+    }
+}
+
+#[test]
+fn a_cut_rejection_without_its_request_loses_only_a_credential() {
+    let (catalogue, api) = (Catalogue::current(), ApiKey::parse(API.0).unwrap());
+    for (name, is_secret) in [("plugin.secret", true), ("retention.ms", false)] {
+        let message = format!("Invalid value {MARKER} for configuration {name}: Not a number");
+        let values = json!({"Responses": [{"ErrorCode": 40, "ErrorMessage": message}]});
+        let body = encoded("AlterConfigsResponse", API.1, &values);
+        let frame = response_frame(catalogue, api, API.1, 7, &body);
+        let name_end = frame.iter().rposition(|&byte| byte == b':').unwrap();
+        let first_cut = if is_secret { name_end } else { name_end - name.len() };
+        for len in first_cut..frame.len() {
+            let args = ["decode", "--json", "--response", "--api", API.0, "--version", "1", "-"];
+            let shown = kafscope(&args, hex(&frame[..len])).stdout;
+            assert_eq!(leaks(&shown), !is_secret, "{len}: {shown}");
+        }
+    }
+}
+
+#[test]
+fn a_pasted_log_line_keeps_a_value_that_is_not_a_credential() {
+    let line = format!("ERROR Invalid value {MARKER} for configuration key.serializer: Not found");
+    let run = kafscope(&["decode", "--wide", "-"], hex(line.as_bytes()));
+    assert!(leaks(&run.stdout), "{}", run.stdout);
 }
