@@ -47,5 +47,7 @@ fn leading_name(text: &[u8]) -> Option<&[u8]> {
     let is_in_name = |byte: &&u8| byte.is_ascii_alphanumeric() || b"._-".contains(byte);
     let (word, rest) = text.split_at_checked(text.iter().take_while(is_in_name).count())?;
     let name = word.strip_suffix(b".").unwrap_or(word);
-    if rest.starts_with(b" ") { None } else { Some(name) }
+    // The outer text continues directly after a cause that has no reason.
+    let is_sentence = rest.starts_with(b" ") && !rest.starts_with(AFTER_VALUE.as_bytes());
+    if is_sentence { None } else { Some(name) }
 }

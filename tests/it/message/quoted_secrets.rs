@@ -276,6 +276,8 @@ fn a_rejection_is_masked_without_its_request() {
         "Invalid value *** for configuration listener.name.in.plugin.secret: Not a number",
         "Invalid value ConfigException: Invalid value *** for configuration password: Too short \
          for configuration Invalid dynamic configuration",
+        "Invalid value ConfigException: Invalid value *** for configuration plugin.key for \
+         configuration Invalid dynamic configuration",
         "Invalid value *** for configuration apikey: Class *** could not be found.",
         "Value not specified for key '***' in JAAS config",
         "Invalid login module control flag '***' in JAAS config",
