@@ -23,6 +23,7 @@ mod repair;
 mod row_fault;
 mod secret_signs;
 mod secrets;
+mod spans;
 mod undo;
 
 pub(crate) use assigned_offsets::AssignedOffset;

@@ -8,7 +8,7 @@ use memchr::{memchr2_iter, memmem};
 use super::{
     NodeId, Tree,
     damage::{is_damaged, is_malformed},
-    secrets::{disjoint, within},
+    spans::{disjoint, within},
 };
 use crate::protocol::event::{Role, Value};
 use crate::protocol::schema::{

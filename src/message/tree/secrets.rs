@@ -1,12 +1,13 @@
 //! Finds the bytes of a decoded message that outputs must mask.
 
-use std::{ops::Range, sync::Arc};
+use std::sync::Arc;
 
 use super::{
     NodeId, Stored, Tree,
     damage::{has_role, is_damaged, is_malformed},
     metadata_log::{Log, in_stray_metadata_records, is_metadata_secret},
     quoted_secrets::in_rejections,
+    spans::{disjoint, within},
 };
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Node, Role, Section, Shape, Value};
@@ -161,19 +162,6 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, first_log: Log) -> Vec<Spa
     disjoint(spans)
 }
 
-/// Sorts spans by buffer and offset, and merges those that overlap.
-pub(super) fn disjoint(mut spans: Vec<Span>) -> Vec<Span> {
-    spans.sort_unstable_by_key(|span| (span.buffer, span.at));
-    spans.dedup_by(|next, kept| {
-        let overlaps = kept.contains(next.buffer, next.at);
-        if overlaps {
-            *kept = Span::new(kept.buffer, kept.at, kept.end().max(next.end()));
-        }
-        overlaps
-    });
-    spans
-}
-
 /// Adds the secrets in the value of a record of Connect's config topic.
 fn in_record_value(tree: &Tree, id: NodeId, spans: &mut Vec<Span>) {
     let key = tree.parent(id).and_then(|record| tree.raw_data(tree.field(record, "key")?));
@@ -273,11 +261,6 @@ fn in_urls(tree: &Tree, message: NodeId) -> Vec<Span> {
         ranges.map(move |range| within(text, range))
     };
     texts.into_iter().flat_map(secrets).collect()
-}
-
-/// The span of `range`, which counts from the start of `outer`.
-pub(super) fn within(outer: Span, range: Range<usize>) -> Span {
-    Span::new(outer.buffer, outer.at + range.start, outer.at + range.end)
 }
 
 /// The rest of a frame that does not decode as its supposed type, if it looks like a message with
