@@ -30,6 +30,7 @@ impl<'p> Pieces<'p> {
     }
 
     /// Splits off the first `len` bytes; `None` if there are fewer.
+    #[inline(always)]
     pub fn take(&mut self, len: usize) -> Option<Pieces<'p>> {
         let first = Pieces { len, ..*self };
         self.len = self.len.checked_sub(len)?;
@@ -38,7 +39,7 @@ impl<'p> Pieces<'p> {
     }
 
     /// Reads the first `N` bytes.
-    #[inline]
+    #[inline(always)]
     pub fn array<const N: usize>(&mut self) -> Option<[u8; N]> {
         let rest = self.pieces.first().and_then(|first| first.get(self.at..)).unwrap_or_default();
         match rest.split_first_chunk() {
@@ -46,19 +47,25 @@ impl<'p> Pieces<'p> {
                 (self.at, self.len) = (self.at + N, self.len - N);
                 Some(*array)
             }
-            _ => self.array_at_boundary(),
+            _ => {
+                let (array, rest) = self.split_at_boundary()?;
+                *self = rest;
+                Some(array)
+            }
         }
     }
 
+    /// Takes `self` by value, because a reference would keep the caller's copy out of registers.
     #[cold]
-    fn array_at_boundary<const N: usize>(&mut self) -> Option<[u8; N]> {
+    fn split_at_boundary<const N: usize>(mut self) -> Option<([u8; N], Pieces<'p>)> {
         let mut array = [0; N];
         self.take(N)?.copy_to(&mut array);
-        Some(array)
+        Some((array, self))
     }
 
     /// Reads an unsigned varint of at most 32 bits, like
     /// [`Cursor::uvarint`](super::Cursor::uvarint).
+    #[inline(always)]
     pub fn uvarint(&mut self) -> Option<u32> {
         let mut value = 0;
         for shift in (0..35).step_by(7) {
@@ -103,6 +110,7 @@ impl<'p> Pieces<'p> {
     }
 
     /// Advances by `len` bytes and drops exhausted slices.
+    #[inline(always)]
     fn advance(&mut self, len: usize) {
         self.at += len;
         while let Some((first, rest)) = self.pieces.split_first()

@@ -74,14 +74,17 @@ impl<'b> Source<'b> for Pieces<'b> {
         self.len()
     }
 
+    #[inline(always)]
     fn take(&mut self, len: usize) -> Option<Self> {
         Pieces::take(self, len)
     }
 
+    #[inline(always)]
     fn array<const N: usize>(&mut self) -> Option<[u8; N]> {
         Pieces::array(self)
     }
 
+    #[inline(always)]
     fn uvarint(&mut self) -> Option<u32> {
         Pieces::uvarint(self)
     }
@@ -93,6 +96,7 @@ impl<'b> Source<'b> for Pieces<'b> {
         }
     }
 
+    #[inline(always)]
     fn take_records(&mut self, len: usize, surveyor: &mut impl Surveyor) -> Option<()> {
         let records = self.take(len)?;
         match records.as_contiguous() {
