@@ -40,6 +40,13 @@ fn documented_commands_and_flags_are_accepted() {
     }
 }
 
+#[test]
+fn documented_layout_pages_exist() {
+    for page in ["types", "RecordBatch"] {
+        assert!(kafscope(["layout", page]).status.success(), "{page}");
+    }
+}
+
 /// Every released member must have its released value. New members are allowed.
 fn assert_covers(released: &Value, current: &Value, path: &str) {
     let is_prose = PROSE.iter().any(|name| path.ends_with(&format!(".{name}")));
