@@ -53,7 +53,7 @@ pub(super) fn check(
             return Vec::new();
         };
         let mut problems = ProblemCollector::of(&exchange);
-        session.decode_into(Catalogue::current(), &exchange, direction, &mut problems);
+        session.raw_decode_into(Catalogue::current(), &exchange, direction, &mut problems);
         problems.list
     };
     let report = |&MessageRef { n, direction, .. }: &MessageRef, mut problems: Vec<PathProblem>| {

@@ -24,7 +24,7 @@ enum Field {
 impl Outline {
     pub(super) fn of_request(session: &Session, exchange: &Exchange) -> Outline {
         let mut outline = Outline::default();
-        session.decode_dyn(exchange, Direction::Request, &mut outline);
+        session.raw_decode_dyn(exchange, Direction::Request, &mut outline);
         outline
     }
 

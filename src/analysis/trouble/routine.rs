@@ -129,7 +129,7 @@ fn is_overdue(session: &Session, index: &Index, exchange: &Exchange) -> bool {
 fn has_news(session: &Session, exchange: &Exchange, is_follower: impl FnOnce() -> bool) -> bool {
     let any_field = |direction, is_news: fn(&str, Value<'_>) -> bool| {
         let mut found = false;
-        session.visit_fields(exchange, direction, Scope::BODY, &mut |node, value, _| {
+        session.raw_visit_fields(exchange, direction, Scope::BODY, &mut |node, value, _| {
             found |= is_news(node.name, value);
         });
         found
@@ -144,7 +144,7 @@ fn has_news(session: &Session, exchange: &Exchange, is_follower: impl FnOnce() -
         }
         ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE => {
             let mut is_refused = false;
-            session.visit_fields(
+            session.raw_visit_fields(
                 exchange,
                 Direction::Request,
                 Scope::BODY,
@@ -218,15 +218,24 @@ pub(crate) fn ignored_trailing_bytes(
     let mut note = |problem: Problem| {
         n_bytes = n_bytes.or((problem.code == Code::TrailingBytes).then_some(problem.span.len));
     };
-    session.decode_dyn(exchange, Direction::Request, &mut ProblemSink(Scope::SCALARS, &mut note));
+    session.raw_decode_dyn(
+        exchange,
+        Direction::Request,
+        &mut ProblemSink(Scope::SCALARS, &mut note),
+    );
     n_bytes
 }
 
 /// Whether a Fetch comes from a replica rather than a consumer.
 pub(crate) fn is_follower_fetch(session: &Session, exchange: &Exchange) -> bool {
     let mut is_follower = false;
-    session.visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut |node, value, _| {
-        is_follower |= matches!((node.name, value), ("ReplicaId", Value::Int32(0..)));
-    });
+    session.raw_visit_fields(
+        exchange,
+        Direction::Request,
+        Scope::SCALARS,
+        &mut |node, value, _| {
+            is_follower |= matches!((node.name, value), ("ReplicaId", Value::Int32(0..)));
+        },
+    );
     is_follower
 }

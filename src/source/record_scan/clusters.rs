@@ -145,7 +145,7 @@ impl Metadata {
             _ => {}
         };
         let scope = Scope { enters: |node| node.name != "Partitions", ..Scope::OUTER };
-        session.visit_fields(exchange, Direction::Response, scope, &mut read);
+        session.raw_visit_fields(exchange, Direction::Response, scope, &mut read);
         (!metadata.cluster_id.is_empty()).then_some(metadata)
     }
 }

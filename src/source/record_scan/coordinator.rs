@@ -34,7 +34,7 @@ impl EndTxn {
             ("Committed", Value::Bool(flag)) => is_committed = Some(flag),
             _ => {}
         };
-        session.visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut read);
+        session.raw_visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut read);
         Some(EndTxn { producer_id: id?, epoch: epoch?, is_committed })
     }
 }

@@ -23,7 +23,7 @@ pub(super) struct CutRows {
 impl CutRows {
     pub(super) fn of(session: &Session, exchange: &Exchange) -> CutRows {
         let mut rows = CutRows::default();
-        session.decode_dyn(exchange, Direction::Response, &mut rows);
+        session.raw_decode_dyn(exchange, Direction::Response, &mut rows);
         rows
     }
 

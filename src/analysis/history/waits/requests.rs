@@ -154,6 +154,6 @@ fn integers<const N: usize>(
             _ => {}
         }
     };
-    session.visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut read);
+    session.raw_visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut read);
     found
 }

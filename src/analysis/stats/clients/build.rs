@@ -458,8 +458,13 @@ impl Draft {
 /// Whether a FindCoordinator request names a group, and not a transactional id or share partition.
 fn is_about_group(session: &Session, exchange: &Exchange) -> bool {
     let mut is_group = true;
-    session.visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut |node, value, _| {
-        is_group &= !matches!((node.name, value), ("KeyType", Value::Int8(1..)));
-    });
+    session.raw_visit_fields(
+        exchange,
+        Direction::Request,
+        Scope::SCALARS,
+        &mut |node, value, _| {
+            is_group &= !matches!((node.name, value), ("KeyType", Value::Int8(1..)));
+        },
+    );
     is_group
 }

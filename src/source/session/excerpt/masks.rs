@@ -169,7 +169,7 @@ fn may_have_secrets(session: &Session, exchange: &Exchange, direction: Direction
     let mut signs = SecretSigns::default();
     exchange.problems > 0
         || may_quote_secrets(exchange.api_key())
-        || session.decode_dyn(exchange, direction, &mut signs).is_none()
+        || session.raw_decode_dyn(exchange, direction, &mut signs).is_none()
         || signs.has_any
 }
 

@@ -12,7 +12,7 @@ impl Session {
     /// Decodes one direction of an exchange into `sink`. Returns `None` and emits nothing if the
     /// message was not captured or has no known API, as for a raw SASL token or a response without
     /// its request.
-    pub fn decode_into<S: Sink>(
+    pub fn raw_decode_into<S: Sink>(
         &self,
         catalogue: &'static Catalogue,
         exchange: &Exchange,
@@ -47,14 +47,14 @@ impl Session {
         })
     }
 
-    /// Like [`Self::decode_into`], for a sink that is not worth its own copy of the decoder.
-    pub(crate) fn decode_dyn(
+    /// Like [`Self::raw_decode_into`], for a sink that is not worth its own copy of the decoder.
+    pub(crate) fn raw_decode_dyn(
         &self,
         exchange: &Exchange,
         direction: Direction,
         sink: &mut dyn Sink,
     ) -> Option<Decoded> {
-        self.decode_into(Catalogue::current(), exchange, direction, &mut DynSink(sink))
+        self.raw_decode_into(Catalogue::current(), exchange, direction, &mut DynSink(sink))
     }
 
     /// Whether a fully captured message lacks the layout of its definition, so that no conclusion
@@ -63,7 +63,7 @@ impl Session {
         exchange.problems > 0
             && exchange.message(direction).is_some_and(Message::is_fully_captured)
             && has_broken_layout(exchange.api_key(), direction, |sink| {
-                self.decode_dyn(exchange, direction, sink);
+                self.raw_decode_dyn(exchange, direction, sink);
             })
     }
 
@@ -74,13 +74,13 @@ impl Session {
     }
 
     /// Passes the leaves in `scope` of one direction of an exchange to `on_field`.
-    pub(crate) fn visit_fields(
+    pub(crate) fn raw_visit_fields(
         &self,
         exchange: &Exchange,
         direction: Direction,
         scope: Scope,
         on_field: OnField<'_>,
     ) {
-        self.decode_dyn(exchange, direction, &mut FieldSink(scope, on_field));
+        self.raw_decode_dyn(exchange, direction, &mut FieldSink(scope, on_field));
     }
 }

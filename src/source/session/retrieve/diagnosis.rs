@@ -37,7 +37,7 @@ impl Session {
     fn is_flawless(&self, exchange: &Exchange, direction: Direction) -> bool {
         let mut check = FlawCheck::default();
         exchange.message(direction).is_some_and(|message| self.frame(message).missing.is_empty())
-            && self.decode_dyn(exchange, direction, &mut check).is_some()
+            && self.raw_decode_dyn(exchange, direction, &mut check).is_some()
             && !check.needs_tree
     }
 

@@ -31,7 +31,7 @@ enum Masking {
 }
 
 impl Session {
-    /// Like [`Session::decode_dyn`], but a masked string arrives as in [`Tree::value`], and any other
+    /// Like [`Session::raw_decode_dyn`], but a masked string arrives as in [`Tree::value`], and any other
     /// masked value is omitted. In a damaged message the first of them ends the events, because the
     /// later fields may be misread too. The result is then `None`.
     pub(crate) fn decode_masked(

@@ -17,7 +17,7 @@ impl Session {
         let mut counter = ProblemCounter { n_problems: 0, is_accepted: exchange.is_accepted() };
         for direction in [Direction::Request, Direction::Response] {
             if exchange.needs_validation(direction) {
-                self.decode_dyn(exchange, direction, &mut counter);
+                self.raw_decode_dyn(exchange, direction, &mut counter);
             }
         }
         counter.n_problems
