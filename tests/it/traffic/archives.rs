@@ -4,7 +4,10 @@ use std::{fs, io::Read, process::Command};
 
 use kafscope::internals::capture::Capture;
 
-use crate::support::program::{Run, kafscope};
+use crate::support::{
+    program::{Run, kafscope},
+    random::Random,
+};
 
 const DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/archives");
 const PLAIN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
@@ -64,6 +67,20 @@ fn every_format_lists_like_the_plain_capture() {
     }
     assert_eq!(list(&plain_tar()).stdout, expected);
     assert_eq!(list(&zstd::encode_all(&plain_tar()[..], 0).unwrap()).stdout, expected);
+}
+
+#[test]
+fn zeros_after_the_last_member_are_padding() {
+    let (expected, mut random) = (kafscope(&["list", PLAIN], "").stdout, Random(1));
+    let zstd = zstd::encode_all(&plain_tar()[..], 1).unwrap();
+    for file in COMPRESSED.into_iter().chain(["parts.tar.gz"]).map(fixture).chain([zstd]) {
+        for n_zeros in [1, 2 + random.below(10_240)] {
+            let run = list(&[file.clone(), vec![0; n_zeros]].concat());
+            assert_eq!((run.status, &run.stdout), (0, &expected), "{n_zeros}: {}", run.stderr);
+        }
+        let run = list(&[&file, &[0; 512][..], b"the remains of another file"].concat());
+        assert_reports(&run, 2, "the rest is skipped");
+    }
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::io::{self, BufRead, BufReader, Read};
 const MAX_XZ_MEMORY_KIB: u32 = 2 << 20;
 
 /// A failing read of the xz decoder discards its partial output, so reads are kept this small.
-const MAX_XZ_READ_LEN: usize = 4096;
+const MAX_XZ_READ_LEN: u64 = 4096;
 
 /// A compression format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,50 +52,30 @@ impl Codec {
         }
     }
 
-    /// Decompresses `from`, which may consist of several concatenated streams.
+    /// Decompresses `from`, which may consist of several members, each followed by any number of zeros.
     pub(crate) fn decoder(self, from: impl Read + Send + 'static) -> io::Result<Reader> {
-        let from: Buffered = BufReader::with_capacity(64 << 10, Box::new(from));
-        let inner: Reader = match self {
-            Codec::Gzip => Box::new(flate2::bufread::MultiGzDecoder::new(from)),
-            Codec::Zstd => {
-                let mut decoder = zstd::Decoder::with_buffer(from)?;
-                // `zstd --long=31` suits captures, because they repeat over long distances.
-                decoder.window_log_max(if usize::BITS > 32 { 31 } else { 30 })?;
-                Box::new(decoder)
-            }
-            Codec::Xz => {
-                Box::new(lzma_rust2::XzReader::new_mem_limit(from, true, MAX_XZ_MEMORY_KIB))
-            }
-            Codec::Bzip2 => Box::new(bzip2::bufread::MultiBzDecoder::new(from)),
-            Codec::Lz4 => Box::new(Lz4Frames {
-                decoder: lz4_flex::frame::FrameDecoder::new(Lz4Input(from)),
-                is_finished: false,
-            }),
-        };
-        Ok(Box::new(Decoder { codec: self, inner }))
+        let member = Member::new(self, BufReader::with_capacity(64 << 10, Box::new(from)))?;
+        Ok(Box::new(Decoder { codec: self, member: Some(member) }))
     }
 }
 
 type Reader = Box<dyn Read + Send>;
 type Buffered = BufReader<Reader>;
 
-/// Gives the errors of all decoders the same form.
+/// Reads one member after another, and gives the errors of all decoders the same form.
 struct Decoder {
     codec: Codec,
-    inner: Reader,
+    /// `None` after the last one.
+    member: Option<Member>,
 }
 
 impl Read for Decoder {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let len = match self.codec {
-            Codec::Xz => buffer.len().min(MAX_XZ_READ_LEN),
-            _ => buffer.len(),
-        };
-        let Some(buffer) = buffer.get_mut(..len).filter(|buffer| !buffer.is_empty()) else {
+        if buffer.is_empty() {
             return Ok(0);
-        };
+        }
         let name = self.codec.name();
-        self.inner.read(buffer).map_err(|error| {
+        self.read_members(buffer).map_err(|error| {
             let is_corrupt = match error.kind() {
                 io::ErrorKind::UnexpectedEof => return truncated(name),
                 io::ErrorKind::InvalidData | io::ErrorKind::InvalidInput => true,
@@ -112,6 +92,84 @@ impl Read for Decoder {
     }
 }
 
+impl Decoder {
+    fn read_members(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        while let Some(member) = &mut self.member {
+            let len = member.read(buffer)?;
+            if len > 0 {
+                return Ok(len);
+            }
+            if let Some(mut rest) = self.member.take().map(Member::into_input)
+                && skip_padding(&mut rest)?
+            {
+                self.member = Some(Member::new(self.codec, rest)?);
+            }
+        }
+        Ok(0)
+    }
+}
+
+/// Skips zeros, with which bsdtar fills its last block. Returns whether anything follows them.
+fn skip_padding(input: &mut Buffered) -> io::Result<bool> {
+    loop {
+        let bytes = input.fill_buf()?;
+        match bytes.iter().take_while(|&&byte| byte == 0).count() {
+            0 => return Ok(!bytes.is_empty()),
+            n_zeros => input.consume(n_zeros),
+        }
+    }
+}
+
+/// The decoder of one gzip member, xz or bzip2 stream, or Zstandard or LZ4 frame.
+enum Member {
+    Gzip(flate2::bufread::GzDecoder<Buffered>),
+    Zstd(zstd::Decoder<'static, Buffered>),
+    Xz(Box<lzma_rust2::XzReader<Buffered>>),
+    Bzip2(bzip2::bufread::BzDecoder<Buffered>),
+    Lz4(lz4_flex::frame::FrameDecoder<Lz4Input>),
+}
+
+impl Member {
+    fn new(codec: Codec, from: Buffered) -> io::Result<Member> {
+        Ok(match codec {
+            Codec::Gzip => Member::Gzip(flate2::bufread::GzDecoder::new(from)),
+            Codec::Zstd => {
+                let mut decoder = zstd::Decoder::with_buffer(from)?.single_frame();
+                // `zstd --long=31` suits captures, because they repeat over long distances.
+                decoder.window_log_max(if usize::BITS > 32 { 31 } else { 30 })?;
+                Member::Zstd(decoder)
+            }
+            Codec::Xz => {
+                let decoder = lzma_rust2::XzReader::new_mem_limit(from, false, MAX_XZ_MEMORY_KIB);
+                Member::Xz(Box::new(decoder))
+            }
+            Codec::Bzip2 => Member::Bzip2(bzip2::bufread::BzDecoder::new(from)),
+            Codec::Lz4 => Member::Lz4(lz4_flex::frame::FrameDecoder::new(Lz4Input(from))),
+        })
+    }
+
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        match self {
+            Member::Gzip(decoder) => decoder.read(buffer),
+            Member::Zstd(decoder) => decoder.read(buffer),
+            Member::Xz(decoder) => decoder.take(MAX_XZ_READ_LEN).read(buffer),
+            Member::Bzip2(decoder) => decoder.read(buffer),
+            Member::Lz4(decoder) => decoder.read(buffer),
+        }
+    }
+
+    /// The input that follows the member.
+    fn into_input(self) -> Buffered {
+        match self {
+            Member::Gzip(decoder) => decoder.into_inner(),
+            Member::Zstd(decoder) => decoder.finish(),
+            Member::Xz(decoder) => decoder.into_inner(),
+            Member::Bzip2(decoder) => decoder.into_inner(),
+            Member::Lz4(decoder) => decoder.into_inner().0,
+        }
+    }
+}
+
 #[derive(Debug, thiserror::Error)]
 #[error("the {0} stream is truncated")]
 struct Truncated(&'static str);
@@ -123,24 +181,6 @@ pub(crate) fn truncated(codec: &'static str) -> io::Error {
 
 pub(crate) fn is_truncation(error: &io::Error) -> bool {
     error.get_ref().is_some_and(|cause| cause.is::<Truncated>())
-}
-
-/// Reads concatenated LZ4 frames. `FrameDecoder` signals the end of input after each one.
-struct Lz4Frames {
-    decoder: lz4_flex::frame::FrameDecoder<Lz4Input>,
-    is_finished: bool,
-}
-
-impl Read for Lz4Frames {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        while !self.is_finished {
-            match self.decoder.read(buffer)? {
-                0 => self.is_finished = self.decoder.get_mut().0.fill_buf()?.is_empty(),
-                n => return Ok(n),
-            }
-        }
-        Ok(0)
-    }
 }
 
 /// Fails at the end of input, which `FrameDecoder` would accept in place of a frame's end mark.
