@@ -1,8 +1,8 @@
 //! Lets a bytes field, whose value is a hex string, be compared with text or bytes literals, by
 //! rewriting those literals as hex.
 //!
-//! Invariant: a string that can match the hex digits themselves still does. If it resembles text, as
-//! `"1005"` does, it matches the digits of that text too.
+//! Invariant: a string that can match the hex digits themselves still does, and it matches the digits
+//! of its text too.
 
 use cel::{
     IdedExpr,
@@ -125,12 +125,12 @@ impl Digits {
             _ => return None,
         };
         let encoded = hex(text.as_bytes()).to_string();
-        Some(if !can_match_as_written(text, extent) {
-            Digits::Encoded(encoded)
-        } else if resembles_text(text) {
+        Some(if text.is_empty() || text == HIDDEN {
+            Digits::Written
+        } else if is_hex(text, extent) {
             Digits::Either { written: text.to_owned(), encoded }
         } else {
-            Digits::Written
+            Digits::Encoded(encoded)
         })
     }
 }
@@ -143,20 +143,11 @@ fn is_text_or_bytes(expr: &IdedExpr) -> bool {
     matches!(expr.expr, Expr::Literal(LiteralValue::String(_) | LiteralValue::Bytes(_)))
 }
 
-/// Whether the JSON value of a bytes field can be, or contain, `text`.
-fn can_match_as_written(text: &str, extent: Extent) -> bool {
+/// Whether the hex digits of a bytes field can be, or contain, `text`.
+fn is_hex(text: &str, extent: Extent) -> bool {
     let is_digit = |byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
     let has_valid_len = extent == Extent::Part || text.len().is_multiple_of(2);
-    text == HIDDEN || (has_valid_len && text.bytes().all(is_digit))
-}
-
-/// Whether a string that is valid hex may be meant as text, such as a decimal id. This is
-/// false for padded integers, and for hex-encoded ASCII with a letter among its digits.
-fn resembles_text(digits: &str) -> bool {
-    let is_printable = |pair: &[u8]| matches!(pair, [b'2'..=b'7', _]);
-    let is_encoded_ascii = digits.as_bytes().chunks(2).all(is_printable)
-        && digits.bytes().any(|digit| digit.is_ascii_alphabetic());
-    !(digits.is_empty() || digits == HIDDEN || digits.starts_with("00") || is_encoded_ascii)
+    has_valid_len && text.bytes().all(is_digit)
 }
 
 /// Whether the field at `path` is bytes in some message, and a string in none.

@@ -59,10 +59,11 @@ fn text_and_hex_select_the_same_records() {
 }
 
 #[test]
-fn hex_that_may_be_text_matches_as_either() {
+fn hex_matches_as_hex_and_as_text() {
     let mut random = Random(4);
-    for _ in 0..4 {
-        let bytes = [1 + random.below(9), random.below(10)].map(|digit| 0x11 * digit as u8);
+    let seeded = [(); 4].map(|()| [random.below(256) as u8, random.below(256) as u8]);
+    // These start like a number with leading zeros, and like encoded ASCII.
+    for bytes in [[0x00, 0x15], *b"ke"].into_iter().chain(seeded) {
         let literal = hex(&bytes);
         let text = literal.as_bytes();
         let mut keys = vec![None];
