@@ -11,7 +11,7 @@ use super::{
 };
 use crate::analysis::model::{Presence, RecordField as F, RecordRow, RecordType, RecordValue};
 use crate::protocol::records::Payload;
-use crate::protocol::value_format::Projection;
+use crate::protocol::value_format::{Projection, Shortfall};
 use crate::source::record_scan::{Mark, Outcome};
 
 /// A column of a list of records.
@@ -23,6 +23,8 @@ pub(crate) struct RecordColumn {
     pub(crate) is_optional: bool,
     /// Whether the column decodes only the records of internal topics.
     decodes_only_internal: bool,
+    /// Whether it is a default column that the user has not named.
+    is_default: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -68,6 +70,7 @@ impl RecordDefaults {
         for name in added {
             if let Some(column) = columns.iter_mut().find(|column| column.name == name) {
                 (column.is_optional, column.decodes_only_internal) = (false, false);
+                column.is_default = false;
             }
         }
         Ok(columns)
@@ -96,6 +99,7 @@ impl RecordDefaults {
             is_optional: field.presence() == Presence::Sometimes,
             decodes_only_internal: !self.has_schemas
                 && (field.is_decoded() || matches!(field, F::Key | F::Value) && self.is_table),
+            is_default: true,
             ..RecordColumn::of(field)
         };
         fields.into_iter().map(column).collect()
@@ -141,6 +145,7 @@ impl RecordColumn {
             source,
             is_optional: false,
             decodes_only_internal: false,
+            is_default: false,
         }
     }
 
@@ -177,6 +182,36 @@ impl RecordColumn {
         match &self.source {
             Source::Header(key) => Some(key),
             _ => None,
+        }
+    }
+
+    /// Why the cell of `row`, which has been written, is empty although the record may be valid. The
+    /// default columns lack nothing, because they also have the bytes.
+    pub(crate) fn shortfall(&self, row: &RecordRow<'_>) -> Option<Shortfall> {
+        if self.is_default {
+            return None;
+        }
+        match self.source {
+            Source::Path(payload, ..) => row.shortfall_of(payload),
+            Source::Field(F::KeyFields) => row.shortfall_of(Payload::Key),
+            Source::Field(F::ValueFields) => row.shortfall_of(Payload::Value),
+            _ => None,
+        }
+    }
+
+    /// Whether the cell of `row` has asterisks in place of a secret.
+    pub(crate) fn is_masked(&self, row: &RecordRow<'_>) -> bool {
+        if !row.record.marks.has(Mark::Masked) {
+            return false;
+        }
+        let has_asterisk = |bytes: Option<&[u8]>| bytes.is_some_and(|it| it.contains(&b'*'));
+        match (self.field(), self.value(row)) {
+            (Some(F::KeyHex), _) => has_asterisk(row.record.key),
+            (Some(F::ValueHex), _) => has_asterisk(row.record.value),
+            (_, RecordValue::Bytes(bytes)) => has_asterisk(Some(bytes)),
+            (_, RecordValue::Json(json)) => has_asterisk_in(json),
+            (_, RecordValue::Exact(part)) => has_asterisk_in(part.json),
+            _ => false,
         }
     }
 
@@ -299,6 +334,15 @@ fn share_projection<C: AsMut<[RecordColumn]>>(mut columns: C) -> C {
     let root = Arc::new(root);
     users.into_iter().for_each(|kept| kept.clone_from(&root));
     columns
+}
+
+fn has_asterisk_in(json: &Json) -> bool {
+    match json {
+        Json::String(text) => text.contains('*'),
+        Json::Array(elements) => elements.iter().any(has_asterisk_in),
+        Json::Object(members) => members.values().any(has_asterisk_in),
+        Json::Null | Json::Bool(_) | Json::Number(_) => false,
+    }
 }
 
 /// Whether the format or framing of the key or value `bytes` is a guess.

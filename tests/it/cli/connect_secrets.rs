@@ -78,7 +78,6 @@ fn every_output_masks_them_unless_asked() {
         "records",
         "records --json",
         "records --csv",
-        "records --raw",
         "show --filter true --wide",
         "show --filter true --json",
         "export --format markdown",
@@ -91,6 +90,19 @@ fn every_output_masks_them_unless_asked() {
         args.push("--show-secrets");
         assert!(leaks(&traffic.run(&args).stdout), "{command}");
     }
+}
+
+#[test]
+fn raw_output_omits_a_masked_record_and_exits_with_2() {
+    let batches = [batch("connector-cdc", &config()), batch("commit-cdc", "{}")];
+    let traffic = fetched(&batches.map(|batch| batch.bytes()).concat());
+    let run = traffic.run(&["records", "--raw"]);
+    assert_eq!((run.status, run.stdout.as_str()), (2, "{}\n"));
+    assert!(run.stderr.contains("omitted 1 record"), "{}", run.stderr);
+    let run = traffic.run(&["records", "--raw", "--columns", "key"]);
+    assert_eq!((run.status, run.stdout.as_str()), (0, "connector-cdc\ncommit-cdc\n"));
+    let run = traffic.run(&["records", "--raw", "--show-secrets"]);
+    assert_eq!((run.status, run.stdout), (0, config() + "\n{}\n"));
 }
 
 #[test]

@@ -31,7 +31,7 @@ pub(crate) struct RecordRow<'a> {
     parts: [OnceLock<(usize, Option<Box<Decoded>>)>; 2],
     /// The key and value as tables show them.
     interpreted: [OnceLock<Option<Box<Json>>>; 2],
-    shortfall: OnceLock<Shortfall>,
+    shortfalls: [OnceLock<Shortfall>; 2],
 }
 
 /// A decoded key or value.
@@ -58,7 +58,7 @@ impl<'a> RecordRow<'a> {
             projections,
             parts: Default::default(),
             interpreted: Default::default(),
-            shortfall: OnceLock::new(),
+            shortfalls: Default::default(),
             key: OnceLock::new(),
             value: OnceLock::new(),
         }
@@ -123,7 +123,20 @@ impl<'a> RecordRow<'a> {
 
     /// Why a key or value that has been asked for lacks its fields, unless its data is at fault.
     pub(crate) fn shortfall(&self) -> Option<Shortfall> {
-        self.shortfall.get().copied()
+        self.shortfall_of(Payload::Key).or(self.shortfall_of(Payload::Value))
+    }
+
+    /// Like [`RecordRow::shortfall`], for only the key or the value.
+    pub(crate) fn shortfall_of(&self, payload: Payload) -> Option<Shortfall> {
+        self.shortfall_cell(payload).get().copied()
+    }
+
+    fn shortfall_cell(&self, payload: Payload) -> &OnceLock<Shortfall> {
+        let [key, value] = &self.shortfalls;
+        match payload {
+            Payload::Key => key,
+            Payload::Value => value,
+        }
     }
 
     fn decode_data(
@@ -136,7 +149,7 @@ impl<'a> RecordRow<'a> {
             (self.record.provenance.topic.as_deref(), self.record.headers.iter());
         let decoded = value_format::decode(topic, payload, bytes, headers, kept)?;
         if let Some(shortfall) = decoded.shortfall() {
-            self.shortfall.get_or_init(|| shortfall);
+            self.shortfall_cell(payload).get_or_init(|| shortfall);
         }
         Some(decoded)
     }

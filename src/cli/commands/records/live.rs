@@ -51,12 +51,14 @@ pub(super) fn print_rows(
     output: &mut Output,
 ) -> anyhow::Result<Totals> {
     let mut interrupt = Interrupt::register()?;
-    let is_by_time = writer.is_table() && output.is_terminal();
+    let is_by_time = writer.table().is_some() && output.is_terminal();
     let mut pending = Pending { is_by_time, ..Pending::default() };
     let mut history = History::default();
     let mut totals = Totals::default();
     let (mut has_warned, mut n_released) = (false, 0);
-    writer.expect_more();
+    if let Some(table) = writer.table() {
+        table.expect_more();
+    }
     loop {
         let has_ended = done.wait(POLL_INTERVAL);
         let due = session.due();

@@ -1,6 +1,7 @@
 //! `records`: prints one row per record of a capture or of log segments.
 
 mod live;
+mod omissions;
 mod select;
 mod source;
 mod writer;
@@ -28,7 +29,7 @@ use crate::cli::{
     },
 };
 use crate::message::tree::Secrecy;
-use crate::output::render::{Names, RecordText};
+use crate::output::render::Names;
 use crate::platform::signals;
 use crate::source::log_segment::{Logs, Recording};
 use crate::source::session::Session;
@@ -101,7 +102,7 @@ fn write(
         has_schemas,
     };
     let mut writer = Writer::new(args, defaults, output)?;
-    if let Writer::Text(RecordText::Table(table), _) = &mut writer {
+    if let Some(table) = writer.table() {
         table.sorted = sort.as_ref().map(|sort| sort.member().to_owned());
     }
     let (mut totals, why_empty) = match input {
@@ -245,7 +246,7 @@ fn write_capture(
                 Selection { filter: resolved.as_ref().or(selection.filter), ..selection };
             let index = session.index();
             let source = CaptureSource::new(&session, &index, secrecy);
-            if let Writer::Text(RecordText::Table(table), _) = writer {
+            if let Some(table) = writer.table() {
                 table.set_names(|| Names::of_capture(&session, &index));
             }
             writer.write_all(&source, selection, output)?

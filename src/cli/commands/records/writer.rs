@@ -10,6 +10,7 @@ use anyhow::{Context, anyhow};
 use ratatui::crossterm::terminal;
 
 use super::{
+    omissions::{CheckedRows, Omissions},
     select::{Deliver, Rows, Selection, Totals},
     source::Source,
 };
@@ -30,7 +31,13 @@ const MAX_SAMPLED_ROWS: usize = 500;
 /// Copied records are written in pieces of this size.
 const FLUSH_BYTES: usize = 256 << 10;
 
-pub(super) enum Writer {
+pub(super) struct Writer {
+    format: Format,
+    columns: Vec<RecordColumn>,
+    omissions: Omissions,
+}
+
+enum Format {
     /// A text format, and whether its header has been written.
     Text(RecordText, bool),
     /// Without a path, it goes to standard output.
@@ -54,13 +61,102 @@ impl Writer {
             defaults.columns(list)
         };
         let columns = columns.context("--columns")?;
+        let format = Format::new(args, columns.clone(), output)?;
+        Ok(Writer { format, columns, omissions: Omissions::default() })
+    }
+
+    /// Writes the selected records of `source`. A text format may then write those of another.
+    pub(super) fn write_all(
+        &mut self,
+        source: &dyn Source,
+        selection: Selection<'_>,
+        output: &mut Output,
+    ) -> anyhow::Result<Totals> {
+        let Writer { format, columns, omissions } = self;
+        let sorted = selection.sort.map(|_| selection.collect(source)).transpose()?;
+        match format {
+            Format::Text(text, has_head) => {
+                let all = match text {
+                    RecordText::Table(table) => measure(table, sorted, source, selection)?,
+                    _ => sorted,
+                };
+                let (mut head, out) = (Vec::new(), output.raw());
+                text.head(&mut head);
+                let deliver = &mut |checked: &mut CheckedRows<'_, TextRows>| {
+                    *omissions += checked.take_omissions();
+                    let TextRows(_, bytes) = &mut checked.rows;
+                    if !bytes.is_empty() && !std::mem::replace(has_head, true) {
+                        out.write_all(&head)?;
+                    }
+                    out.write_all(bytes)?;
+                    bytes.clear();
+                    Ok(())
+                };
+                let is_raw = matches!(text, RecordText::Raw { .. });
+                let empty = CheckedRows::new(TextRows(text.clone(), Vec::new()), columns, is_raw);
+                Ok(write_rows(all, source, selection, empty, deliver)?)
+            }
+            Format::Parquet(empty, path, access) => {
+                let mut target = Target::new(path.as_deref(), *access, output)?;
+                let mut file = empty.file(&mut target)?;
+                let deliver = &mut |checked: &mut CheckedRows<'_, RecordParquet>| {
+                    *omissions += checked.take_omissions();
+                    checked.rows.move_to(&mut file)
+                };
+                let empty = CheckedRows::new(empty.clone(), columns, false);
+                let mut totals = write_rows(sorted, source, selection, empty, deliver)?;
+                file.finish()?;
+                target.finish_after(|output| {
+                    totals.report(output);
+                    omissions.report(output);
+                })?;
+                Ok(totals)
+            }
+        }
+    }
+
+    pub(super) fn table(&mut self) -> Option<&mut RecordTable> {
+        match &mut self.format {
+            Format::Text(RecordText::Table(table), _) => Some(table),
+            _ => None,
+        }
+    }
+
+    /// Writes the header of an empty CSV, and reports what the rows lack.
+    pub(super) fn finish(&self, output: &mut Output) -> io::Result<()> {
+        self.omissions.report(output);
+        match &self.format {
+            Format::Text(text @ RecordText::Csv(..), false) => {
+                let mut head = Vec::new();
+                text.head(&mut head);
+                output.raw().write_all(&head)?;
+            }
+            Format::Text(RecordText::Table(table), true) if !table.omitted_columns().is_empty() => {
+                output.note(&format!(
+                    "the terminal is too narrow for {}; use --wide to show all columns or \
+                     --columns to choose them",
+                    table.omitted_columns().join(", ")
+                ));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+impl Format {
+    fn new(
+        args: &RecordsArgs,
+        columns: Vec<RecordColumn>,
+        output: &Output,
+    ) -> anyhow::Result<Format> {
         let text = if args.parquet.is_some() {
             let path = file_at(args.parquet.as_deref()).map(PathBuf::from);
             if path.is_none() && output.is_terminal() {
                 return Err(anyhow!("refusing to write Parquet output to a terminal; name a file"));
             }
             let access = if args.show_secrets { Access::Private } else { Access::Usual };
-            return Ok(Writer::Parquet(RecordParquet::new(columns), path, access));
+            return Ok(Format::Parquet(RecordParquet::new(columns), path, access));
         } else if args.json {
             RecordText::json(columns)
         } else if args.csv {
@@ -75,99 +171,9 @@ impl Writer {
         } else {
             let size = (output.is_terminal() && !args.wide).then(terminal::size);
             let width = size.and_then(Result::ok).map(|(width, _)| width.into());
-            RecordText::Table(RecordTable::new(columns, list.is_some(), width))
+            RecordText::Table(RecordTable::new(columns, args.columns.is_some(), width))
         };
-        Ok(Writer::Text(text, false))
-    }
-
-    /// Writes the selected records of `source`. A text format may then write those of another.
-    pub(super) fn write_all(
-        &mut self,
-        source: &dyn Source,
-        selection: Selection<'_>,
-        output: &mut Output,
-    ) -> anyhow::Result<Totals> {
-        match self {
-            Writer::Text(text, has_head) => {
-                Ok(write_text(text, has_head, source, selection, output.raw())?)
-            }
-            Writer::Parquet(empty, path, access) => {
-                let mut target = Target::new(path.as_deref(), *access, output)?;
-                let mut file = empty.file(&mut target)?;
-                let deliver = &mut |rows: &mut RecordParquet| rows.move_to(&mut file);
-                let mut totals = match selection.sort {
-                    None => selection.stream(source, empty, deliver),
-                    Some(_) => selection.collect(source).and_then(|(records, totals)| {
-                        write_copies(&records, empty.clone(), deliver).map(|()| totals)
-                    }),
-                }?;
-                file.finish()?;
-                target.finish_after(|output| totals.report(output))?;
-                Ok(totals)
-            }
-        }
-    }
-
-    /// Announces that [`Writer::write_all`] will be called repeatedly.
-    pub(super) fn expect_more(&mut self) {
-        if let Writer::Text(RecordText::Table(table), _) = self {
-            table.expect_more();
-        }
-    }
-
-    pub(super) fn is_table(&self) -> bool {
-        matches!(self, Writer::Text(RecordText::Table(_), _))
-    }
-
-    /// Writes the header of an empty CSV, and reports the columns hidden to fit the terminal.
-    pub(super) fn finish(&self, output: &mut Output) -> io::Result<()> {
-        match self {
-            Writer::Text(text @ RecordText::Csv(..), false) => {
-                let mut head = Vec::new();
-                text.head(&mut head);
-                output.raw().write_all(&head)?;
-            }
-            Writer::Text(RecordText::Table(table), true) if !table.omitted_columns().is_empty() => {
-                output.note(&format!(
-                    "the terminal is too narrow for {}; use --wide to show all columns or \
-                     --columns to choose them",
-                    table.omitted_columns().join(", ")
-                ));
-            }
-            _ => {}
-        }
-        Ok(())
-    }
-}
-
-fn write_text(
-    text: &mut RecordText,
-    has_head: &mut bool,
-    source: &dyn Source,
-    selection: Selection<'_>,
-    out: &mut impl Write,
-) -> io::Result<Totals> {
-    let mut all = match selection.sort {
-        Some(_) => Some(selection.collect(source)?),
-        None => None,
-    };
-    if let RecordText::Table(table) = text {
-        all = measure(table, all, source, selection)?;
-    }
-    let mut head = Vec::new();
-    text.head(&mut head);
-    let deliver = &mut |TextRows(_, bytes): &mut TextRows| -> io::Result<()> {
-        if !bytes.is_empty() && !std::mem::replace(has_head, true) {
-            out.write_all(&head)?;
-        }
-        out.write_all(bytes)?;
-        bytes.clear();
-        Ok(())
-    };
-    let empty = TextRows(text.clone(), Vec::new());
-    match all {
-        Some((records, totals)) => write_copies(&records, empty, deliver).map(|()| totals),
-        None => selection.stream(source, &empty, deliver),
+        Ok(Format::Text(text, false))
     }
 }
 
@@ -202,18 +208,25 @@ fn measure(
     Ok(is_complete.then_some((records, totals)))
 }
 
-fn write_copies<R: Rows>(
-    records: &[OwnedRecord],
+/// Delivers the rows of the `collected` records, or else streams those of `source`.
+fn write_rows<R: Rows>(
+    collected: Option<Collected>,
+    source: &dyn Source,
+    selection: Selection<'_>,
     mut rows: R,
     deliver: Deliver<'_, R>,
-) -> io::Result<()> {
+) -> io::Result<Totals> {
+    let Some((records, totals)) = collected else {
+        return selection.stream(source, &rows, deliver);
+    };
     for record in records {
         rows.push(&RecordRow::new(&record.as_record()));
         if rows.size() >= FLUSH_BYTES {
             deliver(&mut rows)?;
         }
     }
-    deliver(&mut rows)
+    deliver(&mut rows)?;
+    Ok(totals)
 }
 
 impl Rows for TextRows {

@@ -193,6 +193,19 @@ fn a_filter_that_needs_a_schema_that_is_not_given_exits_with_2() {
 }
 
 #[test]
+fn a_column_that_needs_a_schema_that_is_not_given_exits_with_2() {
+    let registry = Registry::start(|routes| drop(routes.remove("/schemas/ids/2")));
+    let flag = registry.flag("");
+    let status = |names: &[&str], columns| {
+        run("records", names, &["--csv", "--columns", columns, &flag], &[AUTH]).status
+    };
+    assert_eq!(status(&["avro", "json"], "offset,value.amount"), 2);
+    assert_eq!(status(&["avro", "json"], "offset,value"), 0);
+    assert_eq!(status(&["json"], "offset,value.amount"), 0);
+    assert_eq!(run("records", &["avro"], &["--json", &flag], &[AUTH]).status, 0);
+}
+
+#[test]
 #[ignore = "slow"]
 fn a_closed_connection_is_retried_three_times_and_a_timeout_once() {
     for (failures, n_requests, is_found) in [
