@@ -8,6 +8,7 @@ use super::{
     evidence::{Evidence, SegmentRef, Sign},
     findings::Kind,
 };
+use crate::protocol::wire::asterisks;
 use crate::source::session::{Connection, Endpoint, Index, Note, Protocol, Subject};
 
 const SIZE_PREFIX_LEN: u64 = 4;
@@ -107,6 +108,8 @@ pub(super) fn foreign_reply(index: &Index, note: &Note) -> Option<&'static str> 
         [b'H', b'T', b'T'] => {
             Some("this server answers in HTTP, so it is not a broker; check the address and port")
         }
+        // An export has masked them.
+        [b'*', b'*', b'*'] => None,
         head if head.iter().all(u8::is_ascii_graphic) => {
             Some("this server answers in text, so it is not a broker; check the address and port")
         }
@@ -154,6 +157,11 @@ impl ConnectionGroup {
 /// Describes the message sizes that a broker would read from the connections' first bytes.
 fn describe_sizes(sizes: &[i32]) -> String {
     const MAX_LISTED_SIZES: usize = 3;
+    let (masked, sizes): (Vec<i32>, Vec<i32>) =
+        sizes.iter().partition(|size| asterisks::are_all(&size.to_be_bytes()));
+    if sizes.is_empty() && !masked.is_empty() {
+        return "; the first bytes are masked with asterisks, as in an export".to_owned();
+    }
     let texts: Vec<String> = sizes.iter().take(MAX_LISTED_SIZES).map(i32::to_string).collect();
     let sizes = match (texts.as_slice(), sizes.len() - texts.len()) {
         ([], _) => return String::new(),

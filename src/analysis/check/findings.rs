@@ -37,6 +37,8 @@ pub(crate) enum Kind {
     Irregular,
     /// A message with missing bytes.
     Incomplete,
+    /// A message or a batch in which an export has replaced bytes with asterisks.
+    Masked,
     /// An API key that has no definition.
     UnknownApi,
     /// A version that its API never had.
@@ -75,6 +77,7 @@ impl Kind {
             Kind::Checksum => "checksum",
             Kind::Irregular => "irregular",
             Kind::Incomplete => "incomplete",
+            Kind::Masked => "masked",
             Kind::UnknownApi => "unknown-api",
             Kind::UnknownVersion => "unknown-version",
             Kind::RemovedVersion => "removed-version",

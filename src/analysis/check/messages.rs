@@ -14,7 +14,7 @@ use super::{
 use crate::analysis::history::ExchangeFilter;
 use crate::message::tree::TreeBudget;
 use crate::parallel::map_in_order;
-use crate::protocol::event::{Code, Value};
+use crate::protocol::event::{Code, Sink, Value};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::source::session::{Exchange, Index, Session};
 
@@ -54,6 +54,13 @@ pub(super) fn check(
         };
         let mut problems = ProblemCollector::of(&exchange);
         session.raw_decode_into(Catalogue::current(), &exchange, direction, &mut problems);
+        if problems.list.iter().any(|problem| problem.severity == Severity::Error)
+            && exchange.message(direction).is_some_and(|message| !message.is_masked)
+            && let Some(note) = session.masked_note(&exchange, direction)
+        {
+            problems.list.clear();
+            problems.problem(note);
+        }
         problems.list
     };
     let report = |&MessageRef { n, direction, .. }: &MessageRef, mut problems: Vec<PathProblem>| {
@@ -91,7 +98,7 @@ pub(super) fn check(
                 {
                     detail = format!("{detail}; {how}");
                 }
-                if is_new && !is_accepted && described.is_empty() {
+                if is_new && !is_accepted && kind != Kind::Masked && described.is_empty() {
                     detail = diagnoser.explain(detail, exchange, direction);
                 }
                 let key = FindingKey::new(severity, kind, subject);
@@ -137,14 +144,23 @@ fn batch_of(session: &Session, exchange: &Exchange, field: &FieldRef) -> Option<
     })
 }
 
-/// Reports the messages that were not captured in full.
+/// Reports the messages that are masked, or were not captured in full.
 pub(super) fn check_completeness(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Findings) {
     for exchange in index.exchanges() {
         for direction in [Direction::Request, Direction::Response] {
             let Some(message) = exchange.message(direction) else {
                 continue;
             };
-            if !message.is_fully_captured() && keep(&exchange) {
+            if message.is_masked && keep(&exchange) {
+                let asterisks = FieldRef::problem(direction, Code::Masked, None);
+                let evidence = Evidence::field(&exchange, asterisks, String::new());
+                let subject = message_name(&exchange, direction);
+                let cause =
+                    "the message is masked with asterisks, as in an export, so it is not checked";
+                findings.describe(&subject, direction, None);
+                findings.add_with_cause(Severity::Note, Kind::Masked, subject, evidence, cause);
+            }
+            if message.lacks_bytes() && keep(&exchange) {
                 let detail = format!("{} of {} bytes", message.captured, message.size);
                 let gap = FieldRef::problem(direction, Code::Gap, None);
                 let evidence = Evidence::field(&exchange, gap, detail);

@@ -25,6 +25,7 @@ impl PathProblem {
     pub(super) fn kind(&self) -> Kind {
         match (self.code, self.severity) {
             (Code::Checksum, _) => Kind::Checksum,
+            (Code::Masked, _) => Kind::Masked,
             (_, Severity::Error) => Kind::Malformed,
             _ => Kind::Irregular,
         }
@@ -99,7 +100,7 @@ impl Sink for ProblemCollector {
             Code::UnknownVersion => is_top_level,
             _ => false,
         };
-        if problem.severity < Severity::Warning
+        if problem.severity < Severity::Warning && problem.code != Code::Masked
             || is_reported_elsewhere
             || self.list.len() >= MAX_PROBLEMS
         {

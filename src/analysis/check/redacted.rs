@@ -10,7 +10,7 @@ use super::{
     Entry, Evidence, Extent, Incident, Options, Root, Severity, check, check_with_history,
 };
 use crate::analysis::history::{
-    endings::Endings,
+    endings::{Endings, connections_to_brokers},
     focus::{Focus, Passes},
 };
 use crate::source::session::{Exchange, Index, RedactedCopy, Selection, Session, WriteOptions};
@@ -24,14 +24,14 @@ pub(crate) struct Headline {
     pub(crate) subject: String,
 }
 
-/// The incidents, warnings and errors on which a redacted capture and its original disagree.
+/// The incidents, warnings and errors on which a copy and its original disagree.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Differences {
-    /// Findings about the selected exchanges that the redacted capture does not show.
+    /// Findings about the selected exchanges that the copy does not show.
     pub(crate) lost: Vec<Headline>,
     /// Warnings and errors that it shows only as notes.
     pub(crate) demoted: Vec<Headline>,
-    /// Findings that only the redacted capture has, or warns of.
+    /// Findings that only the copy has, or warns of.
     pub(crate) added: Vec<Headline>,
 }
 
@@ -47,9 +47,9 @@ pub(crate) fn redact_capture(
         Some((exchanges, _)) => Selection {
             exchanges: exchanges.iter().map(|&n| n as usize).collect(),
             connections,
-            is_whole_capture: false,
+            ..Selection::default()
         },
-        None => Selection { connections, ..Selection::all(session) },
+        None => Selection { connections, ..whole_capture(session) },
     };
     let copy = RedactedCopy::new(session, &selection, options)?;
     let entries = check_all(&copy.session, &copy.session.index());
@@ -82,7 +82,7 @@ pub(super) fn check_copy(
     options: Options,
 ) -> io::Result<Vec<Entry>> {
     let selection =
-        Selection { connections: cited_connections(findings.iter()), ..Selection::all(session) };
+        Selection { connections: cited_connections(findings.iter()), ..whole_capture(session) };
     let copy = RedactedCopy::new(session, &selection, WriteOptions::default())?;
     let (numbering, index) = (copy.cite_numbers_of(session), copy.session.index());
     let keep = |exchange: &Exchange| numbering.exchange(exchange.n).is_some_and(is_selected);
@@ -98,6 +98,12 @@ pub(super) fn check_copy(
         entry.renumber(&|n| numbering.exchange(n), &|n| numbering.connection(n));
     }
     Ok(entries)
+}
+
+/// All exchanges, and every connection that `check` counts as a broker's.
+pub(super) fn whole_capture(session: &Session) -> Selection {
+    let to_brokers = connections_to_brokers(&session.index()).collect();
+    Selection { to_brokers, ..Selection::all(session) }
 }
 
 impl Headline {
@@ -124,14 +130,14 @@ pub(crate) fn kinds(headlines: &[Headline]) -> String {
 }
 
 /// The findings of the original capture.
-struct Original {
+pub(super) struct Original {
     entries: Vec<Entry>,
     /// The numbers of the selected exchanges and of their connections; `None` for all.
     selected: Option<(HashSet<u32>, HashSet<u32>)>,
 }
 
 impl Original {
-    fn check(session: &Session, numbers: Option<&[usize]>) -> Original {
+    pub(super) fn check(session: &Session, numbers: Option<&[usize]>) -> Original {
         with_index(session, |index| {
             let selected = numbers.filter(|numbers| numbers.len() < index.len()).map(|numbers| {
                 let exchanges = numbers.iter().filter_map(|&n| index.exchange(n));
@@ -142,7 +148,7 @@ impl Original {
     }
 
     /// The entries that have evidence in the selection.
-    fn relevant(&self) -> impl Iterator<Item = &Entry> {
+    pub(super) fn relevant(&self) -> impl Iterator<Item = &Entry> {
         self.entries.iter().filter(|entry| {
             self.selected.as_ref().is_none_or(|(exchanges, connections)| {
                 entry.evidence().iter().any(|piece| match piece.n {
@@ -153,15 +159,12 @@ impl Original {
         })
     }
 
-    fn compare(&self, redacted: &[Entry]) -> Differences {
+    pub(super) fn compare(&self, copy: &[Entry]) -> Differences {
         Differences {
-            lost: absent_from(redacted, self.relevant()),
-            demoted: notes_in(redacted, self.relevant()),
-            added: [
-                absent_from(&self.entries, redacted.iter()),
-                notes_in(&self.entries, redacted.iter()),
-            ]
-            .concat(),
+            lost: absent_from(copy, self.relevant()),
+            demoted: notes_in(copy, self.relevant()),
+            added: [absent_from(&self.entries, copy.iter()), notes_in(&self.entries, copy.iter())]
+                .concat(),
         }
     }
 }

@@ -1,17 +1,19 @@
 //! Removes from the text of one finding what redaction removes from its capture.
 //!
 //! The finding keeps its kind, figures and evidence. A text stays if `check` has the same words for a
-//! redacted copy of the capture, so this module need not know what a detector quotes.
+//! redacted copy of the capture, so this module need not know what a detector quotes. Otherwise the
+//! finding itself gets the words that `check` has for its own redacted excerpt.
 
 use std::{collections::HashSet, io, path::Path};
 
 use super::{
     Entry, Evidence, Finding, Incident, Kind, Root,
+    excerpt::{self, Packets, Payloads, excerpt_of},
     redacted::{WHOLE_REPORT, check_copy, without_numbers},
 };
 use crate::analysis::history::focus::Focus;
 use crate::protocol::schema::secrets::HIDDEN;
-use crate::source::session::{Index, Session, unconfirmed_exchanges};
+use crate::source::session::{Index, Session, WriteOptions, unconfirmed_exchanges};
 
 const WITHHELD: &str = "details redacted";
 
@@ -21,6 +23,43 @@ pub(crate) fn redact_text(
     findings: &[Entry],
     entry: &Entry,
 ) -> io::Result<Entry> {
+    let mut redacted = confirmed_by_copy(session, findings, entry)?;
+    if texts_mut(&mut redacted).iter().all(|text| *text != WITHHELD) {
+        return Ok(redacted);
+    }
+    let excerpt =
+        excerpt_of(session, findings, entry, Payloads::Redacted, WriteOptions::default())?;
+    let Packets::Redacted(copy) = excerpt.packets else {
+        return Ok(redacted);
+    };
+    copy.cite_numbers_of(session);
+    let is_twin = |it: &Entry| it.kind() == entry.kind() && it.subject() == entry.subject();
+    let Some(mut twin) = excerpt::findings(&copy.session).into_iter().find(is_twin) else {
+        return Ok(redacted);
+    };
+    let mut original = entry.clone();
+    let choices = texts_mut(&mut original).into_iter().zip(texts_mut(&mut twin));
+    for (text, (own, twins)) in texts_mut(&mut redacted).into_iter().zip(choices) {
+        if text == WITHHELD {
+            // An incident's own figures are those of the whole capture. A finding's may be record data.
+            let is_same = matches!(entry.root, Root::Incident(_))
+                && without_numbers(own) == without_numbers(twins);
+            text.clone_from(if is_same { own } else { twins });
+        }
+    }
+    Ok(redacted)
+}
+
+/// What an entry says happened, and its advice.
+fn texts_mut(entry: &mut Entry) -> Vec<&mut String> {
+    match &mut entry.root {
+        Root::Incident(incident) => vec![&mut incident.summary, &mut incident.advice],
+        Root::Finding(finding) => vec![&mut finding.detail],
+    }
+}
+
+/// `entry` with the text that a redacted copy of the whole capture confirms.
+fn confirmed_by_copy(session: &Session, findings: &[Entry], entry: &Entry) -> io::Result<Entry> {
     let copy = RedactedReport {
         entries: check_copy(session, findings, &|_| true, Focus::default(), WHOLE_REPORT)?,
         index: &session.index(),

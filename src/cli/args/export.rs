@@ -121,7 +121,7 @@ pub(in crate::cli) enum ExportFormat {
     Csv,
     /// A table with native list and timestamp types, for DuckDB, pandas, Polars and similar tools
     Parquet,
-    /// A capture of the exchanges' packets; pcapng if their link types differ
+    /// A capture of the exchanges' packets; pcapng if the file is named so, or their link types differ
     Pcap,
 }
 

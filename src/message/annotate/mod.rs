@@ -255,13 +255,18 @@ pub(crate) fn apply_diagnosis(
     tree: &mut Tree,
 ) {
     let (context, budget) = (group_context(tree), tree.budget());
+    let has_request = tree.has_request();
     guess::apply(tree, repairs, || {
         // A fix may add a size prefix, which later steps must expect.
         let subject = Cell::new(subject);
         Box::new(move |fix, bytes| {
-            let (trees, now) =
+            let (mut trees, now) =
                 decode_repaired(catalogue, subject.get(), premises, context, budget, fix, bytes);
             subject.set(now);
+            if has_request {
+                // They take over the masks of `tree`, in which the quotes have been found.
+                trees.iter_mut().for_each(Tree::set_has_request);
+            }
             let is_final =
                 fix.is_several || fix.is_partial || !trees.iter().any(Tree::needs_diagnosis);
             (trees, if is_final { Vec::new() } else { diagnose(catalogue, now, premises, bytes) })

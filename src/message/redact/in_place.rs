@@ -12,26 +12,22 @@ use crate::protocol::event::{Code, Problem, Role, Severity};
 use crate::protocol::wire::{BufferId, Cursor, Span, gaps};
 
 /// The changes to the frame of a message.
-#[derive(Default)]
 pub(crate) struct InPlace {
     /// The secrets, in order.
     pub(crate) hidden: Vec<Range<usize>>,
     /// The offset and the new bytes of the CRC of each batch with a secret, in order.
     pub(crate) checksums: Vec<(usize, [u8; 4])>,
+    /// The compressed batches with a secret. All their records are hidden, because masked ones would
+    /// compress to another length.
+    pub(crate) n_compressed: usize,
+    /// Whether the message is malformed and has a secret, so that masking hides its fault.
+    pub(crate) is_malformed: bool,
 }
 
-/// Masks what the whole, strict `tree` or its shown reading masks. Returns `None` if a secret is
-/// compressed, because the masked data would compress to another length.
-pub(crate) fn mask_in_place(mut tree: Tree) -> Option<InPlace> {
-    let is_compressed = |tree: &Tree| tree.hidden().iter().any(|it| it.buffer != BufferId::FRAME);
+/// Masks what the whole, strict `tree` or its shown reading masks.
+pub(crate) fn mask_in_place(mut tree: Tree) -> InPlace {
     if let Some(recovered) = tree.recovered().cloned() {
-        if is_compressed(&recovered) {
-            return None;
-        }
         tree.keep_secrets_of(&recovered);
-    }
-    if is_compressed(&tree) {
-        return None;
     }
     let checksums = tree.nodes().filter_map(|id| {
         if !matches!(tree.node(id)?.role, Role::Checksum { .. }) {
@@ -39,15 +35,28 @@ pub(crate) fn mask_in_place(mut tree: Tree) -> Option<InPlace> {
         }
         let (field, batch) = (tree.span(id), tree.span(tree.parent(id)?));
         let covered = Span::new(field.buffer, field.at, batch.end());
-        if !tree.hides_any(covered) {
+        if field.buffer != BufferId::FRAME || !tree.hides_any(covered) {
             return None;
         }
         let (_, crc) = checksum(&tree, id, tree.masked(covered).to_mut())?;
         Some((field.at, crc.to_be_bytes()))
     });
     let lengths = lengths_before_gaps(&tree);
-    let hidden = tree.hidden().iter().flat_map(|it| gaps::captured(it.at..it.end(), &lengths));
-    Some(InPlace { hidden: hidden.collect(), checksums: checksums.collect() })
+    let in_frame = tree.hidden().iter().filter(|it| it.buffer == BufferId::FRAME);
+    let hidden = in_frame.flat_map(|it| gaps::captured(it.at..it.end(), &lengths));
+    let sources = tree.buffers().iter().filter_map(|buffer| buffer.source);
+    let compressed = sources.filter(|&it| it.buffer == BufferId::FRAME && tree.hides_any(it));
+    InPlace {
+        hidden: hidden.collect(),
+        checksums: checksums.collect(),
+        n_compressed: compressed.count(),
+        is_malformed: tree.has_secrets()
+            && tree.decoding_problems().any(|it| is_fault(&it.problem)),
+    }
+}
+
+fn is_fault(problem: &Problem) -> bool {
+    problem.severity == Severity::Error && problem.code != Code::Gap
 }
 
 /// The lengths of the fields and records that a gap cuts, in order. They are undecoded with their
@@ -67,7 +76,6 @@ fn lengths_before_gaps(tree: &Tree) -> Vec<Range<usize>> {
 /// The undecoded leaf that follows the last field before a gap, and the size of the length that it
 /// starts with. `None` if the message has any error but the gap.
 fn cut_length(tree: &Tree) -> Option<(NodeId, usize)> {
-    let is_fault = |it: &Problem| it.severity == Severity::Error && it.code != Code::Gap;
     let leaf = tree.after(body(tree)?)?;
     if !tree.has_gaps()
         || role(tree, leaf) != Role::Undecoded

@@ -94,7 +94,7 @@ fn problems(tree: &Tree, actions: &[Action]) -> HashMap<NodeId, Vec<Problem>> {
         let keeps_text = match found.problem.code {
             // The builder adds these notes again.
             Code::ErrorVersion => continue,
-            Code::Gap | Code::Orphan => true,
+            Code::Gap | Code::Masked | Code::Orphan => true,
             Code::TrailingBytes
             | Code::FrameSize
             | Code::PartialBatch

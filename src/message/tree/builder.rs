@@ -70,6 +70,7 @@ impl Builder {
                 causes: Default::default(),
                 secrets: Vec::new(),
                 partly_masked: Default::default(),
+                has_request: false,
                 gaps: Vec::new(),
                 cut_string: None,
                 secrecy: Secrecy::default(),
@@ -140,6 +141,12 @@ impl Builder {
     /// Finishes a copy of `original`, whose deferred batches may have gaps that no event has told of.
     pub(crate) fn finish_copy_of(mut self, original: &Tree) -> Tree {
         self.tree.gaps.clone_from(&original.gaps);
+        self.finish_reading_of(original)
+    }
+
+    /// Finishes another reading of the message of `other`.
+    pub(super) fn finish_reading_of(mut self, other: &Tree) -> Tree {
+        self.tree.has_request = other.has_request;
         self.finish()
     }
 

@@ -5,9 +5,11 @@
 //! of a large message is an outline, whose batches are decoded when they are needed.
 
 mod assigned_offsets;
+mod asterisks;
 mod budget;
 mod builder;
 mod causes;
+mod cut_records;
 mod cut_string;
 mod damage;
 mod masked;
@@ -100,6 +102,8 @@ pub struct Tree {
     /// Secret bytes, sorted by buffer and offset.
     secrets: Vec<Span>,
     partly_masked: masked::PartlyMasked,
+    /// Whether this is a response whose whole request is known, and with it the secrets that it may quote.
+    has_request: bool,
     /// Byte ranges that were not captured, in order.
     gaps: Vec<Range<usize>>,
     cut_string: Option<Box<CutString>>,

@@ -4,7 +4,11 @@
 
 use super::{metadata_log::is_metadata_log, secrets::may_be_secret};
 use crate::protocol::event::{Descend, Node, Problem, RejectedAt, Section, Shape, Sink, Value};
-use crate::protocol::schema::{secrets::secret_fields, token_secrets::has_secret};
+use crate::protocol::schema::{
+    secrets::{is_error_message, secret_fields},
+    token_secrets::has_secret,
+    url_secrets,
+};
 use crate::protocol::wire::{BufferId, Span};
 
 /// A sink that notes whether the tree of a fully captured message could mask anything.
@@ -22,10 +26,13 @@ impl Sink for SecretSigns {
     }
 
     fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
-        let is_token = matches!(value, Value::String(text, _)
-            if node.section != Section::Record && has_secret(text));
-        self.has_any |=
-            is_token || may_be_secret(node, value) || is_metadata_log(node, value) == Some(true);
+        if let Value::String(text, _) = value
+            && node.section != Section::Record
+        {
+            self.has_any |= has_secret(text)
+                || is_error_message(node.name) && !url_secrets::secret_ranges(text).is_empty();
+        }
+        self.has_any |= may_be_secret(node, value) || is_metadata_log(node, value) == Some(true);
     }
 
     fn leave(&mut self, _: usize) {}

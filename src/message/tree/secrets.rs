@@ -4,18 +4,19 @@ use std::sync::Arc;
 
 use super::{
     NodeId, Stored, Tree,
+    cut_records::{after_gaps, in_cut_batch},
     damage::{has_role, is_damaged, is_malformed},
     metadata_log::{Log, in_stray_metadata_records, is_metadata_secret},
-    quoted_secrets::in_rejections,
-    spans::{disjoint, within},
+    quoted_secrets::{in_rejections, withheld},
+    spans::{disjoint, within, without},
 };
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Node, Role, Section, Shape, Value};
 use crate::protocol::schema::{
     config_secrets, connect_secrets, error_secrets, metadata_secrets,
     secrets::{
-        HIDDEN, Sensitivity, is_credential_config, is_public_config, is_secret_metadata_record,
-        secret_fields, secret_request_start,
+        HIDDEN, Sensitivity, is_credential_config, is_error_message, is_public_config,
+        is_secret_metadata_record, secret_fields, secret_request_start,
     },
     token_secrets, url_secrets,
 };
@@ -102,7 +103,12 @@ pub(super) fn may_be_secret(node: &Node, value: Value<'_>) -> bool {
 
 /// The secret bytes, sorted by buffer and offset. Length prefixes are not included.
 pub(super) fn find(tree: &Tree) -> Vec<Span> {
-    find_given(tree, Damage::default().with(tree), Log::of(tree))
+    find_in_outline(tree, Damage::default().with(tree))
+}
+
+/// Like [`find`], given what is wrong in the batches that are deferred. Their own trees have the rest.
+pub(super) fn find_in_outline(tree: &Tree, damage: Damage) -> Vec<Span> {
+    disjoint([find_given(tree, damage, Log::of(tree)), after_gaps(tree)].concat())
 }
 
 /// Like [`find`], for a tree that has only a part of its message.
@@ -127,6 +133,7 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, first_log: Log) -> Vec<Spa
             {
                 leaves.push(id);
             }
+            (Role::Batch | Role::Message, _) => spans.extend(in_cut_batch(tree, id, log)),
             (_, Shape::Message { .. } | Shape::Body { .. }) => {
                 in_message(tree, id, &mut leaves);
                 spans.extend(in_malformed_configs(tree, id));
@@ -135,11 +142,12 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, first_log: Log) -> Vec<Spa
             }
             _ => {}
         }
-        if matches!(entry.stored, Stored::String(..))
-            && node.section != Section::Record
-            && tree.raw_data(id).is_some_and(token_secrets::has_secret)
-        {
-            leaves.push(id);
+        if matches!(entry.stored, Stored::String(..)) && node.section != Section::Record {
+            if tree.raw_data(id).is_some_and(token_secrets::has_secret) {
+                leaves.push(id);
+            } else if is_error_message(node.name) {
+                spans.extend(url_spans(tree, tree.value_span(id)));
+            }
         }
     }
     if damage.has_gaps || damage.is_malformed {
@@ -256,11 +264,12 @@ fn in_urls(tree: &Tree, message: NodeId) -> Vec<Span> {
         let leaves = tree.descendants(message).filter(|&id| tree.raw_data(id).is_some());
         leaves.map(|id| tree.value_span(id)).collect()
     };
-    let secrets = |text: Span| {
-        let ranges = url_secrets::secret_ranges(tree.raw_bytes(text)).into_iter();
-        ranges.map(move |range| within(text, range))
-    };
-    texts.into_iter().flat_map(secrets).collect()
+    texts.into_iter().flat_map(|text| url_spans(tree, text)).collect()
+}
+
+fn url_spans(tree: &Tree, text: Span) -> impl Iterator<Item = Span> {
+    let ranges = url_secrets::secret_ranges(tree.raw_bytes(text)).into_iter();
+    ranges.map(move |range| within(text, range))
 }
 
 /// The rest of a frame that does not decode as its supposed type, if it looks like a message with
@@ -294,7 +303,7 @@ fn in_stray_tokens(tree: &Tree) -> Vec<Span> {
     }
     let frame = condensed(tree, BufferId::FRAME);
     token_secrets::secret_ranges(&frame.bytes)
-        .chain(error_secrets::secret_ranges(&frame.bytes, is_credential_config))
+        .chain(error_secrets::secret_ranges(&frame.bytes))
         .map(|it| Span::new(BufferId::FRAME, frame.original(it.start), frame.original(it.end)))
         .collect()
 }
@@ -361,6 +370,16 @@ impl Tree {
         let deferred = self.deferred_batches().flat_map(|it| other.secrets_in(self.span(it.node)));
         self.add_secrets(deferred.copied().collect());
         self.outline.mask_like(&other.outline);
+    }
+
+    /// Stops masking error messages whole, because their quotes are masked instead.
+    pub(crate) fn set_has_request(&mut self) {
+        let withheld = disjoint(self.nodes().flat_map(|id| withheld(self, id)).collect());
+        self.has_request = true;
+        if !withheld.is_empty() {
+            let others = self.secrets.iter().flat_map(|&span| without(span, &withheld));
+            self.set_secrets(others.chain(find(self)).collect());
+        }
     }
 
     /// Replaces the secrets of this reading only.

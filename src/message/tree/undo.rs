@@ -309,7 +309,7 @@ impl<'a> Undo<'a> {
 
     /// Completes the tree with the problems that concern sent bytes.
     fn finish(self) -> Tree {
-        let mut tree = self.builder.finish();
+        let mut tree = self.builder.finish_reading_of(self.edited);
         let is_partial =
             self.map.removals().any(|removal| removal.edit.effect == EditEffect::Unread);
         tree.problems.clear();

@@ -65,6 +65,8 @@ pub enum Code {
     FrameSize,
     /// Bytes are missing from the capture.
     Gap,
+    /// Asterisks have replaced the sender's bytes, as in an export.
+    Masked,
     /// A response was decoded in a different version from its request.
     VersionFallback,
     /// A stored checksum differs from the computed one.
@@ -107,6 +109,7 @@ impl Code {
             Code::UnknownVersion => "unknown-version",
             Code::FrameSize => "frame-size",
             Code::Gap => "gap",
+            Code::Masked => "masked",
             Code::VersionFallback => "version-fallback",
             Code::Checksum => "checksum",
             Code::Decompression => "decompression",
@@ -170,6 +173,18 @@ impl Problem {
     ) -> Problem {
         let (place, message) = (place.into(), message.into());
         Problem { severity: Severity::Error, code, span, place, message }
+    }
+
+    /// The note for the asterisks in `span`.
+    pub(crate) fn masked(span: Span) -> Problem {
+        let message = "the sender's bytes are masked with asterisks, as in an export".to_owned();
+        Problem {
+            severity: Severity::Note,
+            code: Code::Masked,
+            span,
+            place: FieldRef::Here,
+            message,
+        }
     }
 
     /// Turns a rejection into a note, because the broker's response shows that it was lenient.

@@ -283,6 +283,12 @@ impl<'s, S: Sink> Walker<'s, S> {
         self.sink.problem(Problem { severity, code, span, place: place.into(), message });
     }
 
+    /// Reports that asterisks have replaced the bytes of `span`.
+    #[cold]
+    pub(crate) fn masked(&mut self, span: Span) {
+        self.sink.problem(Problem::masked(span));
+    }
+
     /// Reports a well-formed field because of which a broker would reject the request.
     #[cold]
     pub(crate) fn rejection(&mut self, stage: RejectedAt, problem: Problem) {

@@ -3,7 +3,9 @@
 use std::ops::Range;
 
 use super::{
-    BATCH_HEADER_LEN, Extent, LOG_OVERHEAD, Overview, decompress::decompress, limits,
+    BATCH_HEADER_LEN, Extent, LOG_OVERHEAD, Overview,
+    decompress::{decompress, decompress_cut},
+    limits,
     reader::first_entry,
 };
 use crate::protocol::wire::{BufferId, Cursor};
@@ -71,7 +73,9 @@ impl BatchMeter {
             return Some(batch.len);
         }
         let (header_len, compressed) = match magic {
-            0 | 1 => (0, wrapped_value(batch.bytes?, magic)?),
+            0 | 1 => {
+                (0, wrapped_value(batch.bytes?, magic).and_then(|(len, rest)| rest.get(..len))?)
+            }
             _ => (BATCH_HEADER_LEN, batch.bytes?.get(BATCH_HEADER_LEN..)?),
         };
         let limit = self.budget.min(limits::MAX_DECOMPRESSED_BYTES);
@@ -81,8 +85,25 @@ impl BatchMeter {
     }
 }
 
-/// The value of a message set entry, which for a compressed one is the inner message set.
-fn wrapped_value(entry: &[u8], magic: i8) -> Option<&[u8]> {
+/// What anyone can read of a compressed entry of which `start` is all that remains: the bytes that
+/// decompress, and then the compressed ones, whose last literal may be cut. Empty for any other entry.
+pub(crate) fn decompressed_start(start: &[u8]) -> Vec<u8> {
+    let content = || {
+        let Overview { attributes, magic, .. } = Overview::of(start)?;
+        let compressed = match magic {
+            0 | 1 => wrapped_value(start, magic)?.1,
+            _ => start.get(BATCH_HEADER_LEN..)?,
+        };
+        let mut content = decompress_cut(attributes.codec()?, magic, compressed);
+        content.extend(compressed);
+        Some(content)
+    };
+    content().unwrap_or_default()
+}
+
+/// The length of the value of a message set entry, and the bytes from that value on. The value of a
+/// compressed entry is the inner message set.
+fn wrapped_value(entry: &[u8], magic: i8) -> Option<(usize, &[u8])> {
     let mut cursor = Cursor::new(entry.get(LOG_OVERHEAD..)?, BufferId::FRAME);
     let _crc = cursor.i32().ok()?;
     let _magic_and_attributes = cursor.i16().ok()?;
@@ -92,5 +113,5 @@ fn wrapped_value(entry: &[u8], magic: i8) -> Option<&[u8]> {
     let key_len = usize::try_from(cursor.i32().ok()?).unwrap_or(0);
     cursor.take(key_len).ok()?;
     let value_len = usize::try_from(cursor.i32().ok()?).ok()?;
-    cursor.take(value_len).ok()
+    Some((value_len, cursor.rest()))
 }

@@ -31,3 +31,10 @@ pub(super) const MAX_EMPTY_PARTS: u32 = 4096;
 /// Malformed records reported per batch. After a wrong record length, every following byte could
 /// produce an error.
 pub(super) const MAX_MALFORMED_RECORDS: u32 = 64;
+
+/// The bytes of a cut batch that are decompressed to search them for secrets. Brokers accept no larger
+/// batch by default.
+pub(super) const MAX_CUT_BYTES: usize = 1 << 20;
+
+/// The same limit for each byte of a short cut batch, of which a message can have thousands.
+pub(super) const CUT_PER_BYTE: usize = 1024;

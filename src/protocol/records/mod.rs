@@ -19,12 +19,12 @@ mod reader;
 mod wrong_checksum;
 
 pub use attributes::{Attributes, TimestampType};
-pub(crate) use captured::{BatchMeter, CapturedBatch, captured_batches};
+pub(crate) use captured::{BatchMeter, CapturedBatch, captured_batches, decompressed_start};
 pub use checksum::Polynomial;
 pub use compress::compress;
 pub use count::{count_valid_batches, count_valid_batches_in_pieces};
 pub use decompress::Codec;
-pub(crate) use decompress::Container;
+pub(crate) use decompress::{Container, stray_streams};
 pub(crate) use header::{
     ATTRIBUTES_AT, BATCH_HEADER_LEN, BatchHeader, HEADER_FIELDS, HeaderField, LENGTH_AT,
     declared_len,

@@ -12,6 +12,7 @@ use super::{
     secrets::{is_credential_config, is_public_config},
     url_secrets,
 };
+use crate::protocol::wire::{BufferId, Cursor};
 
 /// The start of a record's key, and the first member of its value.
 const RECORD_TYPES: [(&[u8], &[u8]); 3] = [
@@ -21,6 +22,13 @@ const RECORD_TYPES: [(&[u8], &[u8]); 3] = [
 ];
 
 const SESSION_KEY: &[u8] = b"session-key";
+
+/// How the keys of the topic's other records start.
+const OTHER_RECORD_TYPES: [&[u8]; 5] =
+    [b"commit-", b"logger-cluster-", b"restart-connector-", b"target-state-", b"tasks-fencing-"];
+
+/// So many bytes after a key include the length of the value and its first member.
+const MAX_OPENING_LEN: usize = 24;
 
 /// The longest name that is taken for a config in a fragment of JSON.
 const MAX_NAME_LEN: usize = 128;
@@ -102,13 +110,47 @@ pub(crate) fn first_secret_value(bytes: &[u8]) -> Option<usize> {
 }
 
 /// Whether bytes seem to be a part of a config whose start is missing: they have a string member that
-/// every config has, or one that is named like a credential.
+/// every config has, one that is named like a credential, or the one that follows a session key.
 pub(crate) fn is_config_fragment(bytes: &[u8]) -> bool {
-    memmem::find_iter(bytes, br#"":""#).any(|end| {
-        let before = bytes.get(end.saturating_sub(MAX_NAME_LEN)..end).unwrap_or_default();
-        let name = before.rsplit(|&byte| byte == b'"').next().unwrap_or_default();
+    let is_sign = |name: &[u8]| {
         matches!(name, b"connector.class" | b"task.class") || is_credential_config(name)
+    };
+    member_names(bytes).any(is_sign) || memmem::find(bytes, br#"","algorithm":"Hmac"#).is_some()
+}
+
+/// Whether bytes have a string member with a dot in its name, as configs and some logs do.
+pub(crate) fn has_dotted_member(bytes: &[u8]) -> bool {
+    member_names(bytes).any(|name| name.contains(&b'.'))
+}
+
+/// The names of the string members in a fragment of compact JSON.
+fn member_names(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
+    memmem::find_iter(bytes, br#"":""#).map(|end| {
+        let before = bytes.get(end.saturating_sub(MAX_NAME_LEN)..end).unwrap_or_default();
+        before.rsplit(|&byte| byte == b'"').next().unwrap_or_default()
     })
+}
+
+/// Whether no record of the config topic has a key that starts so. An empty one stands for null.
+pub(crate) fn is_foreign_key(start: &[u8]) -> bool {
+    let mut prefixes = RECORD_TYPES.iter().map(|(prefix, _)| *prefix).chain(OTHER_RECORD_TYPES);
+    start.is_empty() || !prefixes.any(|it| start.starts_with(it) || it.starts_with(start))
+}
+
+/// Whether `bytes` are the start of a record that cannot be in the config topic; `None` if they end
+/// before its key.
+pub(crate) fn starts_foreign_record(bytes: &[u8]) -> Option<bool> {
+    let mut cursor = Cursor::new(bytes, BufferId::FRAME);
+    let (_length, _attributes) = (cursor.varint().ok()?, cursor.u8().ok()?);
+    let (_timestamp_delta, _offset_delta) = (cursor.varlong().ok()?, cursor.varint().ok()?);
+    let key_len = usize::try_from(cursor.varint().ok()?).unwrap_or(0);
+    if key_len > 0 && cursor.left() == 0 {
+        return None;
+    }
+    let key = cursor.take(key_len.min(cursor.left())).ok()?;
+    let has_other_value =
+        is_config_key(key) && cursor.left() >= MAX_OPENING_LEN && !may_contain_secrets(bytes);
+    Some(is_foreign_key(key) || has_other_value)
 }
 
 /// The members of a JSON object in order, including those whose name repeats.

@@ -1,10 +1,10 @@
-//! Finds the secrets of `ConfigRecord` and `UserScramCredentialRecord` values in bytes that are not
-//! split into records, such as a damaged batch or a few rows of a segment's dump.
+//! Finds the secrets of the metadata log's config, SCRAM and delegation token records in bytes that are
+//! not split into records, such as a damaged batch or a few rows of a segment's dump.
 //!
 //! A value is recognised by its start, or else by its later fields, so that no single wrong or
 //! missing byte hides it.
 
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use super::{
     config_secrets,
@@ -22,6 +22,9 @@ const KEY_LENS: [usize; 2] = [32, 64];
 
 /// The longest salt whose length takes one byte.
 const MAX_SALT_LEN: usize = 126;
+
+/// A token id is a UUID in Base64 or in its usual form. It may be cut.
+const TOKEN_ID_LENS: RangeInclusive<usize> = 16..=36;
 
 /// The secrets of the values that start in `searched`. If the end of one cannot be found, its range
 /// extends to the end of `bytes`. The ranges may overlap.
@@ -49,6 +52,8 @@ pub(crate) fn after_intact_headers(bytes: &[u8], searched: Range<usize>) -> Vec<
         match start {
             [1, 4, 0, kind] if is_resource_type(kind) => ranges.extend(config(bytes, at + 4)),
             [1, 11, 0, _] => ranges.extend(salt(bytes, at + 3)),
+            [1, 10, 0, _] => ranges.extend(created_token_id(bytes, at + 3)),
+            [1, 26, 0, _] => ranges.extend(token_id(bytes, at + 3)),
             // The compact length of a key.
             [0x21 | 0x41, ..] => ranges.extend(salt_and_keys(bytes, at).into_iter().flatten()),
             _ => {}
@@ -180,6 +185,23 @@ fn salt_and_keys(bytes: &[u8], at: usize) -> Option<[Range<usize>; 3]> {
     let salt_len = (0..=max_len).rfind(follows_mechanism).unwrap_or(max_len);
     let (end, len) = (cursor.at(), stored.len());
     Some([at - salt_len..at, at + 1..at + 1 + len, end - len..end])
+}
+
+/// The id of the delegation token whose owner is at `at`.
+fn created_token_id(bytes: &[u8], at: usize) -> Option<Range<usize>> {
+    let mut cursor = cursor_at(bytes, at)?;
+    let (_owner, _requester) = (compact(&mut cursor)?, compact(&mut cursor)?);
+    for _renewer in 1..cursor.u8().ok()? {
+        compact(&mut cursor)?;
+    }
+    let _timestamps = cursor.take(3 * size_of::<i64>()).ok()?;
+    token_id(bytes, cursor.at())
+}
+
+/// The token id whose length, which may be wrong, is at `at`.
+fn token_id(bytes: &[u8], at: usize) -> Option<Range<usize>> {
+    let len = bytes.iter().skip(at + 1).take_while(|byte| is_in_name(byte)).count();
+    TOKEN_ID_LENS.contains(&len).then_some(at + 1..at + 1 + len)
 }
 
 fn cursor_at(bytes: &[u8], at: usize) -> Option<Cursor<'_>> {

@@ -12,6 +12,8 @@ mod definition;
 mod embedded;
 pub(crate) mod error_codes;
 pub(crate) mod error_secrets;
+pub(crate) mod fixed_errors;
+pub(crate) mod jaas;
 mod load;
 pub(crate) mod metadata_secrets;
 mod narrow;

@@ -31,6 +31,8 @@ const SECRET_FIELDS: &[(&str, &[&str], Sensitivity)] = &[
     ("UserScramCredentialRecord", &["Salt", "StoredKey", "ServerKey"], Always),
     ("CreateDelegationTokenResponse", &["TokenId", "Hmac"], Always),
     ("DescribeDelegationTokenResponse", &["TokenId", "Hmac"], Always),
+    ("DelegationTokenRecord", &["TokenId"], Always),
+    ("RemoveDelegationTokenRecord", &["TokenId"], Always),
     ("RenewDelegationTokenRequest", &["Hmac"], Always),
     ("ExpireDelegationTokenRequest", &["Hmac"], Always),
     ("AlterConfigsRequest", &["Value"], UnlessPublicConfig),
@@ -108,8 +110,9 @@ fn valid_body<'a>(plan: &Plan, rest: &'a [u8]) -> Option<&'a [u8]> {
     plan.fits(body).then_some(body)
 }
 
-/// Whether Kafka defines a broker, topic, group or client-metrics config of this name whose type
-/// is not `PASSWORD`. Like Kafka, we treat an unknown name as sensitive: it may belong to a plugin.
+/// Whether any Kafka release defines a broker, topic, group or client-metrics config of this name, and
+/// none gives it the type `PASSWORD`. Like Kafka, we treat an unknown name as sensitive: it may belong to
+/// a plugin.
 pub(crate) fn is_public_config(name: &[u8]) -> bool {
     static NAMES: LazyLock<HashSet<&[u8]>> = LazyLock::new(|| {
         let names = include_str!("public_configs.txt").lines();
@@ -137,7 +140,9 @@ pub(crate) fn is_secret_metadata_record(value: &[u8]) -> bool {
     // Frame version, record type, record version.
     let (name, version, body) = match value {
         [1, 4, version, body @ ..] => ("ConfigRecord", version, body),
+        [1, 10, version, body @ ..] => ("DelegationTokenRecord", version, body),
         [1, 11, version, body @ ..] => ("UserScramCredentialRecord", version, body),
+        [1, 26, version, body @ ..] => ("RemoveDelegationTokenRecord", version, body),
         _ => return false,
     };
     Catalogue::current().plan(name, (*version).into()).is_some_and(|plan| plan.fits(body))

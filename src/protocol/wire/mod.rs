@@ -4,6 +4,7 @@
 //! Invariant: every length is checked against the available bytes, so no input causes an allocation
 //! or a panic.
 
+pub(crate) mod asterisks;
 mod cursor;
 pub(crate) mod gaps;
 mod name;

@@ -362,7 +362,7 @@ impl<'a, 'v> RecordSink<'a, 'v> {
     /// Handles a leaf that is not part of a batch.
     fn value_outside_entry(&mut self, node: &Node, value: Value<'_>, span: Span) {
         match (node.role, value) {
-            (Role::NotCaptured, _) => self.add_fault(|| "bytes were not captured".to_owned()),
+            (Role::NotCaptured, _) => self.add_fault(|| describe_gap(value)),
             (_, Value::Bytes(bytes, _)) if node.name == "Records" => {
                 let is_partial = node.section == Section::Response && bytes.len() <= MAGIC_AT;
                 if !is_partial {
@@ -435,7 +435,7 @@ impl Sink for RecordSink<'_, '_> {
             (Role::Payload, _) => self.payload(None),
             (Role::Plain, Value::String(key, _)) => self.headers.push((content(key), None)),
             (Role::Plain, Value::Null(_)) => self.headers.push((0..0, None)),
-            (Role::NotCaptured, _) => self.add_fault(|| "bytes were not captured".to_owned()),
+            (Role::NotCaptured, _) => self.add_fault(|| describe_gap(value)),
             _ => {}
         }
     }
@@ -464,6 +464,7 @@ impl Sink for RecordSink<'_, '_> {
                 self.entry.marks.add_if(Mark::Corrupt, true);
                 self.add_fault(|| problem.message);
             }
+            (_, Code::Masked) => self.add_fault(|| problem.message),
             // A broker rejects such a `Records` field, but it hides no record that is not reported.
             (Severity::Error, Code::Inconsistent | Code::Embedded) if self.entry.depth == 0 => {}
             (Severity::Error, _)
@@ -488,4 +489,10 @@ impl Sink for RecordSink<'_, '_> {
     fn keeps_nodes(&self) -> bool {
         false
     }
+}
+
+/// Why the bytes of a gap cannot be read.
+fn describe_gap(bytes: Value<'_>) -> String {
+    let is_masked = matches!(bytes, Value::Bytes([b'*', ..], _));
+    if is_masked { "bytes are masked" } else { "bytes were not captured" }.to_owned()
 }

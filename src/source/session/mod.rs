@@ -42,7 +42,7 @@ mod window;
 mod tests;
 
 pub(crate) use brokers::{canonical, canonical_server, host_address};
-pub(crate) use excerpt::{CompressedSecret, Excerpt};
+pub(crate) use excerpt::{Changes, Excerpt};
 pub(crate) use index::Software;
 pub use index::{
     Connection, Exchange, Index, Kind, Message, NameId, Note, ProxyHeader, Status, Subject,
@@ -89,6 +89,7 @@ use std::time::Duration;
 
 use crate::protocol::explain::Cluster;
 use crate::protocol::schema::Catalogue;
+use crate::protocol::wire::asterisks;
 use crate::traffic::kafka::Rules;
 use index::SearchBudget;
 use indexer::Indexer;
@@ -393,11 +394,15 @@ impl Session {
     pub fn bytes(&self, message: &Message) -> ReassembledMessage {
         self.last_packet.note(message);
         let horizon = self.capture.window().map(|_| self.capture.horizon());
-        if horizon.as_ref().is_none_or(|it| it.precedes(message)) {
+        let mut reassembled = if horizon.as_ref().is_none_or(|it| it.precedes(message)) {
             self.reassemble(message)
         } else {
             self.discarded_bytes(message)
+        };
+        if message.is_masked {
+            reassembled.missing = asterisks::unreadable(&reassembled.bytes, &reassembled.missing);
         }
+        reassembled
     }
 
     fn reassemble(&self, message: &Message) -> ReassembledMessage {

@@ -66,7 +66,7 @@ impl Session {
     }
 }
 
-/// Writes every packet that has arrived, with the decryption secrets that the input embeds.
+/// Writes every packet that has arrived, with the decryption secrets and host names of the input.
 pub(crate) fn write_all_packets(
     session: &Session,
     out: impl io::Write,
@@ -88,6 +88,7 @@ pub(crate) fn write_all_packets(
         .filter(|(_, bytes)| !bytes.is_empty())
         .collect();
     let mut writer = CaptureWriter::new(out, profile, &secrets)?;
+    writer.hosts(capture.hosts())?;
     // Later packets may not fit the profile.
     for packet in scan.packets().take(n_packets) {
         writer.packet(&packet)?;

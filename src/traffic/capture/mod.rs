@@ -43,6 +43,7 @@ pub(crate) use reset_cause::{Failure, FailureKind, ResetCause};
 pub(crate) use window::Horizon;
 pub use writer::{CaptureWriter, WriterProfile};
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::io;
 use std::net::IpAddr;
@@ -417,6 +418,15 @@ impl Capture {
     /// A host's name from the name resolution blocks read so far.
     pub fn host(&self, address: IpAddr) -> Option<String> {
         self.sources().find_map(|source| source.host(address))
+    }
+
+    /// Each address that has a [name](Capture::host), with that name.
+    pub(crate) fn hosts(&self) -> BTreeMap<IpAddr, String> {
+        let mut hosts = BTreeMap::new();
+        for (address, name) in self.sources().flat_map(Source::host_names) {
+            hosts.entry(address).or_insert(name);
+        }
+        hosts
     }
 
     /// The decryption secrets in the blocks read so far.

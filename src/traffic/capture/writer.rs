@@ -1,7 +1,7 @@
 //! Writes packets to a capture file, preserving their bytes and nanosecond timestamps.
 //!
 //! The output is classic pcap unless several link types, embedded secrets or out-of-range times
-//! require pcapng. Comments and host names are not copied.
+//! require pcapng, or that is asked for. Comments are not copied.
 
 use std::io::{self, Write};
 use std::net::IpAddr;
@@ -174,6 +174,17 @@ impl<W: Write> CaptureWriter<W> {
         }
     }
 
+    /// Names these hosts, if the format is pcapng.
+    pub(crate) fn hosts(
+        &mut self,
+        hosts: impl IntoIterator<Item = (IpAddr, String)>,
+    ) -> io::Result<()> {
+        if self.format != Format::Pcapng {
+            return Ok(());
+        }
+        hosts.into_iter().try_for_each(|(address, name)| self.host(address, &name))
+    }
+
     /// Writes a name resolution block. The format must be pcapng.
     pub(super) fn host(&mut self, address: IpAddr, name: &str) -> io::Result<()> {
         let (kind, octets): (u16, _) = match address {
@@ -186,10 +197,11 @@ impl<W: Write> CaptureWriter<W> {
         self.block(NAMES, &parts)
     }
 
-    /// States how many packets had been dropped by `time`, if any were and the format is pcapng.
-    pub(crate) fn drops(&mut self, time: i64, n_dropped: u64) -> io::Result<()> {
+    /// States how many packets had been dropped by `time`, if any were. Returns that count if the format
+    /// cannot state it, and otherwise 0.
+    pub(crate) fn drops(&mut self, time: i64, n_dropped: u64) -> io::Result<u64> {
         if n_dropped == 0 || self.format != Format::Pcapng || self.links.is_empty() {
-            return Ok(());
+            return Ok(n_dropped);
         }
         let time = u64::try_from(time).unwrap_or(0);
         let mut statistics = Vec::new();
@@ -202,7 +214,8 @@ impl<W: Write> CaptureWriter<W> {
         statistics.put_u64_le(n_dropped);
         // The end of the options.
         statistics.put_u32_le(0);
-        self.block(STATISTICS, &[&statistics])
+        self.block(STATISTICS, &[&statistics])?;
+        Ok(0)
     }
 
     /// Flushes the output.

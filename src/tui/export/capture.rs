@@ -8,11 +8,12 @@ use std::{
 
 use crate::analysis::check::{
     Differences,
-    excerpt::{Packets, Payloads, excerpt_of, findings, identity, packets_of},
+    excerpt::{ExchangePackets, Packets, Payloads, excerpt_of, findings, identity},
     kinds, redact_capture,
 };
 use crate::message::tree::Secrecy;
-use crate::source::session::{CompressedSecret, Session, WriteOptions, write_all_packets};
+use crate::protocol::event::counted;
+use crate::source::session::{Changes, Session, WriteOptions, write_all_packets};
 use crate::traffic::capture::Format;
 
 /// The menu's key for saving the open message instead.
@@ -72,6 +73,8 @@ pub(super) struct CaptureContent {
     finding: Option<String>,
     /// Set by the worker thread if the findings of the file differ from the original's.
     caveat: Arc<OnceLock<String>>,
+    /// Set by the worker thread unless the file is redacted or has all packets.
+    changes: Arc<OnceLock<Changes>>,
 }
 
 /// The keys and labels of the menu.
@@ -113,16 +116,7 @@ pub(crate) fn parse_flags(mut rest: &str) -> Result<(Option<CaptureChoice>, &str
 
 /// Whether the file name has the extension of a capture.
 pub(crate) fn is_capture_name(name: &str) -> bool {
-    format_of(name).is_some()
-}
-
-fn format_of(name: &str) -> Option<Format> {
-    let extension = Path::new(name).extension()?.to_ascii_lowercase();
-    match extension.to_str()? {
-        "pcap" | "cap" => Some(Format::Pcap),
-        "pcapng" => Some(Format::Pcapng),
-        _ => None,
-    }
+    Format::of_name(Path::new(name)).is_some()
 }
 
 impl ListedExchanges {
@@ -192,7 +186,8 @@ impl CaptureContent {
         listed: &ListedExchanges,
         name: &str,
     ) -> Result<CaptureContent, &'static str> {
-        let format = format_of(name).ok_or("the file name must end in .pcap or .pcapng")?;
+        let format =
+            Format::of_name(Path::new(name)).ok_or("the file name must end in .pcap or .pcapng")?;
         let members = match choice.scope {
             CaptureScope::Finding if listed.finding.is_none() => {
                 return Err("no finding is selected");
@@ -215,12 +210,28 @@ impl CaptureContent {
             members,
             finding: listed.finding.clone().filter(|_| choice.scope == CaptureScope::Finding),
             caveat: Arc::default(),
+            changes: Arc::default(),
         })
     }
 
     /// What to know before sharing the file, once it has been written.
-    pub(super) fn caveat(&self) -> &str {
-        self.caveat.get().map_or(self.choice.caveat(self.secrecy), String::as_str)
+    pub(super) fn caveat(&self) -> String {
+        let caveat = self.caveat.get().map_or(self.choice.caveat(self.secrecy), String::as_str);
+        let changes = self.changes.get().copied().unwrap_or_default();
+        let counts = [
+            (changes.n_compressed, "compressed batch", "masked"),
+            (changes.n_malformed, "malformed message", "masked"),
+            (changes.n_masked_bytes, "byte", "masked"),
+            (changes.n_omitted_packets as usize, "packet", "omitted"),
+        ];
+        let occurred = counts.into_iter().filter(|&(n, ..)| n > 0);
+        let texts =
+            Vec::from_iter(occurred.map(|(n, noun, what)| format!("{} {what}", counted(n, noun))));
+        if texts.is_empty() {
+            caveat.to_owned()
+        } else {
+            format!("{caveat} ({})", texts.join(", "))
+        }
     }
 
     /// Writes the packets as `export` does. The output is incomplete once `stop` returns true.
@@ -248,8 +259,7 @@ impl CaptureContent {
         if !session.is_numbering_final() {
             return Err(io::Error::other("the capture is still being indexed"));
         }
-        let remedy = "save it redacted, or show secrets first";
-        self.write_excerpt(session, out, options).map_err(|it| CompressedSecret::advise(it, remedy))
+        self.write_excerpt(session, out, options)
     }
 
     fn write_excerpt(
@@ -271,7 +281,11 @@ impl CaptureContent {
             self.note(&differences);
             return copy.write_to(out);
         }
-        packets_of(session, &numbers, options).write(out, self.secrecy, options.stop).map(drop)
+        let packets = ExchangePackets::new(session, &numbers, options);
+        let (changes, differences) = packets.write(out, self.secrecy, options.stop)?;
+        self.note(&differences);
+        self.changes.get_or_init(|| changes);
+        Ok(())
     }
 
     /// Fails, with the reason, if the file would not show the finding.
@@ -305,7 +319,11 @@ impl CaptureContent {
         self.note(&Differences { added: excerpt.added, ..Differences::default() });
         match excerpt.packets {
             Packets::Redacted(copy) => copy.write_to(out),
-            Packets::Original(packets) => packets.write(out, self.secrecy, options.stop).map(drop),
+            Packets::Original(packets) => {
+                let changes = packets.write(out, self.secrecy, options.stop)?;
+                self.changes.get_or_init(|| changes);
+                Ok(())
+            }
         }
     }
 

@@ -1,9 +1,8 @@
-//! A pcap export masks secrets in place, keeps the findings of a whole capture, and is private.
+//! A pcap export masks secrets in place, and is private.
 
 use std::{
     fs::{self, Permissions},
     os::unix::fs::PermissionsExt,
-    path::Path,
 };
 
 use etherparse::{
@@ -11,18 +10,17 @@ use etherparse::{
 };
 use kafscope::internals::{
     encode::{body, request_frame, response_frame},
-    records::Codec,
     schema::{ApiKey, Catalogue, Direction},
 };
 use serde_json::{Value as Json, json};
 
 use crate::support::{
-    batch_builder::Batch,
-    capture_builder::{SegmentKind, Traffic, lines},
+    batch_builder::{Batch, CODECS},
+    capture_builder::{SegmentKind, Traffic, lines, values},
     planted_secrets::{MARKER, connected, export, leaks},
     program::kafscope,
     random::Random,
-    recording::{DIRECTORY, recordings},
+    recording::warnings,
     sweep,
     tui_shop::hex,
 };
@@ -211,7 +209,7 @@ fn the_export_is_the_capture_of_a_client_whose_secrets_are_asterisks() {
         let expected = session(route, seed, &"*".repeat(MARKER.len()));
         let (masked, notes) = export(&capture, "pcap", &[]);
         assert!(masked[PCAP_HEADER_LEN..] == expected[PCAP_HEADER_LEN..], "{route:?} {seed}");
-        assert!(notes.contains("masked secrets"), "{notes}");
+        assert!(notes.contains("bytes (secrets"), "{notes}");
         let (shown, _) = export(&capture, "pcap", &["--show-secrets"]);
         assert!(shown[PCAP_HEADER_LEN..] == capture[PCAP_HEADER_LEN..], "{route:?} {seed}");
         // Its first packet may have the end of the Connect config.
@@ -221,17 +219,43 @@ fn the_export_is_the_capture_of_a_client_whose_secrets_are_asterisks() {
 }
 
 #[test]
-fn a_compressed_secret_is_refused_and_nothing_is_written() {
-    let mut traffic = connected();
-    let request = produce(&connect_batch(MARKER).compressed(Codec::Gzip));
-    traffic.exchange(1, "worker", ("Produce", 7), &request, &json!({}));
-    let run = traffic.run(&["export", "--format", "pcap"]);
-    assert_eq!((run.status, run.stdout.as_str()), (2, ""));
-    for part in ["exchange 2", "--redact", "--show-secrets"] {
-        assert!(run.stderr.contains(part), "{}", run.stderr);
+fn a_compressed_batch_with_a_secret_is_masked_and_others_are_not() {
+    let order = || Batch::new(0, 0).record(0, Some(b"order-17"), Some(b"paid"), &[]);
+    for codec in CODECS {
+        let mut traffic = connected();
+        for batch in [connect_batch(MARKER), order()] {
+            let request = produce(&batch.compressed(codec));
+            traffic.exchange(1, "worker", ("Produce", 7), &request, &json!({}));
+        }
+        let (masked, notes) = export(&traffic.file(), "pcap", &[]);
+        assert!(notes.contains("masked all records of 1 compressed batch"), "{notes}");
+        let records = kafscope(&["records", "--raw", "--show-secrets", "-"], &masked);
+        assert_eq!(records.stdout, "paid\n", "{codec:?}");
+        let findings = lines(&kafscope(&["check", "--json", "-"], &masked));
+        assert_eq!(values(&findings, "finding", "kind"), ["masked"], "{codec:?}");
     }
-    for flags in ["1", "--redact", "--show-secrets"] {
-        export(&traffic.file(), "pcap", &[flags]);
+}
+
+#[test]
+fn exchanges_that_share_a_packet_with_a_selected_one_are_masked() {
+    let mut random = Random(5);
+    for seed in 0..sweep::size(10, 200) {
+        let mut wire = Wire::new(Route::Plain, seed);
+        let selected = random.below(4);
+        let exchanges = Vec::from_iter((0..4).map(|n| {
+            let value = if n == selected { "chosen" } else { MARKER };
+            let batch = Batch::new(0, 0).record(0, None, Some(value.as_bytes()), &[]);
+            frames(n as i32, ("Produce", 7), &produce(&batch), &json!({}))
+        }));
+        for side in [0, 1] {
+            wire.send(side, &Vec::from_iter(exchanges.iter().flat_map(|it| it[side].clone())));
+        }
+        let (excerpt, _) = export(&wire.file(), "pcap", &[&(selected + 1).to_string()]);
+        assert!(!leaks(&excerpt), "{seed}");
+        let records = kafscope(&["records", "--raw", "-"], &excerpt);
+        assert_eq!(records.stdout, "chosen\n", "{seed}: {}", records.stderr);
+        let kinds = Vec::from_iter(warnings(&excerpt).into_iter().map(|(kind, _)| kind));
+        assert!(!kinds.contains(&json!("malformed")), "{seed}: {kinds:?}");
     }
 }
 
@@ -360,29 +384,6 @@ fn plaintext_on_the_ports_of_a_tls_connection_is_masked() {
         assert!(!leaks(&masked), "{round}");
         let is_kept = |record: &Vec<u8>| masked.windows(record.len()).any(|it| it == record);
         assert!(records.iter().all(is_kept), "{round}");
-    }
-}
-
-/// The kind and count of each warning and error.
-fn warnings(capture: &[u8]) -> Vec<(Json, Json)> {
-    let findings = lines(&kafscope(&["check", "--json", "-"], capture));
-    let alarms = findings.iter().filter(|it| it["type"] == "finding" && it["severity"] != "note");
-    alarms.map(|it| (it["kind"].clone(), it["count"].clone())).collect()
-}
-
-#[test]
-#[ignore = "slow"]
-fn a_whole_export_has_the_warnings_of_its_capture() {
-    let network = fs::read_dir("tests/data/network").unwrap().map(|entry| entry.unwrap().path());
-    let network = network.filter(|path| path.extension().is_some_and(|it| it == "zst"));
-    let incidents = sweep::sample(recordings(), 12, &mut Random(3));
-    for path in network.chain(incidents.iter().map(|name| Path::new(DIRECTORY).join(name))) {
-        let (capture, directory) = (fs::read(&path).unwrap(), tempfile::tempdir().unwrap());
-        let copy = directory.path().join("copy.pcap");
-        kafscope(&["export", "-", "-o", copy.to_str().unwrap()], &capture);
-        // Healthy traffic that is all encrypted has nothing to export.
-        let kept = fs::read(copy).map_or(Vec::new(), |copy| warnings(&copy));
-        assert_eq!(kept, warnings(&capture), "{path:?}");
     }
 }
 

@@ -18,6 +18,8 @@ use crate::support::{
 const API: (&str, i16) = ("AlterConfigs", 1);
 const MASKED: &str = "Invalid value *** for configuration plugin.key";
 
+const JAAS: &str = "com.example.Login required password=\"hunter-22\";";
+
 /// Kafka puts the cause of a failed reconfiguration in the place of a value.
 const WRAPPED_CAUSE: &str = "Invalid value org.apache.kafka.common.config.ConfigException: Keystore \
     not found for configuration Invalid dynamic configuration";
@@ -173,10 +175,8 @@ fn an_error_keeps_what_is_not_a_secret() {
     for (resource_type, config, message) in [
         (4, ("listener.name.in.ssl.keystore.type", "PKCS12"), "Failed to load a PKCS12 keystore"),
         (8, ("kafka.server", "VERBOSE"), "Cannot set the log level to VERBOSE"),
-        (2, ("delete.retention", "delete"), "Unknown topic config name: delete.retention"),
-        (2, ("plugin.mode", "retention"), "Unknown topic config name: delete.retention"),
-        (2, ("plugin.mode", "config"), "Invalid configuration"),
-        (2, ("plugin.key", "configuration-42"), "Invalid configuration"),
+        (2, ("cleanup.polcy", "delete"), "Unknown topic config name: cleanup.polcy"),
+        (4, ("sasl.jaas.config", JAAS), "No LoginModule found for com.example.Login required"),
     ] {
         assert_eq!(shown_rejection(resource_type, config, message), message);
     }
@@ -186,7 +186,7 @@ fn an_error_keeps_what_is_not_a_secret() {
 fn the_secrets_of_a_listener_are_masked_in_an_error() {
     for (name, value) in [
         ("listener.name.in.ssl.key.password", "***"),
-        ("listener.name.in.sasl.oauthbearer.jwks.endpoint.url", "https://svc:***@idp"),
+        ("listener.name.in.sasl.oauthbearer.jwks.endpoint.url", "https://***@idp"),
     ] {
         let sent = value.replace("***", MARKER);
         let shown = shown_rejection(4, (name, &sent), &format!("Invalid value {sent}."));
@@ -243,7 +243,9 @@ fn a_quoted_token_of_a_secret_is_masked() {
         traffic.exchange(1, "app", API, &request(&config), &response);
         for args in [&["check", "--all"][..], &["show", "--filter", "true", "--wide"]] {
             let output = traffic.run(args).stdout;
-            assert!(output.contains(&reason("***")) && !leaks(&output), "{output}");
+            let unquoted = |text: &str| text.replace('\'', "");
+            assert!(unquoted(&output).contains(&unquoted(&reason("***"))), "{output}");
+            assert!(!leaks(&output), "{output}");
         }
     }
 }
@@ -281,25 +283,21 @@ fn a_rejection_is_masked_without_its_request() {
         "Invalid value *** for configuration apikey: Class *** could not be found.",
         "Value not specified for key '***' in JAAS config",
         "Invalid login module control flag '***' in JAAS config",
+        "The option contains a URL (htps://svc:***@idp/token) that is malformed",
+        "Our policy forbids ***",
     ] {
         for api in apis {
             let secret = format!("{}{MARKER} '{}", random.word(), random.word());
             let outputs = outputs_without_request(api, &text.replace("***", &secret));
             assert!(!outputs.iter().any(leaks), "{api:?}: {outputs:?}");
-            assert!(outputs[2].contains(text), "{}", outputs[2]);
+            assert!(outputs[2].contains(r#""ErrorMessage":"***""#), "{}", outputs[2]);
         }
     }
 }
 
 #[test]
-fn a_rejection_without_its_request_keeps_what_is_not_a_secret() {
-    for message in [
-        WRAPPED_CAUSE,
-        "Invalid value forever for configuration retention.ms: Not a number of type LONG",
-        "Invalid value PKCS13 for configuration listener.name.in.ssl.keystore.type.",
-        "Invalid value [hidden] for configuration ssl.key.password",
-        "Invalid value true for configuration plugin.key",
-    ] {
+fn a_rejection_without_its_request_keeps_a_fixed_text() {
+    for message in ["Cluster authorization failed.", "Login module not specified in JAAS config"] {
         for output in outputs_without_request(API, message) {
             assert!(output.contains(message), "{output}");
         }
@@ -307,27 +305,45 @@ fn a_rejection_without_its_request_keeps_what_is_not_a_secret() {
 }
 
 #[test]
-fn a_url_in_a_rejection_is_masked_without_its_request() {
-    let text = "The option contains a URL (htps://svc:***@idp/token) that is malformed";
-    for output in outputs_without_request(API, &text.replace("***", MARKER)) {
-        assert!(output.contains(text) && !leaks(&output), "{output}");
+fn a_rejected_topic_without_its_request_loses_only_a_secret() {
+    for text in [
+        MASKED,
+        "Invalid value forever for configuration retention.ms: Not a number of type LONG",
+        "Invalid value [hidden] for configuration ssl.key.password",
+        "The option contains a URL (htps://***@idp/token) that is malformed",
+    ] {
+        let topic = json!({"ErrorCode": 40, "ErrorMessage": text.replace("***", MARKER)});
+        let body = encoded("CreateTopicsResponse", 3, &json!({"Topics": [topic]}));
+        let run =
+            kafscope(&["decode", "--json", "--as", "CreateTopicsResponse:3", "-"], hex(&body));
+        assert!(run.stdout.contains(text) && !leaks(&run.stdout), "{}", run.stdout);
     }
 }
 
 #[test]
-fn a_cut_rejection_without_its_request_loses_only_a_credential() {
+fn any_run_of_six_bytes_of_a_secret_is_masked() {
+    let mut random = Random(4);
+    for _ in 0..12 {
+        let value = hex(&random.bytes(20)).replace(|it: char| it.is_ascii_lowercase(), "Q");
+        let (at, len) = (random.below(20), 6 + random.below(14));
+        let message = format!("bad item x{}y", &value[at..at + len]);
+        assert_eq!(shown_rejection(4, ("plugin.key", &value), &message), "bad item x***y");
+    }
+}
+
+#[test]
+fn a_cut_rejection_without_its_request_is_masked() {
     let (catalogue, api) = (Catalogue::current(), ApiKey::parse(API.0).unwrap());
-    for (name, is_secret) in [("plugin.secret", true), ("retention.ms", false)] {
+    for name in ["plugin.secret", "retention.ms"] {
         let message = format!("Invalid value {MARKER} for configuration {name}: Not a number");
         let values = json!({"Responses": [{"ErrorCode": 40, "ErrorMessage": message}]});
         let body = encoded("AlterConfigsResponse", API.1, &values);
         let frame = response_frame(catalogue, api, API.1, 7, &body);
         let name_end = frame.iter().rposition(|&byte| byte == b':').unwrap();
-        let first_cut = if is_secret { name_end } else { name_end - name.len() };
-        for len in first_cut..frame.len() {
+        for len in name_end..frame.len() {
             let args = ["decode", "--json", "--response", "--api", API.0, "--version", "1", "-"];
             let shown = kafscope(&args, hex(&frame[..len])).stdout;
-            assert_eq!(leaks(&shown), !is_secret, "{len}: {shown}");
+            assert!(shown.contains("ErrorCode") && !leaks(&shown), "{len}: {shown}");
         }
     }
 }

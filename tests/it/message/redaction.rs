@@ -262,13 +262,15 @@ fn recorded_traffic_keeps_its_timing_errors_and_record_counts() {
 }
 
 #[test]
-fn unselected_messages_in_a_shared_packet_are_counted_or_removed() {
+fn unselected_messages_in_a_shared_packet_are_masked_or_removed() {
     let mut traffic = connected();
     let list_groups = framed(&[b"\0\x10\0\0\0\0\0\x03\0\x03app"]);
     traffic.send(1, Direction::Request, &[produce_frame(), list_groups].concat());
-    let (_, stderr) = export(&traffic.file(), "pcap", &["--filter", "api != 'Produce'"]);
+    let (masked, stderr) = export(&traffic.file(), "pcap", &["--filter", "api != 'Produce'"]);
+    assert!(stderr.contains("masked 1 unselected exchange") && !leaks(masked), "{stderr}");
+    let flags = ["--filter", "api != 'Produce'", "--show-secrets"];
+    let (_, stderr) = export(&traffic.file(), "pcap", &flags);
     assert!(stderr.contains("1 unselected exchange (1 with records)"), "{stderr}");
-    assert_eq!(export(&traffic.file(), "pcap", &["--filter", "n == 1"]).1, "");
     let (redacted, _) =
         export(&traffic.file(), "pcap", &["--filter", "api != 'Produce'", "--redact"]);
     let apis: Vec<_> = summary(&redacted).iter().map(|row| row["api"].clone()).collect();

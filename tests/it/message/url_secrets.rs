@@ -1,4 +1,4 @@
-//! A config that Kafka defines loses the credentials in its URLs, and nothing else.
+//! A config that Kafka defines loses the user information and the parameter values of its URLs.
 
 use serde_json::{Value as Json, json};
 
@@ -25,21 +25,17 @@ fn shown(value: &str) -> [Json; 3] {
 }
 
 #[test]
-fn only_the_credential_of_a_url_is_masked() {
+fn the_user_information_and_the_values_of_parameters_are_masked() {
     let mut random = Random(1);
     for url in [
-        "https://svc:***@idp.example.com:8443/token",
-        "https://me@example.com:***@idp.example.com",
-        "redis://:***@cache",
-        "https://svc$app:***@idp",
-        r"https://DOMAIN\bob:***@idp",
-        "https://bucket/jwks?X-Amz-Signature=***&X-Amz-Security-Token=***&X-Amz-Expires=60",
-        "Endpoint=sb://ns/;SharedAccessKeyName=Root;SharedAccessKey=***",
-        "https://a:***@one,https://b:***@two",
-        "https://idp/token?client_id=7&client_secret=***&scope=kafka",
-        "jdbc:sqlserver://db:1433;user=sa;password=***",
+        "https://***@idp.example.com:8443/token",
+        "redis://***@cache",
+        "https://***@one,https://***@two",
+        "https://bucket/jwks?X-Amz-Signature=***&key=***",
+        "Endpoint=sb://ns/;SharedAccessKeyName=***;SharedAccessKey=***",
+        "jdbc:sqlserver://db:1433;user=***;password=***",
     ] {
-        for separator in ["", ":", "@", "/", "%40", "#", "="] {
+        for separator in ["", ":", ":1234/", "/", "%40", "=", "$", "\\"] {
             let secret = random.word() + separator + &random.word();
             assert_eq!(shown(&url.replace("***", &secret)), [url; 3], "{secret}");
         }
@@ -47,8 +43,10 @@ fn only_the_credential_of_a_url_is_masked() {
 }
 
 #[test]
-fn a_token_in_place_of_the_user_is_masked() {
-    assert_eq!(shown("https://t0ken_42@idp:8443/keys"), ["https://***@idp:8443/keys"; 3]);
+fn a_password_may_have_the_delimiters_of_a_url() {
+    for password in ["a@b", "a#b", "a?b", "a;b", "a&b"] {
+        assert_eq!(shown(&format!("https://me:{password}@idp/keys")), ["https://***@idp/keys"; 3]);
+    }
 }
 
 #[test]
@@ -56,16 +54,10 @@ fn values_that_resemble_credentials_stay_readable() {
     for value in [
         "PLAINTEXT://:9092,SSL://broker-1:9093,CONTROLLER://[::1]:9094",
         "1@host:9093,2@host:9093",
-        "CONTROLLER://host:9093,2@host:9093",
         "RULE:[2:$1@$0](.*@EXAMPLE.COM)s/@.*//,RULE:[1:$1@$0](.*)s/:.*://,RULE:[1:$1@$0],DEFAULT",
         "RULE:^CN=(.*?),OU=(.*?)$/$1@$2/L,DEFAULT",
         "User:kafka/host@EXAMPLE.COM;User:admin@example.com",
-        "https://idp:8443/users/@me?email=a@example.com&token_type=bearer",
-        "https://[::1]:8443/a@b",
-        "abfs://container@account.dfs.core.windows.net/logs",
-        "https://h/x?key=orders",
-        "https://h:${PORT}/u?mail=a@b.c",
-        "jdbc:mysql://h/db?passwordCharacterEncoding=UTF-8",
+        "https://idp:8443/realms/kafka/token",
         "file:///etc/kafka/jwks.json",
     ] {
         assert_eq!(shown(value), [value; 3]);

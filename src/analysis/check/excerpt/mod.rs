@@ -18,7 +18,7 @@ use crate::message::tree::Secrecy;
 use crate::source::session::{Excerpt, Index, RedactedCopy, Selection, Session, WriteOptions};
 pub(crate) use cut::cited_exchanges;
 use cut::{Cut, Cutter, Edge};
-pub(crate) use exchanges::packets_of;
+pub(crate) use exchanges::ExchangePackets;
 use fidelity::Fidelity;
 pub(crate) use fidelity::Loss;
 
@@ -127,7 +127,7 @@ struct Candidate<'s> {
 }
 
 impl<'s> ExcerptSearch<'s, '_> {
-    /// Masks only the result, since a wider candidate may have a secret that cannot be masked.
+    /// Masks only the result, since masking a candidate costs more than checking it.
     fn run_masked(&self) -> io::Result<FindingExcerpt<'s>> {
         let unmasked = ExcerptSearch { payloads: Payloads::Original(Secrecy::Show), ..*self };
         let best = unmasked.run()?;
@@ -246,7 +246,7 @@ impl<'s> ExcerptSearch<'s, '_> {
         let selection = Selection {
             exchanges: cut.exchanges.iter().copied().collect(),
             connections: cut.connections.iter().copied().collect(),
-            is_whole_capture: false,
+            ..Selection::default()
         };
         let copy = RedactedCopy::new(self.session, &selection, self.options)?;
         let entries = findings(&copy.session);

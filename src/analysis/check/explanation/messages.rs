@@ -3,7 +3,7 @@
 use super::Explanation;
 use crate::analysis::check::findings::Kind;
 
-pub(super) const KINDS: [Kind; 23] = [
+pub(super) const KINDS: [Kind; 24] = [
     Kind::Capture,
     Kind::Gap,
     Kind::SnapCut,
@@ -18,6 +18,7 @@ pub(super) const KINDS: [Kind; 23] = [
     Kind::Checksum,
     Kind::Irregular,
     Kind::Incomplete,
+    Kind::Masked,
     Kind::UnknownApi,
     Kind::UnknownVersion,
     Kind::RemovedVersion,
@@ -107,6 +108,12 @@ pub(super) fn explain(kind: Kind) -> Explanation {
             "A message was only partly captured, or the connection ended inside it.",
             Some("show N --provenance"),
             "It shows which bytes of the cited exchange were captured.",
+        ),
+        Kind::Masked => Explanation::new(
+            "An export has replaced bytes of a message with asterisks, so it cannot be decoded. Any \
+             fault in them is hidden.",
+            None,
+            "Ask for the original capture, or for an export with --show-secrets.",
         ),
         Kind::UnknownApi => Explanation::new(
             "kafscope has no definition for the API key of a request.",

@@ -53,7 +53,7 @@ impl<'a> TcpConnection<'a> {
     /// All connections, without the reasons for their endings.
     pub(super) fn all(session: &Session, index: &'a Index) -> Vec<TcpConnection<'a>> {
         let (redirected, relays) = (session.redirected(), session.relays(index));
-        let is_to_broker = broker_test(index);
+        let is_encrypted_kafka = encrypted_kafka_test(index);
         let connection = |(info, n): (&'a Connection, u32)| TcpConnection {
             n,
             info,
@@ -61,10 +61,7 @@ impl<'a> TcpConnection<'a> {
             index,
             exchange_numbers: Vec::with_capacity(info.n_exchanges as usize),
             response_times: Vec::with_capacity(info.n_exchanges as usize),
-            is_kafka: info.n_exchanges > 0
-                || info.protocol == Some(Protocol::Tls)
-                    && (is_kafka_address(index.server_name(n), info.server.port)
-                        || is_to_broker(info, n)),
+            is_kafka: info.n_exchanges > 0 || is_encrypted_kafka(info, n),
             is_redirected: redirected.contains(&(info.client, info.server)),
             is_relayed: relays.is_upstream(n),
             is_to_controller: false,
@@ -365,6 +362,29 @@ fn mark_attempts_of_relays(connections: &mut [TcpConnection<'_>]) {
     for connection in connections {
         let path = (connection.host(), connection.server());
         connection.is_relayed |= is_only_relayed.get(&path) == Some(&true);
+    }
+}
+
+/// The numbers of the connections that may go to a broker although they have no exchange: encrypted
+/// ones, and all others to their ports or to a typical one.
+pub(crate) fn connections_to_brokers(index: &Index) -> impl Iterator<Item = u32> {
+    let (is_encrypted_kafka, is_to_broker) = (encrypted_kafka_test(index), broker_test(index));
+    let encrypted = index.numbered_connections().filter(|&(info, n)| is_encrypted_kafka(info, n));
+    let mut ports = BTreeSet::from_iter(encrypted.map(|(info, _)| info.server.port));
+    // An ingress serves HTTPS there too.
+    ports.remove(&443);
+    let to_brokers = index.numbered_connections().filter(move |&(info, n)| {
+        ports.contains(&info.server.port) || is_encrypted_kafka(info, n) || is_to_broker(info, n)
+    });
+    to_brokers.map(|(_, n)| n)
+}
+
+/// Tells whether a connection with a number is TLS to a server that may be a broker, also by its name.
+fn encrypted_kafka_test(index: &Index) -> impl Fn(&Connection, u32) -> bool {
+    let is_to_broker = broker_test(index);
+    move |info, n| {
+        info.protocol == Some(Protocol::Tls)
+            && (is_kafka_address(index.server_name(n), info.server.port) || is_to_broker(info, n))
     }
 }
 

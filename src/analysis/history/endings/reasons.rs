@@ -128,7 +128,7 @@ impl<'c> Server<'c> {
             return false;
         };
         let is_reaction = write.request.is_some_and(|request| {
-            request.is_fully_captured() && connection.is_closed_upon(request.last_time)
+            !request.lacks_bytes() && connection.is_closed_upon(request.last_time)
         });
         is_reaction
             && connection.ending.pending.is_none_or(|n| n > write.n)
@@ -181,7 +181,7 @@ impl<'c> Server<'c> {
     fn is_too_large(&self, request: Message, sent: i64) -> bool {
         if request.size <= MIN_TOO_LARGE {
             false
-        } else if request.is_fully_captured() {
+        } else if !request.lacks_bytes() {
             self.is_serving(sent) && request.size / 2 > self.largest_answered()
         } else {
             !self.is_down(sent) && request.size > self.largest_answered()

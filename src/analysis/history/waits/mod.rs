@@ -83,9 +83,8 @@ impl Wait {
             .filter(|acks| acks.is_measured || acks.has_bare);
         let mut split = Splitter { wait: Wait::default(), now: request.time, end };
         // A broker cannot begin to serve a request whose last bytes were never sent.
-        let is_unfinished = exchange.response.is_none()
-            && !request.is_fully_captured()
-            && connection.counts.a.lost == 0;
+        let is_unfinished =
+            exchange.response.is_none() && request.lacks_bytes() && connection.counts.a.lost == 0;
         split.until(WaitPart::Sending, if is_unfinished { end } else { request.last_time });
         if let Some(acks) = acks {
             let part = |is_known| if is_known { WaitPart::Network } else { WaitPart::Unknown };

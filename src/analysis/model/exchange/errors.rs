@@ -33,7 +33,8 @@ pub(crate) fn push_error(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) 
 /// What is wrong with an exchange apart from error codes.
 pub(crate) fn trouble_words(exchange: &Exchange) -> impl Iterator<Item = &'static str> {
     let messages = [&exchange.request, &exchange.response].into_iter().flatten();
-    let mut incomplete = messages.filter(|message| !message.is_fully_captured()).peekable();
+    let masked = messages.clone().any(|message| message.is_masked).then_some(word::MASKED);
+    let mut incomplete = messages.filter(|message| message.lacks_bytes()).peekable();
     let loss = if incomplete.peek().is_none() {
         None
     } else if incomplete.all(|message| message.ended.is_some()) {
@@ -51,7 +52,7 @@ pub(crate) fn trouble_words(exchange: &Exchange) -> impl Iterator<Item = &'stati
         Status::Unexpected => Some(word::UNEXPECTED),
         Status::RequestNotCaptured => Some(word::REQUEST_NOT_CAPTURED),
     };
-    [problem, loss, status].into_iter().flatten()
+    [problem, masked, loss, status].into_iter().flatten()
 }
 
 impl ExchangeFields<'_> {
@@ -66,6 +67,7 @@ mod word {
     pub(super) const MALFORMED: &str = "malformed";
     pub(super) const UNKNOWN_API: &str = "unknown API";
     pub(super) const UNKNOWN_VERSION: &str = "unknown version";
+    pub(super) const MASKED: &str = "masked";
     pub(super) const BYTES_MISSING: &str = "bytes missing";
     pub(super) const CONNECTION_ENDED: &str = "connection ended";
     pub(super) const NO_RESPONSE: &str = "no response";
@@ -77,10 +79,11 @@ mod word {
 }
 
 /// Every term that the `error` column can contain besides error names.
-pub const ERROR_WORDS: [&str; 11] = [
+pub const ERROR_WORDS: [&str; 12] = [
     word::MALFORMED,
     word::UNKNOWN_API,
     word::UNKNOWN_VERSION,
+    word::MASKED,
     word::BYTES_MISSING,
     word::CONNECTION_ENDED,
     word::NO_RESPONSE,

@@ -6,7 +6,7 @@ use serde_json::Value as Json;
 use crate::protocol::{encode::first_missing_field, event::Code, schema::Plan};
 
 /// The problems of a message that ends early, even on a field boundary.
-const CODES: [Code; 3] = [Code::Short, Code::Gap, Code::ImpossibleCount];
+const CODES: [Code; 4] = [Code::Short, Code::Gap, Code::Masked, Code::ImpossibleCount];
 
 /// Why the decoding of `message` ended early, if it did. A whole message can have a wrong count too.
 pub(super) fn early_end(message: &Json) -> Option<&'static str> {

@@ -16,7 +16,7 @@ use crate::cli::{
 };
 use crate::output::render::Fact;
 use crate::protocol::event::counted;
-use crate::source::session::{Index, Session, WriteOptions};
+use crate::source::session::{Index, Session};
 
 /// A finding, and the others of its capture.
 pub(super) struct SelectedFinding {
@@ -84,9 +84,8 @@ impl SelectedFinding {
     ) -> anyhow::Result<()> {
         let payloads =
             if args.redact { Payloads::Redacted } else { Payloads::Original(args.secrecy()) };
-        let options = WriteOptions::default();
-        let excerpt = excerpt_of(session, &self.all, &self.entry, payloads, options)
-            .map_err(pcap::with_remedy)?;
+        let options = pcap::write_options(args);
+        let excerpt = excerpt_of(session, &self.all, &self.entry, payloads, options)?;
         let headline = self.headline();
         output.report(&match excerpt.loss {
             Some(loss) => format!(
@@ -108,7 +107,10 @@ impl SelectedFinding {
         match &excerpt.packets {
             Packets::Redacted(copy) => pcap::write_copy(args, session, copy, output)?,
             Packets::Original(packets) => {
-                pcap::write_excerpt(args, session, packets, &excerpt.exchanges, output)?;
+                let mut target = args.target(output)?;
+                let changes = packets.write(&mut target, args.secrecy(), options.stop)?;
+                target.finish()?;
+                pcap::report_changes(args, session, packets, &excerpt.exchanges, changes, output);
             }
         }
         let differences = Differences { added: excerpt.added, ..Differences::default() };

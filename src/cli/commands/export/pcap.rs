@@ -1,15 +1,14 @@
 //! Exports exchanges as a capture: their packets with secrets masked, or redacted ones.
 
-use std::io;
-
 use anyhow::anyhow;
 
 use super::print_redaction;
-use crate::analysis::check::{Differences, excerpt::packets_of, kinds, redact_capture};
+use crate::analysis::check::{Differences, excerpt::ExchangePackets, kinds, redact_capture};
 use crate::analysis::model::escape_unquoted;
 use crate::cli::{args::ExportArgs, support::output::Output};
 use crate::protocol::event::counted;
-use crate::source::session::{CompressedSecret, Excerpt, RedactedCopy, Session, WriteOptions};
+use crate::source::session::{Changes, Excerpt, RedactedCopy, Session, WriteOptions};
+use crate::traffic::capture::Format;
 
 /// Findings beyond this number are only counted.
 const MAX_NAMED_FINDINGS: usize = 10;
@@ -25,11 +24,22 @@ pub(super) fn write(
     if args.redact {
         return write_redacted(args, session, numbers, output);
     }
-    let excerpt = packets_of(session, numbers, WriteOptions::default());
-    if excerpt.is_empty() && numbers.is_empty() {
+    let packets = ExchangePackets::new(session, numbers, write_options(args));
+    if packets.excerpt.is_empty() && numbers.is_empty() {
         return Ok(false);
     }
-    write_excerpt(args, session, &excerpt, numbers, output).map(|()| true)
+    let mut target = args.target(output)?;
+    let (changes, differences) = packets.write(&mut target, args.secrecy(), &|| false)?;
+    target.finish()?;
+    report_changes(args, session, &packets.excerpt, numbers, changes, output);
+    report_differences(&differences, output);
+    Ok(true)
+}
+
+/// Asks for pcapng if the output is named so.
+pub(super) fn write_options(args: &ExportArgs) -> WriteOptions<'static> {
+    let format = args.file().and_then(Format::of_name).unwrap_or(Format::Pcap);
+    WriteOptions { format, ..WriteOptions::default() }
 }
 
 /// Rejects the flags that would leave out one direction, and warns of one that has no effect.
@@ -48,11 +58,6 @@ pub(super) fn check_flags(args: &ExportArgs, output: &mut Output) -> anyhow::Res
     Ok(())
 }
 
-/// Names the flags that help if a secret cannot be masked.
-pub(super) fn with_remedy(error: io::Error) -> io::Error {
-    CompressedSecret::advise(error, "--redact removes it, and --show-secrets keeps it")
-}
-
 /// Writes the exchanges with these numbers, redacted. Returns false, and writes nothing, if no
 /// packet would remain.
 fn write_redacted(
@@ -61,7 +66,7 @@ fn write_redacted(
     numbers: &[usize],
     output: &mut Output,
 ) -> anyhow::Result<bool> {
-    let (copy, differences) = redact_capture(session, Some(numbers), WriteOptions::default())?;
+    let (copy, differences) = redact_capture(session, Some(numbers), write_options(args))?;
     if copy.written.n_packets == 0 && numbers.is_empty() {
         return Ok(false);
     }
@@ -81,13 +86,8 @@ pub(super) fn write_copy(
     let mut target = args.target(output)?;
     copy.write_to(&mut target)?;
     target.finish()?;
-    let n_packets = session.index().n_packets();
-    if written.n_packets < n_packets {
-        output.report(&format!(
-            "omitted {} of {n_packets} packets (unselected, not Kafka, or not decoded)",
-            n_packets - written.n_packets
-        ));
-    }
+    let n_omitted = session.index().n_packets().saturating_sub(written.n_packets);
+    report_omitted(session, n_omitted, written.n_unstated_drops, output);
     report_unconfirmed(written.n_unconfirmed, output);
     if let n @ 1.. = written.n_naming {
         let exchanges = counted(n, "unselected exchange");
@@ -98,6 +98,22 @@ pub(super) fn write_copy(
     }
     print_redaction(&written.report, output);
     Ok(())
+}
+
+fn report_omitted(session: &Session, n_omitted: u64, n_unstated_drops: u64, output: &mut Output) {
+    if n_omitted > 0 {
+        output.report(&format!(
+            "omitted {n_omitted} of {} packets (unselected, not Kafka, or not decoded)",
+            session.index().n_packets()
+        ));
+    }
+    if n_unstated_drops > 0 {
+        output.report(&format!(
+            "warning: pcap cannot state the packet loss of the capture ({} dropped); \
+             name the output .pcapng to keep it",
+            counted(n_unstated_drops, "packet")
+        ));
+    }
 }
 
 /// Reports the exchanges that redaction omits because they may be record data.
@@ -128,35 +144,44 @@ pub(super) fn report_differences(differences: &Differences, output: &mut Output)
     }
 }
 
-/// Writes the packets of the exchanges with these numbers, and reports what they have and lack.
-pub(super) fn write_excerpt(
+/// Reports what the written packets of the exchanges with these numbers have and lack.
+pub(super) fn report_changes(
     args: &ExportArgs,
     session: &Session,
     excerpt: &Excerpt<'_>,
     numbers: &[usize],
+    changes: Changes,
     output: &mut Output,
-) -> anyhow::Result<()> {
-    let mut target = args.target(output)?;
-    let n_masked = excerpt.write(&mut target, args.secrecy(), &|| false).map_err(with_remedy)?;
-    target.finish()?;
-
-    let unselected = excerpt.unselected(&session.index(), numbers);
-    if !unselected.is_empty() {
+) {
+    report_omitted(session, changes.n_omitted_packets, changes.n_unstated_drops, output);
+    let unwanted = excerpt.unwanted(&session.index(), numbers, args.secrecy());
+    if !unwanted.is_empty() {
         output.report(&format!(
             "warning: the capture also contains data of {} ({} with records), \
              because packets are copied in full; --redact writes only the selected ones",
-            counted(unselected.len(), "unselected exchange"),
-            unselected.iter().filter(|exchange| exchange.records > 0).count(),
+            counted(unwanted.len(), "unselected exchange"),
+            unwanted.iter().filter(|exchange| exchange.records > 0).count(),
         ));
     }
-    if n_masked > 0 {
+    if changes.n_masked_bytes > 0 {
         output.report(&format!(
-            "masked secrets or undecoded payload in {}; --show-secrets keeps them",
-            counted(n_masked, "packet")
+            "masked {} (secrets, unselected or not decoded); --show-secrets keeps them",
+            counted(changes.n_masked_bytes, "byte")
         ));
+    }
+    if let n @ 1.. = changes.n_unselected {
+        let exchanges = counted(n, "unselected exchange");
+        output.report(&format!("masked {exchanges} in the packets of selected ones"));
+    }
+    if let n @ 1.. = changes.n_compressed {
+        let batches = counted(n, "compressed batch");
+        output.report(&format!("warning: masked all records of {batches} with a secret"));
+    }
+    if let n @ 1.. = changes.n_malformed {
+        let messages = counted(n, "malformed message");
+        output.report(&format!("warning: masked {messages}, so the export may hide their faults"));
     }
     if excerpt.needs_secrets() && !args.show_secrets {
         output.note("TLS secrets were omitted; use --show-secrets to embed them in the capture");
     }
-    Ok(())
 }

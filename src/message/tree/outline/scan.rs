@@ -109,7 +109,7 @@ impl Tree {
             frame.nodes = 0..self.entries.len() as u32;
         }
         self.outline.batches = batches;
-        self.secrets = secrets::find_given(&self, self.outline.damage, Log::of(&self));
+        self.secrets = secrets::find_in_outline(&self, self.outline.damage);
         self.add_secrets(findings.secrets);
         self
     }

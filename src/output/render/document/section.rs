@@ -114,7 +114,7 @@ pub fn message_facts(message: &Message) -> Vec<Fact> {
         Fact::new("Time", format!("{:.6}", timestamp(message.time))),
         Fact::new("Packet", message.packet),
     ];
-    if !message.is_fully_captured() {
+    if message.lacks_bytes() {
         facts
             .push(Fact::new("Captured", format!("{} of {} bytes", message.captured, message.size)));
     }

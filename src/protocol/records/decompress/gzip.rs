@@ -5,7 +5,7 @@ use flate2::bufread::GzDecoder;
 use super::{Decompressed, Stopped};
 use crate::protocol::event::{Code, Severity, n_trailing_bytes};
 
-const MAGIC: [u8; 2] = [0x1f, 0x8b];
+pub(super) const MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 pub(super) fn decompress_into(input: &[u8], limit: usize, out: &mut Decompressed) {
     // Any error has already been recorded in `out`.

@@ -13,7 +13,7 @@ use super::{Decompressed, Stopped};
 use crate::protocol::event::{Code, Severity, n_bytes, n_trailing_bytes, only_n_remain};
 use crate::protocol::wire::{BufferId, Cursor, Fault};
 
-const MAGIC: u32 = 0x184d_2204;
+pub(super) const MAGIC: u32 = 0x184d_2204;
 /// The magic number of skippable frames, whose low four bits are arbitrary.
 const SKIPPABLE: u32 = 0x184d_2a50;
 /// The flag of a frame whose blocks do not refer to each other.
@@ -210,6 +210,13 @@ impl<'a> FrameReader<'a> {
                     frame.block
                 );
                 return Err(out.invalid(from..from + 4, message));
+            }
+            if out.is_cut && !is_raw && length > self.input.left() {
+                // The decoder fills the buffer until its input ends.
+                let mut buffer = vec![0; frame.block.min(limit)];
+                let _ = block::decompress_into(self.input.rest(), &mut buffer);
+                out.bytes.extend(buffer);
+                return Err(Stopped);
             }
             let data = self.take(length, "block", out)?;
             if frame.has_block_checksums {

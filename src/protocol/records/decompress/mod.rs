@@ -15,9 +15,12 @@ use std::{
     ops::Range,
 };
 
+use memchr::memmem;
+
 pub(crate) use container::Container;
 pub(super) use lz4::linked_flag as linked_lz4_flag;
 
+use super::limits::{CUT_PER_BYTE, MAX_CUT_BYTES};
 use crate::protocol::event::{Code, Severity, n_bytes};
 
 /// The compression codec of a batch or message set.
@@ -65,6 +68,8 @@ pub(super) struct Decompressed {
     pub problems: Vec<CodecProblem>,
     /// The number of empty members, frames or blocks so far.
     empty: u32,
+    /// Whether the input is known to be cut, so that the start of a block is wanted too.
+    is_cut: bool,
     /// The input of the first LZ4 frame that has content and follows another frame.
     pub later_lz4_frame: Option<Range<usize>>,
 }
@@ -72,7 +77,39 @@ pub(super) struct Decompressed {
 /// Decompresses `input` to at most `limit` bytes. `magic` is the enclosing record format, which
 /// determines the severity of legacy quirks.
 pub(super) fn decompress(codec: Codec, magic: i8, input: &[u8], limit: usize) -> Decompressed {
-    let mut out = Decompressed::default();
+    decompress_into(codec, magic, input, limit, Decompressed::default())
+}
+
+/// As much as the start of some compressed data yields. An incomplete block is padded with zeros.
+pub(super) fn decompress_cut(codec: Codec, magic: i8, input: &[u8]) -> Vec<u8> {
+    let limit = MAX_CUT_BYTES.min(CUT_PER_BYTE * input.len());
+    let out = Decompressed { is_cut: true, ..Decompressed::default() };
+    decompress_into(codec, magic, input, limit, out).bytes
+}
+
+/// What [`decompress_cut`] yields at each signature of a codec in bytes that are not split into batches.
+pub(crate) fn stray_streams(bytes: &[u8]) -> impl Iterator<Item = Vec<u8>> {
+    const SIGNATURES: [(Codec, &[u8]); 4] = [
+        (Codec::Gzip, &gzip::MAGIC),
+        (Codec::Snappy, &snappy::XERIAL),
+        (Codec::Lz4, &lz4::MAGIC.to_le_bytes()),
+        (Codec::Zstd, &zstd::MAGIC),
+    ];
+    SIGNATURES.into_iter().flat_map(move |(codec, signature)| {
+        let starts = memmem::find_iter(bytes, signature);
+        let ends = memmem::find_iter(bytes, signature).skip(1).chain([bytes.len()]);
+        let streams = starts.zip(ends).filter_map(|(start, end)| bytes.get(start..end));
+        streams.map(move |stream| decompress_cut(codec, 2, stream))
+    })
+}
+
+fn decompress_into(
+    codec: Codec,
+    magic: i8,
+    input: &[u8],
+    limit: usize,
+    mut out: Decompressed,
+) -> Decompressed {
     match codec {
         Codec::Gzip => gzip::decompress_into(input, limit, &mut out),
         Codec::Snappy => snappy::decompress_into(input, limit, &mut out),

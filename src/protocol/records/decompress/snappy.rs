@@ -8,7 +8,7 @@
 use super::{Decompressed, Stopped};
 use crate::protocol::event::{Code, Severity, n_bytes, only_n_remain};
 
-const XERIAL: [u8; 8] = *b"\x82SNAPPY\0";
+pub(super) const XERIAL: [u8; 8] = *b"\x82SNAPPY\0";
 /// Length of the magic and the version words.
 const HEADER_LEN: usize = 16;
 
@@ -54,6 +54,9 @@ fn xerial(input: &[u8], limit: usize, out: &mut Decompressed) -> Result<(), Stop
                     "xerial block length is little-endian, which Kafka rejects".to_owned();
                 out.report(Severity::Warning, Code::Inconsistent, at..at + length.len(), message);
             }
+        }
+        if out.is_cut {
+            claimed = claimed.min(left);
         }
         let from = at + length.len();
         let Some(data) = input.get(from..).and_then(|rest| rest.get(..claimed)) else {
@@ -106,7 +109,7 @@ fn block(data: &[u8], at: usize, limit: usize, out: &mut Decompressed) -> Result
         Ok(claimed) => claimed,
         Err(error) => return Err(out.invalid(range, format!("invalid snappy data: {error}"))),
     };
-    if claimed / MAX_EXPANSION > data.len() {
+    if claimed / MAX_EXPANSION > data.len() && !out.is_cut {
         let message = format!(
             "snappy data declares {} of output, more than {} of input can produce",
             n_bytes(claimed as u64),
@@ -126,7 +129,9 @@ fn block(data: &[u8], at: usize, limit: usize, out: &mut Decompressed) -> Result
             Ok(())
         }
         Err(error) => {
-            out.bytes.truncate(before);
+            if !out.is_cut {
+                out.bytes.truncate(before);
+            }
             Err(out.invalid(range, format!("invalid snappy data: {error}")))
         }
     }

@@ -16,7 +16,7 @@ use crate::protocol::event::{
 use crate::protocol::records::{
     Attributes, TimestampType, checksum::Polynomial, limits, wrong_checksum::mismatch_message,
 };
-use crate::protocol::wire::{Cursor, Span};
+use crate::protocol::wire::{Cursor, Span, asterisks};
 
 const fn field(name: &'static str, ty: &'static str, about: &'static str) -> FieldSpec {
     FieldSpec { name, ty, section: Section::RecordBatch, meaning: Meaning::Plain, about }
@@ -282,6 +282,11 @@ impl<S: Sink> EntryReader<'_, S> {
                 totals.is_complete = false;
             }
             if cursor.left() == 0 {
+                break;
+            }
+            if asterisks::are_all(cursor.rest()) {
+                walker.masked(Span::new(cursor.buffer(), cursor.at(), cursor.end()));
+                totals.is_complete = false;
                 break;
             }
             if self.reached_node_limit(walker, "records", index, cursor) {

@@ -12,7 +12,7 @@ use crate::protocol::records::{
     decompress::{Codec, decompress},
     limits,
 };
-use crate::protocol::wire::{Cursor, Span};
+use crate::protocol::wire::{Cursor, Span, asterisks};
 
 /// Describes a compressed field.
 pub(super) struct CompressedField {
@@ -113,6 +113,10 @@ impl<S: Sink> EntryReader<'_, S> {
         source: Span,
         read: impl FnOnce(&mut Walker<'_, S>, &mut Cursor<'_>, Output) -> Result<(), Stop>,
     ) -> Result<(), Stop> {
+        if asterisks::are_all(bytes) {
+            walker.masked(source);
+            return Ok(());
+        }
         if self.depth >= limits::MAX_NESTING {
             let message = format!(
                 "not decompressed: already nested inside {} compressed message sets",

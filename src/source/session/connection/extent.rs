@@ -40,6 +40,7 @@ pub(super) fn in_segment(segment: &SegmentAt<'_>, frame: &Frame) -> Extent {
         packet: piece.packet,
         seq: segment.seq.wrapping_add((frame.at - segment.at) as u32),
         is_end_lost: false,
+        is_masked: false,
         is_unfinished: frame.had < frame.len,
     }
 }

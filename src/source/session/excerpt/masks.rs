@@ -1,16 +1,14 @@
 //! Decides which bytes of each TCP stream remain in a masked excerpt.
 //!
 //! Invariant: a payload starts as filler, and only what the screens show is copied into it: the
-//! unmasked bytes of listed messages, a PROXY header, TLS, and the signature of another protocol.
+//! unmasked bytes of selected messages, the headers of the others, a PROXY header, TLS, and the
+//! signature of another protocol.
 
 use std::{io, ops::Range};
 
-use thiserror::Error;
-
-use crate::message::redact::{FILLER, InPlace, mask_in_place};
-use crate::message::tree::{SecretSigns, TreeBudget};
+use super::{Changes, message_mask::MessageMask};
+use crate::message::redact::FILLER;
 use crate::parallel::map_in_order;
-use crate::protocol::{schema::secrets::may_quote_secrets, wire::gaps};
 use crate::source::session::{
     Direction, Exchange, Index, Protocol, ResetCause, Session,
     rewrite::{
@@ -23,19 +21,13 @@ use crate::traffic::net::{Flags, Segment};
 
 const DIRECTIONS: [Direction; 2] = [Direction::Request, Direction::Response];
 
-/// Why an excerpt cannot be masked.
-#[derive(Debug, Error)]
-#[error("exchange {0} has a secret in a compressed batch, which cannot be masked in place")]
-pub(crate) struct CompressedSecret(u32);
-
-impl CompressedSecret {
-    /// Adds the `remedy` of a front end to an error of this type, and passes any other on.
-    pub(crate) fn advise(error: io::Error, remedy: &str) -> io::Error {
-        match error.downcast::<CompressedSecret>() {
-            Ok(secret) => io::Error::other(format!("{secret}; {remedy}")),
-            Err(other) => other,
-        }
-    }
+/// How much of an exchange an excerpt has.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Presence {
+    Selected,
+    /// It is not selected, but has bytes in a packet that is written.
+    Incidental,
+    Absent,
 }
 
 /// The masks of all connections.
@@ -63,20 +55,12 @@ struct StreamMask {
     skeleton: Option<Skeleton>,
 }
 
-/// The parts of a message that remain, in order, and its new CRCs.
-struct MessageMask {
-    kept: Vec<Range<usize>>,
-    checksums: Vec<(usize, [u8; 4])>,
-}
-
 impl Masks {
-    /// Finds the secrets of the exchanges that are written. All of any other exchange is masked.
-    ///
-    /// # Errors
-    /// [`CompressedSecret`], if a written exchange has one.
+    /// Finds what to mask in each exchange, and counts it in `changes`.
     pub(super) fn new(
         session: &Session,
-        is_written: impl Fn(&Exchange) -> bool + Sync,
+        presence: impl Fn(&Exchange) -> Presence + Sync,
+        changes: &mut Changes,
         stop: &dyn Fn() -> bool,
     ) -> io::Result<Masks> {
         let index = session.index();
@@ -92,17 +76,27 @@ impl Masks {
             messages.map(|message| message.captured as usize).sum()
         };
         let mask = |exchange: &Exchange| {
-            let mask = |direction| MessageMask::new(session, exchange, direction);
-            is_written(exchange).then(|| DIRECTIONS.map(mask))
+            let presence = presence(exchange);
+            let mask = |direction| match presence {
+                Presence::Selected => MessageMask::of_secrets(session, exchange, direction),
+                Presence::Incidental => MessageMask::of_body(session, exchange, direction),
+                Presence::Absent => None,
+            };
+            (presence, DIRECTIONS.map(mask))
         };
-        map_in_order(exchanges, size, mask, |exchange, masks| {
+        map_in_order(exchanges, size, mask, |exchange, (presence, masks)| {
             let position = session.index().connection_position(exchange.connection);
             let Some(connection) = position.and_then(|it| connections.get_mut(it)) else {
                 return Ok(());
             };
-            let masks = masks.unwrap_or([Ok(None), Ok(None)]);
+            changes.n_unselected +=
+                usize::from(presence == Presence::Incidental && !connection.is_tls);
             for (direction, mask) in DIRECTIONS.into_iter().zip(masks) {
-                connection.add(exchange, direction, mask.map_err(io::Error::other)?);
+                if let Some(mask) = &mask {
+                    changes.n_compressed += mask.n_compressed;
+                    changes.n_malformed += usize::from(mask.is_malformed);
+                }
+                connection.add(exchange, direction, mask);
             }
             Ok(())
         })?;
@@ -129,48 +123,6 @@ impl Masks {
         };
         masked.filter(|masked| masked != payload)
     }
-}
-
-impl MessageMask {
-    /// `None` for a message that was not captured, or was decrypted.
-    fn new(
-        session: &Session,
-        exchange: &Exchange,
-        direction: Direction,
-    ) -> Result<Option<MessageMask>, CompressedSecret> {
-        let Some(sent) = exchange.message(direction).filter(|it| !it.place.is_derived()) else {
-            return Ok(None);
-        };
-        if sent.is_fully_captured() && !may_have_secrets(session, exchange, direction) {
-            let kept = Vec::from_iter(std::iter::once(0..sent.size as usize));
-            return Ok(Some(MessageMask { kept, checksums: Vec::new() }));
-        }
-        let catalogue = session.options.catalogue;
-        let mut message = session.open_message(catalogue, exchange, direction, TreeBudget::USUAL);
-        // An outline has neither the CRCs of its batches nor masks for decompressed data.
-        if message.as_ref().is_some_and(|it| it.tree.is_outline() && it.tree.shown().has_secrets())
-        {
-            message = session.open_message(catalogue, exchange, direction, TreeBudget::WHOLE);
-        }
-        let Some(message) = message else {
-            return Ok(None);
-        };
-        let InPlace { hidden, checksums } =
-            mask_in_place(message.tree).ok_or(CompressedSecret(exchange.n))?;
-        // A copy of uncaptured bytes may have come too late to be reassembled.
-        let captured = gaps::captured(0..message.gathered.bytes.len(), &message.gathered.missing);
-        let kept = captured.flat_map(|part| gaps::captured(part, &hidden)).collect();
-        Ok(Some(MessageMask { kept, checksums }))
-    }
-}
-
-/// Whether a fully captured message is worth a tree.
-fn may_have_secrets(session: &Session, exchange: &Exchange, direction: Direction) -> bool {
-    let mut signs = SecretSigns::default();
-    exchange.problems > 0
-        || may_quote_secrets(exchange.api_key())
-        || session.raw_decode_dyn(exchange, direction, &mut signs).is_none()
-        || signs.has_any
 }
 
 impl ConnectionMask {
@@ -204,7 +156,7 @@ impl ConnectionMask {
         };
         stream.skeleton = None;
         let start = stream.positions.advance(message.seq);
-        let Some(MessageMask { kept, checksums }) = mask else {
+        let Some(MessageMask { kept, checksums, .. }) = mask else {
             return;
         };
         for part in kept {

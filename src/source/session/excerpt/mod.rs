@@ -9,34 +9,35 @@
 //!
 //! Other packets without payload are omitted, unless their connection is asked for.
 //!
-//! Unless secrets are shown, payloads are masked in place, and no TLS keys are embedded.
+//! Unless secrets are shown, secrets and unselected messages are masked in place, and no TLS keys are
+//! embedded.
 
 mod masks;
+mod message_mask;
 mod patch;
+mod write;
 
-pub(crate) use masks::CompressedSecret;
+pub(crate) use write::Changes;
 
 use std::{
-    collections::{BTreeMap, VecDeque},
-    io::{self, BufWriter, Write},
+    collections::{BTreeMap, BTreeSet, VecDeque},
+    net::IpAddr,
     ops::RangeInclusive,
 };
 
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 
-use crate::files;
 use crate::message::tree::Secrecy;
-use crate::traffic::capture::{Capture, CaptureWriter, Packet, WriterProfile};
+use crate::traffic::capture::{Packet, WriterProfile};
 use crate::traffic::net::{Endpoint, Ends, Flags, Segment};
 
 use super::{
     Direction, Exchange, Index, Kind, Message, Session,
     packet_scan::{PacketScan, WriteOptions},
     rewrite::segments::{Original, SegmentScan},
-    tls::{TLS_KEY_LOG, key_log_for},
+    tls::key_log_for,
 };
-use masks::Masks;
-use patch::PatchingWriter;
+use masks::Presence;
 
 /// Recent packets searched for related IP fragments; matches the fragment limit of `net`.
 const MAX_RECENT_PACKETS: usize = 256;
@@ -50,6 +51,11 @@ pub(crate) struct Excerpt<'s> {
     scan: PacketScan<'s>,
     numbers: HashSet<u64>,
     survey: WriterProfile,
+    /// The time of the last packet.
+    end: i64,
+    /// The addresses that send or receive the packets.
+    hosts: BTreeSet<IpAddr>,
+    selected: Selected,
     /// The key log for the selected connections that are decrypted.
     key_log: Vec<u8>,
     /// Connections that are written in full.
@@ -57,6 +63,14 @@ pub(crate) struct Excerpt<'s> {
     /// The written payloads of each direction of the other connections, as lengths by sequence
     /// number.
     payloads: HashMap<Ends, BTreeMap<u32, u32>>,
+}
+
+/// The exchanges that an excerpt is for.
+#[derive(Default)]
+struct Selected {
+    exchanges: HashSet<u32>,
+    /// For each connection, the number up to which all of its exchanges are selected.
+    up_to: HashMap<u32, u32>,
 }
 
 /// The packets and connections to select.
@@ -88,7 +102,10 @@ impl<'s> Excerpt<'s> {
         period: RangeInclusive<i64>,
         options: WriteOptions<'_>,
     ) -> Excerpt<'s> {
-        let connections = connections.filter_map(|n| session.index().connection(n).copied());
+        let mut selected =
+            Selected { up_to: connections.map(|n| (n, u32::MAX)).collect(), ..Selected::default() };
+        let connections = selected.up_to.keys();
+        let connections = connections.filter_map(|&n| session.index().connection(n).copied());
         let mut wanted = Wanted {
             packets: HashSet::new(),
             full_connections: HashSet::new(),
@@ -104,7 +121,7 @@ impl<'s> Excerpt<'s> {
                 continue;
             };
             let ends = (connection.client, connection.server);
-            // The mechanism of a raw SASL token is only known from the earlier handshake.
+            selected.add(&exchange);
             if connection.tls.is_some() || exchange.kind == Kind::SaslToken {
                 wanted.full_connections.insert(ends);
             }
@@ -123,6 +140,9 @@ impl<'s> Excerpt<'s> {
             scan: PacketScan::new(session),
             numbers: HashSet::new(),
             survey: WriterProfile::default().prefer(options.format),
+            end: 0,
+            hosts: BTreeSet::new(),
+            selected,
             key_log: key_log(session, &wanted),
             full_connections: wanted.full_connections.clone(),
             payloads: HashMap::new(),
@@ -141,77 +161,35 @@ impl<'s> Excerpt<'s> {
         !self.key_log.is_empty()
     }
 
-    /// Writes the packets in input order, and returns how many of them masking changed. The output
-    /// is incomplete once `stop` returns true.
-    ///
-    /// # Errors
-    /// [`CompressedSecret`] before anything is written, or any error from writing to `out`.
-    pub(crate) fn write(
+    /// The exchanges that can be read in the excerpt, although their numbers are not among the
+    /// `wanted` ones.
+    pub(crate) fn unwanted(
         &self,
-        out: impl Write,
+        index: &Index,
+        wanted: &[usize],
         secrecy: Secrecy,
-        stop: &dyn Fn() -> bool,
-    ) -> io::Result<usize> {
-        let key_log = if secrecy == Secrecy::Show { self.key_log.as_slice() } else { &[] };
-        self.write_with(key_log, out, secrecy, stop)
-    }
-
-    /// The excerpt as a capture of its own. It is read with the TLS secrets of the original, also
-    /// if it is masked.
-    pub(crate) fn indexed(&self, secrecy: Secrecy, stop: &dyn Fn() -> bool) -> io::Result<Session> {
-        let file = files::temporary_file()?;
-        let mut out = BufWriter::new(&file);
-        self.write_with(&self.key_log, &mut out, secrecy, stop).map_err(|error| {
-            error
-                .downcast::<CompressedSecret>()
-                .map_or_else(files::in_temporary_directory, io::Error::other)
-        })?;
-        let capture = Capture::from_file("excerpt", &file).map_err(io::Error::other)?;
-        let session = Session::new(capture, self.session.options.clone());
-        session.run(&mut session.summariser());
-        Ok(session)
-    }
-
-    fn write_with(
-        &self,
-        key_log: &[u8],
-        out: impl Write,
-        secrecy: Secrecy,
-        stop: &dyn Fn() -> bool,
-    ) -> io::Result<usize> {
-        let mut masks = match secrecy {
-            Secrecy::Hide => Some(Masks::new(self.session, |it| self.has_bytes_of(it), stop)?),
-            Secrecy::Show => None,
+    ) -> Vec<Exchange> {
+        let is_readable = |exchange: &Exchange| match self.presence(exchange) {
+            Presence::Selected => true,
+            Presence::Incidental => {
+                let connection = index.connection(exchange.connection);
+                secrecy == Secrecy::Show || connection.is_some_and(|it| it.tls.is_some())
+            }
+            Presence::Absent => false,
         };
-        let secrets = Vec::from_iter((!key_log.is_empty()).then_some((TLS_KEY_LOG, key_log)));
-        let mut writer =
-            PatchingWriter::new(CaptureWriter::new(out, self.survey.clone(), &secrets)?);
-        let (capture, mut segments) = (self.session.capture(), SegmentScan::new(self.session));
-        for packet in self.scan.packets().take_while(|_| !stop()) {
-            if self.numbers.contains(&packet.number) {
-                writer.push(packet)?;
-            }
-            let Some(masks) = &mut masks else {
-                continue;
-            };
-            for original in segments.read(packet) {
-                let piece = original.segment.payload;
-                let len = if self.numbers.contains(&piece.packet) { piece.len } else { 0 };
-                let payload = capture.bytes(piece.place, len as usize);
-                if let Some(masked) = masks.apply(&original.segment, payload) {
-                    writer.replace(capture, &original, payload, &masked);
-                }
-            }
-        }
-        writer.finish()
+        let numbers = HashSet::from_iter(wanted);
+        let others = index.exchanges().filter(|it| !numbers.contains(&(it.n as usize)));
+        others.filter(is_readable).collect()
     }
 
-    /// The exchanges that have bytes in the chosen packets, although their numbers are not among
-    /// the `selected` ones.
-    pub(crate) fn unselected(&self, index: &Index, selected: &[usize]) -> Vec<Exchange> {
-        let numbers = HashSet::from_iter(selected);
-        let others = index.exchanges().filter(|it| !numbers.contains(&(it.n as usize)));
-        others.filter(|exchange| self.has_bytes_of(exchange)).collect()
+    fn presence(&self, exchange: &Exchange) -> Presence {
+        if !self.has_bytes_of(exchange) {
+            Presence::Absent
+        } else if self.selected.contains(exchange) {
+            Presence::Selected
+        } else {
+            Presence::Incidental
+        }
     }
 
     fn has_bytes_of(&self, exchange: &Exchange) -> bool {
@@ -286,6 +264,9 @@ impl<'s> Excerpt<'s> {
         }
         // If the peer never sent data, its SYN and FIN or RST are the evidence for that.
         for (&(source, destination), stream) in &streams {
+            if stream.end.is_some() {
+                self.hosts.extend([source.addr, destination.addr]);
+            }
             let other = streams.get(&(destination, source));
             if !stream.has_data && other.is_some_and(|other| other.is_syn_selected) {
                 let syn = stream.syn.map(|(packet, _)| packet);
@@ -327,6 +308,7 @@ impl<'s> Excerpt<'s> {
     fn keep(&mut self, packet: &Packet<'_>) {
         if self.numbers.insert(packet.number) {
             self.survey.observe(packet);
+            self.end = self.end.max(packet.time);
         }
     }
 }
@@ -346,6 +328,25 @@ fn key_log(session: &Session, wanted: &Wanted) -> Vec<u8> {
 /// Whether `connections` has these two addresses, in either order.
 fn has_connection(connections: &HashSet<Ends>, (source, destination): Ends) -> bool {
     connections.contains(&(source, destination)) || connections.contains(&(destination, source))
+}
+
+impl Selected {
+    fn add(&mut self, exchange: &Exchange) {
+        if self.contains(exchange) {
+            return;
+        }
+        // The mechanism of a raw SASL token is only known from the earlier handshake.
+        if exchange.kind == Kind::SaslToken {
+            self.up_to.insert(exchange.connection, exchange.n);
+        } else {
+            self.exchanges.insert(exchange.n);
+        }
+    }
+
+    fn contains(&self, exchange: &Exchange) -> bool {
+        self.up_to.get(&exchange.connection).is_some_and(|&last| exchange.n <= last)
+            || self.exchanges.contains(&exchange.n)
+    }
 }
 
 impl Wanted {

@@ -20,12 +20,11 @@ pub(super) struct PatchingWriter<'s, W> {
     writer: CaptureWriter<W>,
     /// Each packet with its bytes as they are to be written, in order.
     held: VecDeque<(Packet<'s>, Cow<'s, [u8]>)>,
-    n_changed: usize,
 }
 
 impl<'s, W: Write> PatchingWriter<'s, W> {
     pub(super) fn new(writer: CaptureWriter<W>) -> Self {
-        PatchingWriter { writer, held: VecDeque::new(), n_changed: 0 }
+        PatchingWriter { writer, held: VecDeque::new() }
     }
 
     pub(super) fn push(&mut self, packet: Packet<'s>) -> io::Result<()> {
@@ -62,13 +61,12 @@ impl<'s, W: Write> PatchingWriter<'s, W> {
         }
     }
 
-    /// Returns the number of packets that were changed.
-    pub(super) fn finish(mut self) -> io::Result<usize> {
+    /// Writes the packets that are held, and returns the writer for what follows them.
+    pub(super) fn finish(mut self) -> io::Result<CaptureWriter<W>> {
         while !self.held.is_empty() {
             self.write_oldest()?;
         }
-        self.writer.finish()?;
-        Ok(self.n_changed)
+        Ok(self.writer)
     }
 
     /// The `len` bytes of a held packet that start `n_before` bytes before `piece`.
@@ -83,7 +81,6 @@ impl<'s, W: Write> PatchingWriter<'s, W> {
             return Ok(());
         };
         if let Cow::Owned(changed) = &mut bytes {
-            self.n_changed += 1;
             update_frame_check_sequence(packet.bytes, changed);
         }
         self.writer.packet(&Packet { bytes: &bytes, ..packet })

@@ -216,6 +216,7 @@ pub struct Message {
     pub(crate) seq: u32,
     pub(crate) is_end_lost: bool,
     pub(crate) is_unfinished: bool,
+    pub(crate) is_masked: bool,
     /// Whether a gap hides fields or batch headers, and not just records whose number is known.
     pub(crate) hides_fields: bool,
     /// Whether it is an unmatched response that arrived while a request for a secret was pending.
@@ -255,6 +256,7 @@ impl Message {
             seq: extent.seq,
             is_end_lost: extent.is_end_lost,
             is_unfinished: extent.is_unfinished,
+            is_masked: extent.is_masked,
             hides_fields,
             may_be_secret: false,
             likely_apis: ApiSet::EMPTY,
@@ -295,9 +297,15 @@ impl Message {
         self.seq == before.seq.wrapping_add(before.size)
     }
 
-    /// Whether every byte was captured.
+    /// Whether every byte that was sent can be read.
     #[inline]
     pub fn is_fully_captured(&self) -> bool {
-        self.captured == self.size
+        !self.lacks_bytes() && !self.is_masked
+    }
+
+    /// Whether its packets have fewer bytes than its size.
+    #[inline]
+    pub(crate) fn lacks_bytes(&self) -> bool {
+        self.captured != self.size
     }
 }

@@ -29,6 +29,8 @@ pub(crate) struct Extent {
     pub(crate) is_end_lost: bool,
     /// Whether the stream ended within the message, so that the rest may never have been sent.
     pub(crate) is_unfinished: bool,
+    /// Whether asterisks have replaced bytes that decoding needs. They count as uncaptured.
+    pub(crate) is_masked: bool,
 }
 
 impl Extent {

@@ -55,8 +55,8 @@ pub(super) struct ExtentPacker {
 }
 
 /// The distance from `place` to `last`, the two halves of `last_time - time`, and `captured`. If
-/// the distance does not fit in 32 bits, or the end is lost or unfinished, the next entry holds `last`
-/// itself and those two flags.
+/// the distance does not fit in 32 bits, or the extent has any flag, the next entry holds `last` itself
+/// and a bit for each flag.
 type OverflowEntry = [u32; 4];
 
 impl PackedExtent {
@@ -88,6 +88,11 @@ impl ExtentPacker {
         }
     }
 
+    #[cold]
+    pub(super) fn masked(&mut self, packed: &PackedExtent) -> PackedExtent {
+        self.pack(&Extent { is_masked: true, ..self.unpack(packed) })
+    }
+
     #[inline(always)]
     pub(super) fn pack(&mut self, extent: &Extent) -> PackedExtent {
         PackedExtent {
@@ -106,11 +111,14 @@ impl ExtentPacker {
         let distance = distance(extent.place, extent.last);
         let [low, high] = split_halves(extent.last_time.wrapping_sub(extent.time) as u64);
         self.push([distance.unwrap_or_default(), low, high, extent.captured]);
-        if distance.is_some() && !extent.is_end_lost && !extent.is_unfinished {
+        let flags = u32::from(extent.is_end_lost)
+            | u32::from(extent.is_unfinished) << 1
+            | u32::from(extent.is_masked) << 2;
+        if distance.is_some() && flags == 0 {
             return EndCode(code);
         }
         let [low, high] = split_halves(extent.last.to_bits());
-        self.push([low, high, extent.is_end_lost.into(), extent.is_unfinished.into()]);
+        self.push([low, high, flags, 0]);
         EndCode(code | EndCode::FAR)
     }
 
@@ -123,7 +131,7 @@ impl ExtentPacker {
     pub(super) fn unpack(&self, packed: &PackedExtent) -> Extent {
         let ahead = packed.packet.wrapping_sub(self.first_packet as u32);
         let packet = self.first_packet + u64::from(ahead);
-        let ExtentEnd { last, last_time, captured, is_lost, is_unfinished } = match packed.end.0 {
+        let ExtentEnd { last, last_time, captured, flags } = match packed.end.0 {
             EndCode::NUMBERED => ExtentEnd::in_one_packet(packed, FileOffset::numbered(packet)),
             back @ 0..EndCode::NUMBERED => {
                 ExtentEnd::in_one_packet(packed, packed.place.minus(back.into()))
@@ -139,8 +147,9 @@ impl ExtentPacker {
             captured,
             packet,
             seq: packed.seq,
-            is_end_lost: is_lost,
-            is_unfinished,
+            is_end_lost: flags & 1 != 0,
+            is_unfinished: flags & 2 != 0,
+            is_masked: flags & 4 != 0,
         }
     }
 
@@ -149,16 +158,15 @@ impl ExtentPacker {
         let idx = self.first_overflow + ahead as usize;
         let entry = |idx: usize| self.overflows.get(idx).copied().unwrap_or_default();
         let [distance, low, high, captured] = entry(idx);
-        let (last, is_lost, is_unfinished) = if end & EndCode::FAR == 0 {
-            (packed.place.plus(distance.into()), false, false)
+        let (last, flags) = if end & EndCode::FAR == 0 {
+            (packed.place.plus(distance.into()), 0)
         } else {
-            let [low, high, lost, unfinished] = entry(idx + 1);
-            (FileOffset::from_bits(join_halves([low, high])), lost != 0, unfinished != 0)
+            let [low, high, flags, _] = entry(idx + 1);
+            (FileOffset::from_bits(join_halves([low, high])), flags)
         };
         ExtentEnd {
             captured,
-            is_lost,
-            is_unfinished,
+            flags,
             last_time: packed.time.wrapping_add(join_halves([low, high]) as i64),
             last,
         }
@@ -170,25 +178,22 @@ struct ExtentEnd {
     last: FileOffset,
     last_time: i64,
     captured: u32,
-    is_lost: bool,
-    is_unfinished: bool,
+    flags: u32,
 }
 
 impl ExtentEnd {
     fn in_one_packet(packed: &PackedExtent, last: FileOffset) -> ExtentEnd {
-        ExtentEnd {
-            last,
-            last_time: packed.time,
-            captured: packed.size,
-            is_lost: false,
-            is_unfinished: false,
-        }
+        ExtentEnd { last, last_time: packed.time, captured: packed.size, flags: 0 }
     }
 }
 
 /// The end code of a message that is fully captured in one packet; `None` for any other.
 fn in_one_packet(extent: &Extent) -> Option<EndCode> {
-    if extent.captured != extent.size || extent.last_time != extent.time || extent.is_end_lost {
+    if extent.captured != extent.size
+        || extent.last_time != extent.time
+        || extent.is_end_lost
+        || extent.is_masked
+    {
         return None;
     }
     if extent.last == FileOffset::numbered(extent.packet) {
@@ -241,6 +246,7 @@ mod tests {
                 seq: n.3,
                 is_end_lost: n.3 > 6,
                 is_unfinished: n.3 == 5 && n.0 != n.1,
+                is_masked: n.2 == 3,
             }
         })
     }

@@ -89,7 +89,7 @@ impl Index {
         };
         let message = exchange.message(direction);
         message.is_some_and(|it| {
-            !it.is_fully_captured() && (it.is_unfinished || it.ended.is_some() || !has_gaps())
+            it.lacks_bytes() && (it.is_unfinished || it.ended.is_some() || !has_gaps())
         })
     }
 

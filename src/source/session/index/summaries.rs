@@ -25,6 +25,7 @@ pub(crate) struct MessageSummary {
     pub(crate) topics_truncated: bool,
     /// Whether a gap hides fields or batch headers.
     pub(crate) hides_fields: bool,
+    pub(crate) is_masked: bool,
 }
 
 /// The summaries of one batch of messages, with the values that the batch interned.
@@ -66,6 +67,9 @@ impl Index {
         {
             self.search_budget.spend(message);
         }
+        if summary.is_masked {
+            self.set_masked(summary.row, summary.direction);
+        }
         let Some(row) = self.row_mut(summary.row) else {
             return;
         };
@@ -78,6 +82,21 @@ impl Index {
                 let union = self.topics.union(before, set);
                 self.row_mut(summary.row).into_iter().for_each(|row| row.topics = union);
             }
+        }
+    }
+
+    #[cold]
+    fn set_masked(&mut self, row_idx: u32, direction: Direction) {
+        let Some(mut row) = self.row(row_idx as usize).copied() else {
+            return;
+        };
+        let extent = match direction {
+            Direction::Request => &mut row.request,
+            Direction::Response => &mut row.response,
+        };
+        *extent = self.extents.masked(extent);
+        if let Some(stored) = self.row_mut(row_idx) {
+            *stored = row;
         }
     }
 }

@@ -36,6 +36,8 @@ pub(crate) struct RedactedCapture {
     pub(crate) n_unconfirmed: usize,
     /// Unselected exchanges that were added because they name topics.
     pub(crate) n_naming: usize,
+    /// The count of dropped packets, if the format cannot state it.
+    pub(crate) n_unstated_drops: u64,
 }
 
 /// Writes the selected exchanges and connections as a redacted capture.
@@ -58,7 +60,7 @@ pub(crate) fn write_redacted_capture(
     let scan = PacketScan::new(session);
     let packets = scan.packets().take_while(|_| !(options.stop)());
     let mut writer = PacketWriter::new(out, packets, options.format)?;
-    let mut last_written = None;
+    let (mut last_written, mut end) = (None, 0);
     for original in segments(session, scan, options.stop) {
         if let Some(connection) = connections.find(&original.segment)
             && connection.is_kept
@@ -66,10 +68,10 @@ pub(crate) fn write_redacted_capture(
         {
             let number = Some(original.packet.number);
             result.n_packets += u64::from(last_written != number);
-            last_written = number;
+            (last_written, end) = (number, original.packet.time.max(end));
         }
     }
-    writer.finish()?;
+    result.n_unstated_drops = writer.finish(end, session.capture().n_dropped())?;
     Ok(result)
 }
 

@@ -63,8 +63,10 @@ impl<W: io::Write> PacketWriter<W> {
         Ok(())
     }
 
-    pub(super) fn finish(self) -> io::Result<()> {
-        self.0.finish()
+    /// Ends the file at `time`. Returns `n_dropped` if the format cannot state it, and otherwise 0.
+    pub(super) fn finish(mut self, time: i64, n_dropped: u64) -> io::Result<u64> {
+        let n_unstated = self.0.drops(time, n_dropped)?;
+        self.0.finish().map(|()| n_unstated)
     }
 }
 

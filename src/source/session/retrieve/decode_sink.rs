@@ -1,5 +1,7 @@
 //! Decodes a message into the caller's sink without building a tree, for callers that need a few
 //! fields of many messages. Malformed messages are not diagnosed.
+//!
+//! The events are not masked, so each name starts with `raw_`. Outputs use `Session::decode_masked`.
 
 use crate::protocol::decode::{Decoded, request, response_given};
 use crate::protocol::event::{DynSink, FieldSink, OnField, Scope, Sink};

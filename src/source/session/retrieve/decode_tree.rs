@@ -12,7 +12,7 @@ use crate::protocol::decode::{
 };
 use crate::protocol::event::{Code, Context, FieldRef, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::may_quote_secrets};
-use crate::protocol::wire::{BufferId, Span, gaps};
+use crate::protocol::wire::{BufferId, Span, asterisks, gaps};
 use crate::source::session::{Exchange, Kind, Message, Session, Termination};
 
 /// The number of candidate APIs listed for a response without its request.
@@ -55,6 +55,14 @@ impl Session {
         )
     }
 
+    /// The note that a message is masked, if it is.
+    pub(crate) fn masked_note(&self, exchange: &Exchange, direction: Direction) -> Option<Problem> {
+        asterisks::runs(&self.frame(exchange.message(direction)?).bytes).next()?;
+        let tree = self.outline(exchange, direction)?;
+        let mut problems = tree.problems().iter().map(|found| &found.problem);
+        problems.rfind(|problem| problem.code == Code::Masked).cloned()
+    }
+
     /// Like [`Session::open_message`], without the diagnosis.
     pub fn decode_message(
         &self,
@@ -79,20 +87,32 @@ impl Session {
         budget: TreeBudget<'_>,
     ) -> Option<DecodedMessage> {
         let message = exchange.message(direction)?;
-        let gathered = self.bytes(message);
-        let framing = gathered.framing();
-        let bytes = gaps::copy(&gathered.bytes, 0..gathered.bytes.len(), &gathered.missing);
-        let (mut tree, decoded) =
-            self.decode_bytes(catalogue, exchange, direction, framing, budget, bytes);
+        let mut gathered = self.bytes(message);
+        let decode = |gathered: &ReassembledMessage| {
+            let bytes = gaps::copy(&gathered.bytes, 0..gathered.bytes.len(), &gathered.missing);
+            self.decode_bytes(catalogue, exchange, direction, gathered.framing(), budget, bytes)
+        };
+        let (mut tree, mut decoded) = decode(&gathered);
+        // Indexing does not decode records, so it misses asterisks in them.
+        let has_masked_records = !message.is_masked && tree.fails_at_asterisks();
+        if has_masked_records {
+            gathered.missing = asterisks::unreadable(&gathered.bytes, &gathered.missing);
+            (tree, decoded) = decode(&gathered);
+        }
         if (budget.stop)() {
             return None;
         }
         if direction == Direction::Request && exchange.is_accepted() {
             tree.set_accepted();
         }
-        if let Some(first_gap) = gathered.missing.first() {
+        let is_masked = message.is_masked || has_masked_records;
+        let masks = if is_masked { asterisks::masks(&gathered.bytes) } else { Vec::new() };
+        let is_mask =
+            |range: &Range<usize>| masks.binary_search_by_key(&range.start, |it| it.start).is_ok();
+        if let Some(first_gap) = gathered.missing.iter().find(|range| !is_mask(range)) {
             tree.add_problem(gap_problem(message, direction, &gathered, first_gap));
         }
+        tree.set_masks(&masks);
         Some(DecodedMessage { tree, decoded, gathered })
     }
 

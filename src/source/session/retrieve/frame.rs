@@ -14,7 +14,7 @@ const BODY_AT: usize = 8;
 pub(crate) struct Frame<'s> {
     /// Uncaptured bytes are zero.
     pub(crate) bytes: Cow<'s, [u8]>,
-    /// Ranges of `bytes` that were not captured, in order.
+    /// Ranges of `bytes` that were not captured or are masked, in order.
     pub(crate) missing: Vec<Range<usize>>,
 }
 

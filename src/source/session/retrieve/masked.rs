@@ -10,8 +10,9 @@ use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Descend, DynSink, Node, Problem, RejectedAt, Sink, Value};
 use crate::protocol::schema::{
     ApiKey, Catalogue,
-    secrets::{HIDDEN, fits_secret_request, may_quote_secrets, secret_fields},
+    secrets::{HIDDEN, fits_secret_request, is_error_message, may_quote_secrets, secret_fields},
     token_secrets::has_secret,
+    url_secrets,
 };
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Direction, Exchange, Session};
@@ -25,7 +26,7 @@ pub(super) enum Diagnosis {
 
 /// How the secrets of a message are found.
 enum Masking {
-    /// It can have none but strings in the form of a token.
+    /// It can have none but strings in the form of a token, and URLs in error messages.
     TokensOnly,
     Tree(Box<Tree>),
 }
@@ -153,6 +154,14 @@ impl Sink for Mask<'_> {
                 let text = self.tree.and_then(|tree| tree.partly_masked(span));
                 let masked = Value::String(text.unwrap_or(HIDDEN.as_bytes()), prefix);
                 self.sink.value(node, masked, span);
+            }
+            Value::String(text, prefix) if is_error_message(node.name) => {
+                let masked = url_secrets::masked(text);
+                self.sink.value(
+                    node,
+                    Value::String(masked.as_deref().unwrap_or(text), prefix),
+                    span,
+                );
             }
             _ if is_hidden => {}
             _ => self.sink.value(node, value, span),

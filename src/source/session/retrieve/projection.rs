@@ -204,10 +204,10 @@ impl Sink for Pruner<'_> {
     fn value(&mut self, node: &Node, value: Value<'_>, span: Span) {
         let is_kept = match self.open.last() {
             Some(Scope::Message) => false,
-            // The topic decides how its records are decoded and masked.
+            // The topic and the partition decide how records are decoded and masked.
             Some(Scope::Fields(fields)) => {
                 fields.member(node.name).is_some()
-                    || matches!(node.role, Role::TopicName | Role::TopicId)
+                    || matches!(node.role, Role::TopicName | Role::TopicId | Role::Partition)
             }
             _ => true,
         };

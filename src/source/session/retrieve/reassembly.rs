@@ -15,9 +15,9 @@ use crate::traffic::net::{Flags, Segment, SegmentParser};
 /// The bytes of a message and the packets that they came from.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ReassembledMessage {
-    /// The frame, starting with the size prefix. Uncaptured bytes are zero.
+    /// The frame, starting with the size prefix. Uncaptured bytes are zero, and masked ones asterisks.
     pub bytes: Vec<u8>,
-    /// Ranges of `bytes` that were not captured, in order.
+    /// Ranges of `bytes` that were not captured or are masked, in order.
     pub missing: Vec<Range<usize>>,
     /// The origins of the captured ranges, in order.
     pub origins: Vec<Origin>,

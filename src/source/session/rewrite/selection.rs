@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use crate::source::session::{Index, Session};
 
 /// What a written capture is to hold.
+#[derive(Default)]
 pub(crate) struct Selection {
     /// Exchange numbers.
     pub(crate) exchanges: HashSet<usize>,
@@ -12,6 +13,8 @@ pub(crate) struct Selection {
     pub(crate) connections: HashSet<u32>,
     /// Whether to keep every connection to the port of a broker or of one of `connections`.
     pub(crate) is_whole_capture: bool,
+    /// Connections that may go to a broker. They add no port, since HTTPS may share it.
+    pub(crate) to_brokers: HashSet<u32>,
 }
 
 impl Selection {
@@ -19,8 +22,8 @@ impl Selection {
     pub(crate) fn all(session: &Session) -> Selection {
         Selection {
             exchanges: session.index().numbers().collect(),
-            connections: HashSet::new(),
             is_whole_capture: true,
+            ..Selection::default()
         }
     }
 
@@ -41,6 +44,7 @@ impl Selection {
                 || !info.from_start && ports.contains(&info.client.port)
         });
         kept.extend(on_ports.map(|(_, n)| n).chain(index.failed_connections()));
+        kept.extend(&self.to_brokers);
         kept
     }
 }

@@ -80,6 +80,8 @@ pub struct Facts {
     pub(super) misread: Option<Direction>,
     /// Whether a partly captured message lacks only records of batches whose headers were captured.
     pub(super) is_all_counted: bool,
+    /// Whether asterisks have replaced bytes that decoding needs. Set by the caller.
+    pub(super) is_masked: bool,
     /// The index row of the message, which a response shares with its request. Set by the caller.
     pub(super) row: u32,
 }
@@ -230,6 +232,7 @@ impl Facts {
         }
         self.topics_truncated = false;
         self.is_all_counted = false;
+        self.is_masked = false;
         self.errors.clear();
         self.keep_topics_and_errors();
     }

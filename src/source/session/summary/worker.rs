@@ -1,14 +1,17 @@
 //! Runs a [`Summariser`] over batches of messages and interns the results for the index.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::{
+    ops::Range,
+    sync::{Arc, Mutex, PoisonError},
+};
 
 use super::batch::{MessageBatch, MessageBytes, MessageKind, QueuedMessage};
 use super::facts::{Facts, Summariser};
-use super::masking::MaskedValues;
+use super::masking::{MaskedValues, fails_at_asterisks, has_masked_body};
 use super::sparse::SparseMessage;
 use crate::protocol::explain::{Cluster, ErrorCode};
 use crate::protocol::schema::{Direction, token_secrets::has_secret};
-use crate::protocol::wire::Pieces;
+use crate::protocol::wire::{Pieces, asterisks};
 use crate::source::session::index::{Interner, MessageSummary, NameId, Summaries};
 use crate::traffic::kafka::RequestHeader;
 
@@ -105,7 +108,9 @@ impl<'a> SummaryWorker<'a> {
                 has_invalid_records: self.facts.has_invalid_records,
                 misread: self.facts.misread,
                 topics_truncated: self.facts.topics_truncated(),
-                hides_fields: sparse.is_some_and(|it| it.has_gap) && !self.facts.is_all_counted,
+                hides_fields: self.facts.is_masked
+                    || sparse.is_some_and(|it| it.has_gap) && !self.facts.is_all_counted,
+                is_masked: self.facts.is_masked,
             });
         }
         batch.clear();
@@ -120,8 +125,11 @@ impl<'a> SummaryWorker<'a> {
     /// Fills `self.facts` from a message. Returns its [`MessageSummary::client_id`].
     #[inline(always)]
     fn summarise(&mut self, kind: &MessageKind, bytes: &[u8]) -> u32 {
+        if bytes.last() == Some(&b'*') && has_masked_body(kind, bytes, &[]) {
+            return self.summarise_masked(kind, bytes, &[]);
+        }
         self.facts.clear();
-        match kind {
+        let client_id = match kind {
             MessageKind::Request(header) => {
                 self.summariser.request(header, bytes, &mut self.facts);
                 self.intern_client_id(header, bytes)
@@ -134,7 +142,11 @@ impl<'a> SummaryWorker<'a> {
                 self.summariser.orphan(bytes, &mut self.facts);
                 0
             }
+        };
+        if self.facts.problems > 0 && fails_at_asterisks(kind, bytes, &[]) {
+            return self.summarise_masked(kind, bytes, &[]);
         }
+        client_id
     }
 
     /// Like [`Self::summarise`], for a message that spans packets. Copies it only if necessary.
@@ -160,22 +172,45 @@ impl<'a> SummaryWorker<'a> {
     /// Like [`Self::summarise`], for a partly captured message.
     #[cold]
     fn summarise_sparse(&mut self, kind: &MessageKind, sparse: &SparseMessage<'_>) -> u32 {
+        let mut zeros = std::mem::take(&mut self.zeros);
+        let client_id = sparse.with_frame(&mut zeros, |frame, gaps| {
+            if !has_masked_body(kind, frame, gaps) {
+                let client_id = self.summarise_with_gaps(kind, frame, gaps);
+                if self.facts.problems == 0 || !fails_at_asterisks(kind, frame, gaps) {
+                    return client_id;
+                }
+            }
+            self.summarise_masked(kind, frame, gaps)
+        });
+        self.zeros = zeros;
+        client_id
+    }
+
+    /// Like [`Self::summarise`], for a message whose asterisks count as gaps.
+    #[cold]
+    fn summarise_masked(&mut self, kind: &MessageKind, frame: &[u8], gaps: &[Range<usize>]) -> u32 {
+        let client_id = self.summarise_with_gaps(kind, frame, &asterisks::unreadable(frame, gaps));
+        self.facts.is_masked = true;
+        client_id
+    }
+
+    fn summarise_with_gaps(
+        &mut self,
+        kind: &MessageKind,
+        frame: &[u8],
+        gaps: &[Range<usize>],
+    ) -> u32 {
         self.facts.clear();
         let (direction, api) = match *kind {
             MessageKind::Request(header) => (Direction::Request, (header.api_key, header.version)),
             MessageKind::Response { api_key, version } => (Direction::Response, (api_key, version)),
             MessageKind::Orphan => return 0,
         };
-        let mut zeros = std::mem::take(&mut self.zeros);
-        let client_id = sparse.with_frame(&mut zeros, |frame, gaps| {
-            self.summariser.with_holes(direction, api, frame, gaps, &mut self.facts);
-            match kind {
-                MessageKind::Request(header) => self.intern_client_id(header, frame),
-                _ => 0,
-            }
-        });
-        self.zeros = zeros;
-        client_id
+        self.summariser.with_holes(direction, api, frame, gaps, &mut self.facts);
+        match kind {
+            MessageKind::Request(header) => self.intern_client_id(header, frame),
+            _ => 0,
+        }
     }
 
     /// Fills `self.facts` without reassembling the message; `false` if it has to be reassembled.
@@ -183,6 +218,7 @@ impl<'a> SummaryWorker<'a> {
         self.facts.clear();
         let (summariser, facts) = (&mut self.summariser, &mut self.facts);
         pieces.len() >= MIN_ZERO_COPY_BYTES
+            && !pieces.slices().last().is_some_and(asterisks::are_all)
             && match kind {
                 MessageKind::Request(header) => summariser.request_in_pieces(header, pieces, facts),
                 &MessageKind::Response { api_key, version } => {

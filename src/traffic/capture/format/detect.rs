@@ -19,6 +19,15 @@ pub enum Format {
 }
 
 impl Format {
+    /// The format that the extension of a file name stands for.
+    pub(crate) fn of_name(name: &std::path::Path) -> Option<Format> {
+        match name.extension()?.to_ascii_lowercase().to_str()? {
+            "pcap" | "cap" => Some(Format::Pcap),
+            "pcapng" => Some(Format::Pcapng),
+            _ => None,
+        }
+    }
+
     /// The common name of the format.
     pub fn name(self) -> &'static str {
         match self {

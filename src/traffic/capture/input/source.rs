@@ -373,6 +373,10 @@ impl Source {
         self.hosts().names.get(&address).cloned()
     }
 
+    pub(crate) fn host_names(&self) -> Vec<(IpAddr, String)> {
+        self.hosts().names.iter().map(|(address, name)| (*address, name.clone())).collect()
+    }
+
     fn hosts(&self) -> MutexGuard<'_, Hosts> {
         self.hosts.lock().unwrap_or_else(PoisonError::into_inner)
     }

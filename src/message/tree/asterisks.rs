@@ -1,0 +1,42 @@
+//! Tells whether the message of a tree is malformed only because an export has masked it.
+
+use std::ops::Range;
+
+use super::Tree;
+use crate::protocol::event::{Code, Problem, Role, Severity};
+use crate::protocol::wire::{BufferId, Span, asterisks};
+
+impl Tree {
+    /// Whether there is an error, and a field that cannot be decoded starts in a run of asterisks.
+    pub(crate) fn fails_at_asterisks(&self) -> bool {
+        let is_error = |it: &&Problem| it.severity == Severity::Error && it.code != Code::Checksum;
+        let errors = || self.decoding_problems().map(|found| &found.problem).filter(is_error);
+        let Some(frame) = self.buffers.first().filter(|_| errors().next().is_some()) else {
+            return false;
+        };
+        let runs = Vec::from_iter(asterisks::runs(&frame.raw_bytes));
+        let is_in_run = |span: Span| {
+            // A field that is missing at the end follows the last byte.
+            let at = span.at.min(frame.len().saturating_sub(1));
+            let run = runs.get(runs.partition_point(|run| run.end <= at));
+            span.buffer == BufferId::FRAME && run.is_some_and(|run| run.start <= at)
+        };
+        let undecoded = self.entries.iter().filter(|entry| entry.node.role == Role::Undecoded);
+        errors().map(|it| it.span).chain(undecoded.map(|entry| entry.span)).any(is_in_run)
+    }
+
+    /// Reports the sorted `masks`, which were decoded like gaps, and names their leaves.
+    pub(crate) fn set_masks(&mut self, masks: &[Range<usize>]) {
+        let Some(first) = masks.first() else {
+            return;
+        };
+        for entry in self.entries.iter_mut().filter(|it| it.node.role == Role::NotCaptured) {
+            let mask = masks.get(masks.partition_point(|mask| mask.end <= entry.span.at));
+            if mask.is_some_and(|mask| mask.start <= entry.span.at) {
+                entry.node.name = "masked";
+                entry.node.about = "asterisks in place of the sender's bytes";
+            }
+        }
+        self.add_problem(Problem::masked(Span::new(BufferId::FRAME, first.start, first.end)));
+    }
+}
