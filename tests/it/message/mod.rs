@@ -2,6 +2,8 @@
 
 mod canary;
 mod comparison;
+mod cut_records;
+mod faithful_export;
 mod innocent_masks;
 mod malformed_secrets;
 mod masked_columns;

@@ -42,6 +42,13 @@ pub(crate) fn incidents(args: &[&str], input: impl AsRef<[u8]>) -> Vec<Json> {
     findings
 }
 
+/// The kind and count of each warning and error that `check` reports for a capture.
+pub(crate) fn warnings(capture: &[u8]) -> Vec<(Json, Json)> {
+    let findings = lines(&kafscope(&["check", "--json", "-"], capture));
+    let alarms = findings.iter().filter(|it| it["type"] == "finding" && it["severity"] != "note");
+    alarms.map(|it| (it["kind"].clone(), it["count"].clone())).collect()
+}
+
 /// The findings of a recording, which is checked only once for all tests.
 pub(crate) fn findings_of(name: &str) -> &'static [Json] {
     static FINDINGS: LazyLock<BTreeMap<String, OnceLock<Vec<Json>>>> =

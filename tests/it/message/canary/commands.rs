@@ -27,13 +27,11 @@ pub(super) fn run_all(input: &Input, coverage: Coverage, leaks: &mut Leaks) {
 }
 
 fn may_be_refused(line: &CommandLine, input: &Input) -> bool {
-    match (input.way, line.command, line.format.as_str()) {
-        // The secret cannot be masked in place.
-        (Way::Capture, _, "--format pcap") => input.has_compressed_secret,
+    match (input.way, line.format.as_str()) {
+        // It omits the records that would be masked.
+        (_, "--raw") => true,
         // They have no packets and no exchanges.
-        (Way::Paste | Way::Segment, _, "--format pcap" | "--format csv" | "--format parquet") => {
-            true
-        }
+        (Way::Paste | Way::Segment, "--format pcap" | "--format csv" | "--format parquet") => true,
         _ => false,
     }
 }

@@ -26,7 +26,7 @@ pub(super) const IN_FIELDS: &[Kind<Frames>] = &[
     ("PLAIN without separator", |it| authentication(&format!("\0alice{it}"), "")),
     ("PLAIN with terminator", |it| authentication(&format!("\0alice\0{it}\0"), "")),
     ("SCRAM proof", |it| authentication(&format!("c=biws,r=nonce,p={it}"), "")),
-    ("SCRAM signature", |it| authentication("n,,n=alice,r=nonce", &format!("v={it}"))),
+    ("SCRAM signature", |it| authentication("n,,n=alice,r=nonce", &format!("v={it:A<43}="))),
     ("bearer token", |it| authentication(&format!("n,,\x01auth=Bearer {it}\x01\x01"), "")),
     ("bearer without scheme", |it| authentication(&format!("n,,\x01auth={it} x\x01\x01"), "")),
     ("displaced bearer", |it| authentication(&format!("n,,\x01auth=Bearer \x01{it}\x01\x01"), "")),
@@ -40,6 +40,14 @@ pub(super) const IN_FIELDS: &[Kind<Frames>] = &[
     ("password in a URL", |it| {
         let url = format!("https://svc:{it}@idp.example/keys");
         asked("IncrementalAlterConfigs", 1, &altered("sasl.oauthbearer.jwks.endpoint.url", &url))
+    }),
+    ("user of a URL", |it| {
+        let url = format!("https://{it}:x@idp.example/keys");
+        asked("IncrementalAlterConfigs", 1, &altered("sasl.oauthbearer.jwks.endpoint.url", &url))
+    }),
+    ("parameter of a URL", |it| {
+        let url = format!("https://idp.example/keys?key={it}");
+        described(&json!({"Name": "sasl.oauthbearer.jwks.endpoint.url", "Value": url}))
     }),
     ("config of a new topic", |it| {
         let configs = json!([{"Name": "sasl.jaas.config", "Value": it}]);
@@ -58,6 +66,11 @@ pub(super) const IN_FIELDS: &[Kind<Frames>] = &[
         let error = json!({"ErrorCode": 40, "ErrorMessage": format!("Invalid value {it} for it")});
         let request = altered("ssl.key.password", it);
         exchange("IncrementalAlterConfigs", 1, &request, &json!({"Responses": [error]}))
+    }),
+    ("quoted item of a list", |it| {
+        let error = json!({"ErrorCode": 44, "ErrorMessage": format!("our policy forbids x{it}")});
+        let request = altered("plugin.keys", &format!("first,{it}"));
+        exchange("AlterConfigs", 2, &request, &json!({"Responses": [error]}))
     }),
     ("quoted password", |it| {
         let request = json!({"AuthBytes": hex(format!("\0alice\0{it}").as_bytes())});
@@ -96,11 +109,17 @@ pub(super) const IN_RECORDS: &[Kind<Batch>] = &[
     ("config record", config_record),
     ("stored key", |it| scram_record("StoredKey", it)),
     ("server key", |it| scram_record("ServerKey", it)),
+    ("token record", |it| metadata_record(10, "DelegationTokenRecord", &json!({"TokenId": it}))),
+    ("token removal", |it| {
+        metadata_record(26, "RemoveDelegationTokenRecord", &json!({"TokenId": it}))
+    }),
 ];
 
-/// These codecs keep the secret's bytes, so the search also finds it in compressed data.
+/// All codecs but gzip keep the bytes of so short a secret. The search decompresses gzip.
 pub(super) const IN_COMPRESSED_RECORDS: &[Kind<Batch>] = &[
     ("compressed connector", |it| connector(it).compressed(Codec::Lz4)),
+    ("gzip connector", |it| connector(it).compressed(Codec::Gzip)),
+    ("zstd connector", |it| connector(it).compressed(Codec::Zstd)),
     ("compressed config record", |it| config_record(it).compressed(Codec::Snappy)),
 ];
 

@@ -7,6 +7,8 @@
 mod command_lines;
 mod commands;
 mod kinds;
+mod library;
+mod losses;
 mod planting;
 mod search;
 mod tui;
@@ -18,7 +20,7 @@ use std::slice;
 use command_lines::Coverage;
 use commands::{assert_revealed, run_all, run_each};
 use kinds::{altered, asked};
-use planting::{Damage, Planted, plant, plant_damaged};
+use planting::{Damage, Planted, plant, plant_damaged, plant_seeded};
 use ways_in::{Input, NOTATIONS, capture, paste, pasted, segment, snapped_capture, tls_capture};
 
 /// The canaries that were found in each output.
@@ -60,13 +62,6 @@ fn sample(damage: Damage) -> Vec<Planted> {
     plant(damage).into_iter().filter(|it| kinds.contains(&it.kind)).collect()
 }
 
-/// A pcap export refuses a whole capture for one compressed secret, so those have their own.
-fn captures(planted: Vec<Planted>) -> [Input; 2] {
-    let (compressed, plain): (Vec<_>, Vec<_>) =
-        planted.into_iter().partition(|it| it.is_compressed);
-    [capture(&plain), capture(&compressed)]
-}
-
 #[test]
 fn a_sample_is_masked_in_every_format() {
     let planted = Vec::from_iter([Damage::None, Damage::LongLength].into_iter().flat_map(sample));
@@ -93,7 +88,7 @@ fn a_sample_is_masked_in_the_tui() {
 #[test]
 #[ignore = "slow"]
 fn a_capture_is_masked_with_every_option() {
-    assert_masked(&captures(plant(Damage::None)), Coverage::Options);
+    assert_masked(&[capture(&plant(Damage::None))], Coverage::Options);
 }
 
 #[test]
@@ -113,10 +108,7 @@ fn decrypted_secrets_and_their_keys_are_masked() {
 #[test]
 #[ignore = "slow"]
 fn damaged_captures_are_masked() {
-    let mut inputs = Vec::from(captures(plant_damaged()));
-    let mut planted = plant(Damage::None);
-    planted.retain(|it| !it.is_compressed);
-    inputs.push(snapped_capture(&planted));
+    let inputs = [capture(&plant_damaged()), snapped_capture(&plant(Damage::None))];
     assert_masked(&inputs, Coverage::Formats);
 }
 
@@ -128,6 +120,19 @@ fn damaged_segments_are_masked() {
     let mut planted = Vec::from_iter(damages.into_iter().flat_map(plant));
     planted.extend(plant(Damage::Cut).into_iter().filter(|it| it.kind == "config record"));
     assert_masked(&[segment(&planted)], Coverage::Formats);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_comparison_of_two_captures_is_masked() {
+    let (mut input, mut leaks) = (capture(&plant(Damage::None)), Leaks::default());
+    let other = capture(&plant_seeded(Damage::None, 99));
+    input.args.extend_from_slice(&other.args);
+    input.canaries.extend_from_slice(&other.canaries);
+    run_each(&["diff INPUT --wide --show-secrets"], &input, &mut leaks);
+    assert!(!std::mem::take(&mut leaks).0.is_empty());
+    run_each(&["diff INPUT", "diff INPUT --wide", "diff INPUT --json"], &input, &mut leaks);
+    leaks.assert_none();
 }
 
 const DECODE: [&str; 2] = ["decode INPUT --wide", "decode INPUT --json --tree"];
@@ -172,11 +177,10 @@ fn parts(planted: &Planted) -> Vec<(&[u8], &'static str)> {
     let Some(batch) = &planted.batch else {
         return Vec::new();
     };
-    if planted.is_compressed {
-        // A cut one cannot be decompressed, which is a case that masking can miss.
-        return vec![(batch, "")];
-    }
     let (cut, record) = (&batch[..batch.len() - 3], &batch[BATCH_HEADER_LEN..]);
+    if planted.is_compressed {
+        return vec![(batch, ""), (cut, "")];
+    }
     vec![(batch, ""), (cut, ""), (record, ""), (record, "--as Record")]
 }
 
@@ -184,7 +188,10 @@ fn parts(planted: &Planted) -> Vec<(&[u8], &'static str)> {
 #[ignore = "slow"]
 fn each_secret_is_masked_in_the_tui() {
     let mut leaks = Leaks::default();
-    for planted in [plant(Damage::None), sample(Damage::LongLength)].concat() {
+    let mut planted = [plant(Damage::None), sample(Damage::LongLength)].concat();
+    // The TUI is moved to the bytes of the secret.
+    planted.retain(|it| it.kind != "gzip connector");
+    for planted in planted {
         tui::browse(&planted, &mut leaks);
     }
     leaks.assert_none();

@@ -43,6 +43,14 @@ pub(super) struct Planted {
     pub(super) is_compressed: bool,
 }
 
+impl Planted {
+    /// The frames in TCP segments of up to `len` bytes.
+    pub(super) fn segments(&self, len: usize) -> impl Iterator<Item = (Direction, &[u8])> {
+        let frames = self.frames.iter();
+        frames.flat_map(move |(direction, frame)| frame.chunks(len).map(|it| (*direction, it)))
+    }
+}
+
 /// Each kind with one or two damages, or with all of them in a full sweep.
 pub(super) fn plant_damaged() -> Vec<Planted> {
     let step = sweep::step(3);
@@ -52,7 +60,11 @@ pub(super) fn plant_damaged() -> Vec<Planted> {
 
 /// A canary of each kind.
 pub(super) fn plant(damage: Damage) -> Vec<Planted> {
-    let mut random = Random(damage as u64);
+    plant_seeded(damage, damage as u64)
+}
+
+pub(super) fn plant_seeded(damage: Damage, seed: u64) -> Vec<Planted> {
+    let mut random = Random(seed);
     let mut planted = Vec::new();
     for &(kind, carrier) in IN_FIELDS {
         let (canary, secret) = new_canary(kind, damage, &mut random);
@@ -79,8 +91,13 @@ fn is_exception(kind: &str, damage: Damage) -> bool {
         "sensitive config" | "synonym" | "stored key" | "server key" => {
             damage == Damage::UnknownVersion
         }
-        // The mistake leaves the message valid, and makes the password a part of the user name.
-        "password in a URL" => matches!(damage, Damage::LongLength | Damage::ShortLength),
+        // The damage takes the URL's syntax, and leaves the message valid.
+        "password in a URL" => damage == Damage::ShortLength,
+        "parameter of a URL" | "user of a URL" => {
+            matches!(damage, Damage::LongLength | Damage::ShortLength)
+        }
+        // Its bytes are not in the batch, so there is no place for the damage.
+        "gzip connector" => damage != Damage::None,
         // Without a valid handshake, the token is not listed.
         "raw token" | "raw token without separator" => damage == Damage::UnknownVersion,
         _ => false,
@@ -110,8 +127,10 @@ impl Damage {
     }
 
     fn in_bytes(self, bytes: &[u8], secret: &[u8]) -> Vec<u8> {
-        let at = memmem::find(bytes, secret).unwrap();
         let mut bytes = bytes.to_vec();
+        let Some(at) = memmem::find(&bytes, secret) else {
+            return bytes;
+        };
         match self {
             Damage::None | Damage::UnknownVersion => {}
             Damage::Cut => bytes.truncate(at + secret.len() - 3),

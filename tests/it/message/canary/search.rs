@@ -1,10 +1,15 @@
-//! Searches an output for eight consecutive bytes of any canary, as text, hex, Base64 or swapped pairs.
+//! Searches an output for eight consecutive bytes of any canary, as text, hex, Base64 or swapped pairs,
+//! also in gzip data that is cut.
 
 use std::collections::{BTreeSet, HashMap};
+use std::io::Read;
 
 use base64::{Engine, engine::general_purpose::STANDARD_NO_PAD};
+use flate2::read::GzDecoder;
+use kafscope::internals::records::Codec;
+use memchr::memmem;
 
-use crate::support::payload::hex;
+use crate::support::{batch_builder::compress, payload::hex, vectors::unhex};
 
 /// A secret that occurs nowhere else, so that a leak tells where it was planted.
 #[derive(Clone, Debug)]
@@ -45,7 +50,7 @@ impl Search {
     /// The names of the canaries in `output`.
     pub(super) fn find(&self, output: &[u8]) -> BTreeSet<&str> {
         let mut names = BTreeSet::new();
-        for text in [output, &digits_and_letters(output)] {
+        for text in [output, &digits_and_letters(output), &inflated(output)] {
             let mut last_eight = 0;
             for (at, &byte) in text.iter().enumerate() {
                 last_eight = last_eight << 8 | byte as u64;
@@ -85,9 +90,25 @@ fn swapped_pairs(bytes: &[u8]) -> Vec<u8> {
     bytes.chunks_exact(2).flat_map(|pair| [pair[1], pair[0]]).collect()
 }
 
+/// As much as decompresses of the gzip data in `output`, as bytes or as hex.
+fn inflated(output: &[u8]) -> Vec<u8> {
+    const MAGIC: [u8; 3] = [0x1f, 0x8b, 8];
+    let mut streams =
+        Vec::from_iter(memmem::find_iter(output, &MAGIC).map(|at| output[at..].to_vec()));
+    for at in memmem::find_iter(output, &hex(&MAGIC)) {
+        let len = output[at..].iter().take_while(|byte| byte.is_ascii_hexdigit()).count();
+        streams.push(unhex(str::from_utf8(&output[at..at + len / 2 * 2]).unwrap()));
+    }
+    let bytes = |stream: &Vec<u8>| {
+        let decoder = std::io::BufReader::with_capacity(1, GzDecoder::new(stream.as_slice()));
+        Vec::from_iter(decoder.bytes().map_while(Result::ok))
+    };
+    streams.iter().flat_map(bytes).collect()
+}
+
 /// `output` without what can stand between two bytes: spaces, punctuation, tags, colours, `0x` and `\x`.
 fn digits_and_letters(output: &[u8]) -> Vec<u8> {
-    let has_tags = memchr::memmem::find(output, b"</").is_some();
+    let has_tags = memmem::find(output, b"</").is_some();
     let (mut kept, mut skipped_until, mut previous) = (Vec::new(), None, 0);
     for &byte in output {
         match (skipped_until, previous, byte) {
@@ -124,4 +145,13 @@ fn eight_bytes_are_found_in_every_form_and_seven_are_not() {
             assert_eq!(!search.find(text.as_bytes()).is_empty(), is_leak, "{text}");
         }
     }
+}
+
+#[test]
+fn a_secret_is_found_in_gzip_data_that_is_cut() {
+    let canary = Canary { name: "it".to_owned(), secret: b"Kq7Zr2Wm9Tb4Hd6Ns3Vf8Lc5".to_vec() };
+    let gzip = compress(Codec::Gzip, &canary.secret.repeat(3));
+    let (search, cut) = (Search::new([&canary]), &gzip[..gzip.len() - 12]);
+    assert!(memmem::find(cut, &canary.secret[..N_BYTES]).is_none());
+    assert!(!search.find(cut).is_empty() && !search.find(hex(cut).as_bytes()).is_empty());
 }

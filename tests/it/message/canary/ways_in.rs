@@ -35,7 +35,6 @@ pub(super) struct Input {
     pub(super) canaries: Vec<Canary>,
     /// The TLS secrets, which no command shows.
     pub(super) keys: Vec<Canary>,
-    pub(super) has_compressed_secret: bool,
     dir: TempDir,
 }
 
@@ -50,7 +49,6 @@ impl Input {
             args: vec![path.display().to_string()],
             canaries: planted.iter().map(|it| it.canary.clone()).collect(),
             keys: Vec::new(),
-            has_compressed_secret: planted.iter().any(|it| it.is_compressed),
             dir,
         }
     }
@@ -63,6 +61,26 @@ pub(super) fn capture(planted: &[Planted]) -> Input {
 /// A capture that lacks the last bytes of each request.
 pub(super) fn snapped_capture(planted: &[Planted]) -> Input {
     Input::new(Way::Capture, "snapped capture", "in.pcap", &traffic(planted, 3).file(), planted)
+}
+
+/// A capture in segments of `len` bytes, without the `nth` segment of each canary's frames.
+pub(super) fn lossy_capture(planted: &[Planted], len: usize, nth: usize) -> Input {
+    let (mut traffic, hello) = (Traffic::new(), exchange("ApiVersions", 0, &json!({}), &json!({})));
+    for (connection, planted) in (1..=u8::MAX).zip(planted) {
+        hello.iter().for_each(|(direction, frame)| traffic.send(connection, *direction, frame));
+        for (n, (direction, segment)) in planted.segments(len).enumerate() {
+            traffic.wait(100);
+            if n == nth {
+                traffic.lose(connection, direction, segment.len() as u32);
+            } else {
+                traffic.send(connection, direction, segment);
+            }
+        }
+        // Its acknowledgments prove the gap.
+        hello.iter().for_each(|(direction, frame)| traffic.send(connection, *direction, frame));
+    }
+    let name = format!("capture without segment {nth} of {len} bytes");
+    Input::new(Way::Capture, &name, "in.pcap", &traffic.file(), planted)
 }
 
 /// Each canary has a connection, which starts as recognisable Kafka.
