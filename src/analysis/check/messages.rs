@@ -14,7 +14,7 @@ use super::{
 use crate::analysis::history::ExchangeFilter;
 use crate::message::tree::TreeBudget;
 use crate::parallel::map_in_order;
-use crate::protocol::event::{Code, Sink, Value};
+use crate::protocol::event::{Code, Value};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::source::session::{Exchange, Index, Session};
 
@@ -56,10 +56,9 @@ pub(super) fn check(
         session.raw_decode_into(Catalogue::current(), &exchange, direction, &mut problems);
         if problems.list.iter().any(|problem| problem.severity == Severity::Error)
             && exchange.message(direction).is_some_and(|message| !message.is_masked)
-            && let Some(note) = session.masked_note(&exchange, direction)
+            && let Some(remaining) = session.problems_if_masked(&exchange, direction)
         {
-            problems.list.clear();
-            problems.problem(note);
+            problems.keep_only(remaining);
         }
         problems.list
     };

@@ -42,6 +42,17 @@ pub(super) struct ProblemCollector {
 }
 
 impl ProblemCollector {
+    /// Drops the problems that only asterisks cause, given those that are `remaining` without them.
+    pub(super) fn keep_only(&mut self, remaining: Vec<Problem>) {
+        self.list
+            .retain(|own| remaining.iter().any(|it| (it.code, it.span) == (own.code, own.span)));
+        if self.list.iter().all(|own| own.code != Code::Masked)
+            && let Some(note) = remaining.into_iter().find(|it| it.code == Code::Masked)
+        {
+            self.problem(note);
+        }
+    }
+
     /// A collector for the messages of `exchange`.
     pub(super) fn of(exchange: &Exchange) -> ProblemCollector {
         ProblemCollector { is_accepted: exchange.is_accepted(), ..ProblemCollector::default() }

@@ -136,6 +136,11 @@ impl RecordSort {
         self.column.member()
     }
 
+    /// Whether the key of `row`, which has been taken, is missing although the record may be valid.
+    pub(crate) fn lacks_key(&self, row: &RecordRow<'_>) -> bool {
+        self.column.shortfall(row).is_some()
+    }
+
     /// The sort key of a record. Lists sort by their first element.
     pub(crate) fn key(&self, row: &RecordRow<'_>) -> Key {
         let bytes = |bytes: &[u8]| Key::Bytes(bytes.to_vec());

@@ -6,15 +6,30 @@ use super::Tree;
 use crate::protocol::event::{Code, Problem, Role, Severity};
 use crate::protocol::wire::{BufferId, Span, asterisks};
 
+/// The length of `{"properties":{`, from which an export masks the rest of a malformed batch.
+const MIN_RUN_IN_BATCH: usize = 15;
+
 impl Tree {
-    /// Whether there is an error, and a field that cannot be decoded starts in a run of asterisks.
+    /// Whether there is an error, and a field that cannot be decoded starts in a run of asterisks. Records
+    /// often have some, as in a card number, so there the run must be long and reach the end of its batch.
     pub(crate) fn fails_at_asterisks(&self) -> bool {
         let is_error = |it: &&Problem| it.severity == Severity::Error && it.code != Code::Checksum;
         let errors = || self.decoding_problems().map(|found| &found.problem).filter(is_error);
-        let Some(frame) = self.buffers.first().filter(|_| errors().next().is_some()) else {
+        let (Some(frame), Some(_)) = (self.buffers.first(), errors().next()) else {
             return false;
         };
-        let runs = Vec::from_iter(asterisks::runs(&frame.raw_bytes));
+        let batches = self.entries.iter().filter(|entry| {
+            matches!(entry.node.role, Role::Batch | Role::Message)
+                && entry.span.buffer == BufferId::FRAME
+        });
+        let batches = Vec::from_iter(batches.map(|entry| entry.span));
+        let mut runs = Vec::from_iter(asterisks::runs(&frame.raw_bytes));
+        runs.retain(|run| {
+            let batch = batches.get(batches.partition_point(|batch| batch.end() <= run.start));
+            batch.is_none_or(|batch| {
+                run.start < batch.at || run.end >= batch.end() && run.len() >= MIN_RUN_IN_BATCH
+            })
+        });
         let is_in_run = |span: Span| {
             // A field that is missing at the end follows the last byte.
             let at = span.at.min(frame.len().saturating_sub(1));

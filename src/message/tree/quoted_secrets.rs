@@ -4,7 +4,10 @@
 //! Invariant: the error message of a config change or a login is masked whole, until
 //! [`Tree::mask_quotes_of`] has searched it for the secrets of its whole request.
 
-use std::{collections::HashMap, ops::Range};
+use std::{
+    collections::{HashMap, HashSet},
+    ops::Range,
+};
 
 use super::{
     NodeId, Tree,
@@ -15,7 +18,7 @@ use crate::protocol::event::{Role, Value};
 use crate::protocol::schema::{
     error_secrets::{self, MIN_QUOTE_LEN},
     fixed_errors, jaas,
-    secrets::{is_error_message, is_public_config, is_text},
+    secrets::{is_error_message, is_public_config},
     url_secrets,
 };
 use crate::protocol::wire::Span;
@@ -109,10 +112,15 @@ fn answers(response: &Tree, request: &Tree) -> bool {
         && correlation_id(response, "ResponseHeader") == correlation_id(request, "RequestHeader")
 }
 
-/// Every [`MIN_QUOTE_LEN`] consecutive bytes of some secrets, and whether they tell anything. Those that
-/// do not are the syntax of a JAAS config.
+/// What a response may quote from the secrets of its request.
 #[derive(Default)]
-struct SecretText<'a>(HashMap<&'a [u8], bool>);
+struct SecretText<'a> {
+    /// Every [`MIN_QUOTE_LEN`] consecutive bytes, and whether they tell anything. Those that do not are
+    /// the syntax of a JAAS config.
+    windows: HashMap<&'a [u8], bool>,
+    /// The request shows these, so the response may too.
+    config_names: HashSet<&'a [u8]>,
+}
 
 impl<'a> SecretText<'a> {
     fn of(request: &'a Tree) -> SecretText<'a> {
@@ -124,6 +132,9 @@ impl<'a> SecretText<'a> {
             let Some(data) = request.raw_data(id) else {
                 continue;
             };
+            if are_names_reliable {
+                text.config_names.extend(request.config_name(id));
+            }
             if are_names_reliable && is_harmless_config(request, id) {
                 let in_urls = url_secrets::secret_ranges(data).into_iter();
                 in_urls.filter_map(|range| data.get(range)).for_each(|value| text.add(value));
@@ -149,19 +160,19 @@ impl<'a> SecretText<'a> {
     fn add_with(&mut self, value: &'a [u8], private: &[Range<usize>]) {
         for (at, window) in value.windows(MIN_QUOTE_LEN).enumerate() {
             // The lengths in a malformed request would match the numbers of any response.
-            if is_text(window) {
+            if window.iter().all(|byte| !byte.is_ascii_control() || byte.is_ascii_whitespace()) {
                 let next = private.get(private.partition_point(|range| range.end <= at));
-                *self.0.entry(window).or_default() |=
+                *self.windows.entry(window).or_default() |=
                     next.is_some_and(|range| range.start < at + window.len());
             }
         }
     }
 
-    /// The runs of `span` that are also in these secrets, unless they tell nothing or are in a fixed text.
+    /// The runs of `span` that are also in these secrets, unless they tell nothing or are public text.
     fn quotes(&self, tree: &Tree, span: Span) -> Vec<Span> {
         let mut runs: Vec<(Range<usize>, bool)> = Vec::new();
         for (at, window) in tree.raw_bytes(span).windows(MIN_QUOTE_LEN).enumerate() {
-            let Some(&is_private) = self.0.get(window) else {
+            let Some(&is_private) = self.windows.get(window) else {
                 continue;
             };
             match runs.last_mut() {
@@ -173,8 +184,25 @@ impl<'a> SecretText<'a> {
             }
         }
         runs.retain(|&(_, is_private)| is_private);
-        let fixed = if runs.is_empty() { Vec::new() } else { fixed_texts(tree, span) };
-        runs.into_iter().flat_map(|(run, _)| without(within(span, run), &fixed)).collect()
+        if runs.is_empty() {
+            return Vec::new();
+        }
+        let public = disjoint([fixed_texts(tree, span), self.names_in(tree, span)].concat());
+        runs.into_iter().flat_map(|(run, _)| without(within(span, run), &public)).collect()
+    }
+
+    /// The words of `span` that are names of the request's configs. Only one with a dot cannot be a
+    /// password too.
+    fn names_in(&self, tree: &Tree, span: Span) -> Vec<Span> {
+        let (mut names, mut at) = (Vec::new(), 0);
+        for word in tree.raw_bytes(span).split(|byte| b" ,:'\"[]".contains(byte)) {
+            let name = word.strip_suffix(b".").unwrap_or(word);
+            if name.contains(&b'.') && self.config_names.contains(name) {
+                names.push(within(span, at..at + name.len()));
+            }
+            at += word.len() + 1;
+        }
+        names
     }
 }
 

@@ -190,7 +190,11 @@ fn salt_and_keys(bytes: &[u8], at: usize) -> Option<[Range<usize>; 3]> {
 /// The id of the delegation token whose owner is at `at`.
 fn created_token_id(bytes: &[u8], at: usize) -> Option<Range<usize>> {
     let mut cursor = cursor_at(bytes, at)?;
-    let (_owner, _requester) = (compact(&mut cursor)?, compact(&mut cursor)?);
+    let (owner, _requester) = (compact(&mut cursor)?, compact(&mut cursor)?);
+    // A principal, such as `User:alice`.
+    if !is_text(owner) || !owner.contains(&b':') {
+        return None;
+    }
     for _renewer in 1..cursor.u8().ok()? {
         compact(&mut cursor)?;
     }

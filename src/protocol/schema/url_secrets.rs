@@ -41,10 +41,13 @@ pub(crate) fn masked(text: &[u8]) -> Option<Vec<u8>> {
     masked
 }
 
-/// The offset after the first `://` that follows a scheme, unlike that in the pattern `s/:.*://`.
+/// The offset after the first `://` that follows a scheme or a `${variable}`, unlike that in the pattern
+/// `s/:.*://`.
 fn scheme_end(text: &[u8]) -> Option<usize> {
-    let follows_scheme =
-        |&at: &usize| text.get(..at).and_then(<[u8]>::last).is_some_and(u8::is_ascii_alphanumeric);
+    let follows_scheme = |&at: &usize| {
+        let last = text.get(..at).and_then(<[u8]>::last);
+        last.is_some_and(|&byte| byte.is_ascii_alphanumeric() || byte == b'}')
+    };
     Some(memmem::find_iter(text, AFTER_SCHEME).find(follows_scheme)? + AFTER_SCHEME.len())
 }
 
@@ -58,14 +61,16 @@ fn user_information(urls: &[u8]) -> impl Iterator<Item = Range<usize>> {
     })
 }
 
-/// The values in a query or a fragment, or in JDBC's `;name=value`.
+/// The values in a query or a fragment, or in JDBC's `;name=value`. What has no name may be the rest of the
+/// value before it.
 fn parameter_values(urls: &[u8]) -> impl Iterator<Item = Range<usize>> {
     let first = urls.iter().position(|byte| b"?#&;".contains(byte)).unwrap_or(urls.len());
-    let mut next_start = first;
+    let (mut next_start, mut value_start) = (first, None);
     let parameters = urls.get(first..).unwrap_or_default().split(|byte| b"&;".contains(byte));
     parameters.filter_map(move |parameter| {
         let start = next_start;
         next_start += parameter.len() + 1;
-        Some(start + memchr(b'=', parameter)? + 1..start + parameter.len())
+        value_start = memchr(b'=', parameter).map(|at| start + at + 1).or(value_start);
+        (!parameter.is_empty()).then_some(value_start?..start + parameter.len())
     })
 }

@@ -267,7 +267,8 @@ fn masks_credentials_of_the_metadata_log() {
     for topic in ["--topic=__cluster_metadata", "--topic=unknown"] {
         for format in ["--wide", "--json", "--csv", "--raw"] {
             let run = run(&dir, &[topic, format, "--limit=1"]);
-            assert!(run.status == 0 && !run.stdout.contains("hunter2"), "{}", run.stdout);
+            assert!(!run.stdout.contains("hunter2"), "{}", run.stdout);
+            assert_eq!(run.status, if format == "--raw" { 2 } else { 0 }, "{}", run.stderr);
         }
     }
 }

@@ -1,8 +1,8 @@
 //! A pcap export tells the same story as its capture, and says where it cannot.
 
-use std::{fs, path::Path};
+use std::{fs, path::Path, slice};
 
-use kafscope::internals::schema::Direction;
+use kafscope::internals::{records::Codec, schema::Direction};
 use serde_json::{Value as Json, json};
 
 use crate::support::{
@@ -149,6 +149,58 @@ fn asterisks_that_decode_are_data() {
     traffic.exchange(1, "********", ("Produce", 7), &request, &json!({}));
     assert!(!kinds(&traffic.file()).contains(&json!("masked")));
     assert_eq!(traffic.run(&["records", "--raw"]).stdout, "card ************1234\n");
+}
+
+fn produce(acks: i16, partitions: &[Vec<u8>]) -> Json {
+    let partition =
+        |(index, batch): (i32, &Vec<u8>)| json!({"Index": index, "Records": hex(batch)});
+    let partitions = Vec::from_iter((0..).zip(partitions).map(partition));
+    json!({"Acks": acks, "TopicData": [{"Name": "t", "PartitionData": partitions}]})
+}
+
+#[test]
+fn a_fault_beside_the_asterisks_of_a_record_is_diagnosed() {
+    for value in ["pin=****", "Zoe Muller ************", "************1234"] {
+        let mut batch = Batch::new(0, 0).record(0, None, Some(value.as_bytes()), &[]);
+        // The length of the value.
+        batch.records[5] -= 10;
+        let mut traffic = connected();
+        traffic.exchange(1, "app", ("Produce", 7), &produce(1, &[batch.bytes()]), &json!({}));
+        assert_eq!(kinds(&traffic.file()), ["malformed"], "{value}");
+    }
+}
+
+#[test]
+fn a_masked_batch_hides_no_fault_of_another() {
+    let config = json!({"properties": {"database.password": MARKER}}).to_string();
+    let secret = Batch::new(0, 0).record(0, Some(b"connector-a"), Some(config.as_bytes()), &[]);
+    let mut corrupt = Batch::new(0, 0).record(0, None, Some(b"paid"), &[]).bytes();
+    corrupt[17] ^= 1;
+    let mut traffic = connected();
+    let request = produce(1, &[secret.compressed(Codec::Gzip).bytes(), corrupt]);
+    traffic.exchange(1, "app", ("Produce", 7), &request, &json!({}));
+    assert_eq!(kinds(&export(&traffic.file(), "pcap", &[]).0), ["checksum", "masked"]);
+}
+
+#[test]
+fn masked_neighbours_stay_masked_and_healthy_also_when_redacted() {
+    let batch = Batch::new(0, 0).record(0, None, Some(b"paid"), &[]).bytes();
+    for acks in [0, 1] {
+        let request = |id: u8, acks| {
+            let body = encoded("ProduceRequest", 7, &produce(acks, slice::from_ref(&batch)));
+            framed(&[&[0, 0, 0, 7, 0, 0, 0, id, 0xff, 0xff], &body])
+        };
+        let response = |id: u8| framed(&[&[0, 0, 0, id], &[0; 8]]);
+        let mut traffic = Traffic::new();
+        traffic.send(1, Direction::Request, &[request(1, acks), request(2, 1)].concat());
+        let responses = [response(1), response(2)];
+        traffic.send(1, Direction::Response, &responses[usize::from(acks == 0)..].concat());
+        let (masked, _) = export(&traffic.file(), "pcap", &["2"]);
+        let (redacted, _) = export(&masked, "pcap", &["--redact"]);
+        let records = lines(&kafscope(&["records", "--json", "-"], &redacted));
+        assert_eq!((records.len(), warnings(&redacted)), (1, Vec::new()), "{acks}");
+        assert!(kinds(&masked).iter().all(|kind| kind == "masked"), "{:?}", kinds(&masked));
+    }
 }
 
 #[test]

@@ -175,6 +175,7 @@ fn an_error_keeps_what_is_not_a_secret() {
     for (resource_type, config, message) in [
         (4, ("listener.name.in.ssl.keystore.type", "PKCS12"), "Failed to load a PKCS12 keystore"),
         (8, ("kafka.server", "VERBOSE"), "Cannot set the log level to VERBOSE"),
+        (2, ("delete.retention", "delete"), "Unknown topic config name: delete.retention"),
         (2, ("cleanup.polcy", "delete"), "Unknown topic config name: cleanup.polcy"),
         (4, ("sasl.jaas.config", JAAS), "No LoginModule found for com.example.Login required"),
     ] {
@@ -307,7 +308,7 @@ fn a_rejection_without_its_request_keeps_a_fixed_text() {
 #[test]
 fn a_rejected_topic_without_its_request_loses_only_a_secret() {
     for text in [
-        MASKED,
+        "Invalid value *** for configuration plugin.secret",
         "Invalid value forever for configuration retention.ms: Not a number of type LONG",
         "Invalid value [hidden] for configuration ssl.key.password",
         "The option contains a URL (htps://***@idp/token) that is malformed",
@@ -318,6 +319,13 @@ fn a_rejected_topic_without_its_request_loses_only_a_secret() {
             kafscope(&["decode", "--json", "--as", "CreateTopicsResponse:3", "-"], hex(&body));
         assert!(run.stdout.contains(text) && !leaks(&run.stdout), "{}", run.stdout);
     }
+}
+
+#[test]
+fn a_secret_of_short_lines_is_masked_whole() {
+    let value = "-----BEGIN\nabc\tdef\r\nx9Q=\n-----END";
+    let shown = shown_rejection(4, ("plugin.key", value), &MASKED.replace("***", value));
+    assert_eq!(shown, MASKED);
 }
 
 #[test]
@@ -332,9 +340,9 @@ fn any_run_of_six_bytes_of_a_secret_is_masked() {
 }
 
 #[test]
-fn a_cut_rejection_without_its_request_is_masked() {
+fn a_cut_rejection_without_its_request_loses_its_credential() {
     let (catalogue, api) = (Catalogue::current(), ApiKey::parse(API.0).unwrap());
-    for name in ["plugin.secret", "retention.ms"] {
+    for name in ["plugin.secret", "ssl.key.password"] {
         let message = format!("Invalid value {MARKER} for configuration {name}: Not a number");
         let values = json!({"Responses": [{"ErrorCode": 40, "ErrorMessage": message}]});
         let body = encoded("AlterConfigsResponse", API.1, &values);

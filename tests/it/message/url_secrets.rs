@@ -30,6 +30,7 @@ fn the_user_information_and_the_values_of_parameters_are_masked() {
     for url in [
         "https://***@idp.example.com:8443/token",
         "redis://***@cache",
+        "${env:SCHEME}://***@idp/token",
         "https://***@one,https://***@two",
         "https://bucket/jwks?X-Amz-Signature=***&key=***",
         "Endpoint=sb://ns/;SharedAccessKeyName=***;SharedAccessKey=***",
@@ -46,6 +47,10 @@ fn the_user_information_and_the_values_of_parameters_are_masked() {
 fn a_password_may_have_the_delimiters_of_a_url() {
     for password in ["a@b", "a#b", "a?b", "a;b", "a&b"] {
         assert_eq!(shown(&format!("https://me:{password}@idp/keys")), ["https://***@idp/keys"; 3]);
+        assert_eq!(
+            shown(&format!("https://idp?key={password}")).map(|it| it.to_string().contains('b')),
+            [false; 3]
+        );
     }
 }
 

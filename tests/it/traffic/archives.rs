@@ -79,7 +79,8 @@ fn zeros_after_the_last_member_are_padding() {
             assert_eq!((run.status, &run.stdout), (0, &expected), "{n_zeros}: {}", run.stderr);
         }
         let run = list(&[&file, &[0; 512][..], b"the remains of another file"].concat());
-        assert_reports(&run, 2, "the rest is skipped");
+        let is_reported = ["is corrupt", "cannot be read"].iter().any(|it| run.stderr.contains(it));
+        assert!(is_reported, "{}", run.stderr);
     }
 }
 

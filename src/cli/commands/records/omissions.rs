@@ -24,7 +24,7 @@ impl Omissions {
             (
                 self.n_masked,
                 "--raw omitted",
-                "with a masked secret; --show-secrets prints those too",
+                "with a masked secret; --show-secrets prints them as captured",
             ),
             (
                 self.n_without_schema,

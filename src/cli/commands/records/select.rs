@@ -10,6 +10,7 @@ use crate::analysis::model::RecordRow;
 use crate::analysis::query::{RecordFilter, RecordSort, SortKey, UndecidedCounts};
 use crate::cli::support::{filter::warn_skipped, output::Output};
 use crate::parallel::write_in_order_on;
+use crate::protocol::event::counted;
 use crate::source::record_scan::{Loss, Mark, OwnedRecord, Record, Visitor};
 
 /// The size at which a buffer of rows is full.
@@ -48,6 +49,8 @@ pub(super) struct Totals {
     pub(super) n_rows: usize,
     /// Records with a value that the filter could not decode or compare.
     pub(super) undecided: UndecidedCounts,
+    /// Records whose sort key needs a schema that is missing, or is beyond a limit.
+    n_unsorted: usize,
     losses: Vec<Loss>,
     n_losses: usize,
     has_met_limit: bool,
@@ -66,6 +69,12 @@ impl Totals {
 
     /// Reports the losses and the undecided records that have not been reported.
     pub(super) fn report(&mut self, output: &mut Output) {
+        if self.n_unsorted > 0 {
+            output.left_out.record(&format!(
+                "--sort could not decode {}, because of a limit or a schema that the registry did not give",
+                counted(self.n_unsorted, "record")
+            ));
+        }
         let unreported = std::mem::take(self);
         (self.n_seen, self.n_rows) = (unreported.n_seen, unreported.n_rows);
         unreported.report_losses(output);
@@ -160,18 +169,19 @@ impl Selection<'_> {
             all.truncate(self.limit);
         };
         let limit = self.sort.map_or(self.limit, |_| usize::MAX);
-        let empty = Copies { sort: self.sort, records: Vec::new(), size: 0 };
-        let mut all = Vec::new();
+        let empty = Copies { sort: self.sort, records: Vec::new(), size: 0, n_unsorted: 0 };
+        let (mut all, mut n_unsorted) = (Vec::new(), 0);
         let mut totals = Selection { limit, ..self }.stream(source, &empty, &mut |copies| {
             all.append(&mut copies.records);
             copies.size = 0;
+            n_unsorted += std::mem::take(&mut copies.n_unsorted);
             if all.len() / 2 > self.limit {
                 order(&mut all);
             }
             Ok(())
         })?;
         order(&mut all);
-        totals.n_rows = all.len();
+        (totals.n_rows, totals.n_unsorted) = (all.len(), n_unsorted);
         Ok((all.into_iter().map(|(_, record)| record).collect(), totals))
     }
 }
@@ -255,11 +265,13 @@ struct Copies<'a> {
     sort: Option<&'a RecordSort>,
     records: Vec<(SortKey, OwnedRecord)>,
     size: usize,
+    n_unsorted: usize,
 }
 
 impl Rows for Copies<'_> {
     fn push(&mut self, row: &RecordRow<'_>) {
         let key = self.sort.map_or(SortKey::Missing, |sort| sort.key(row));
+        self.n_unsorted += usize::from(self.sort.is_some_and(|sort| sort.lacks_key(row)));
         self.records.push((key, OwnedRecord::new(row.record)));
         self.size += size_of::<OwnedRecord>() + row.record.value.map_or(0, <[u8]>::len);
     }

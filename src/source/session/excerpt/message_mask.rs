@@ -6,7 +6,7 @@ use crate::message::redact::{InPlace, mask_in_place};
 use crate::message::tree::{SecretSigns, TreeBudget};
 use crate::protocol::event::{Node, Role, Scope, Shape};
 use crate::protocol::{schema::secrets::may_quote_secrets, wire::gaps};
-use crate::source::session::{Direction, Exchange, Kind, Session};
+use crate::source::session::{Direction, Exchange, Kind, Session, Status};
 
 const SIZE_PREFIX_LEN: usize = 4;
 
@@ -73,6 +73,7 @@ fn may_have_secrets(session: &Session, exchange: &Exchange, direction: Direction
         || signs.has_any
 }
 
+/// Includes an `Acks` of 0, without which the request would seem unanswered.
 fn header_end(session: &Session, exchange: &Exchange, direction: Direction) -> usize {
     let mut end = match (exchange.kind, direction) {
         (Kind::Api, Direction::Response) => MIN_RESPONSE_HEADER_END,
@@ -87,5 +88,14 @@ fn header_end(session: &Session, exchange: &Exchange, direction: Direction) -> u
             end = span.end();
         }
     });
+    if exchange.status == Status::NoResponseExpected {
+        let outside_arrays =
+            Scope { enters: |node| !matches!(node.shape, Shape::Array { .. }), has_content: false };
+        session.raw_visit_fields(exchange, direction, outside_arrays, &mut |node, _, span| {
+            if node.name == "Acks" {
+                end = span.end();
+            }
+        });
+    }
     end
 }

@@ -55,12 +55,16 @@ impl Session {
         )
     }
 
-    /// The note that a message is masked, if it is.
-    pub(crate) fn masked_note(&self, exchange: &Exchange, direction: Direction) -> Option<Problem> {
+    /// If a message has masked records, the problems that it has without reading them.
+    pub(crate) fn problems_if_masked(
+        &self,
+        exchange: &Exchange,
+        direction: Direction,
+    ) -> Option<Vec<Problem>> {
         asterisks::runs(&self.frame(exchange.message(direction)?).bytes).next()?;
         let tree = self.outline(exchange, direction)?;
-        let mut problems = tree.problems().iter().map(|found| &found.problem);
-        problems.rfind(|problem| problem.code == Code::Masked).cloned()
+        let problems = Vec::from_iter(tree.problems().iter().map(|found| found.problem.clone()));
+        problems.iter().any(|problem| problem.code == Code::Masked).then_some(problems)
     }
 
     /// Like [`Session::open_message`], without the diagnosis.

@@ -216,6 +216,12 @@ impl PacketLog {
 }
 
 impl ReassembledMessage {
+    /// Whether some of the `missing` bytes were captured, but are masked.
+    pub(crate) fn has_masks(&self) -> bool {
+        let n_captured: usize = self.origins.iter().map(|origin| origin.range.len()).sum();
+        self.missing.iter().map(Range::len).sum::<usize>() + n_captured > self.bytes.len()
+    }
+
     /// A message of which no byte is available.
     pub(in crate::source::session) fn missing(message: &Message) -> ReassembledMessage {
         let mut missing = ReassembledMessage {

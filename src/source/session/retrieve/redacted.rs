@@ -4,7 +4,7 @@ use std::io;
 
 use super::{decode_tree::DecodedMessage, reassembly::Origin};
 use crate::message::redact::{
-    Identification, RedactionReport, Serialized, is_public_text, redact, redact_header,
+    FILLER, Identification, RedactionReport, Serialized, is_public_text, redact, redact_header,
     redact_to_wire,
 };
 use crate::message::tree::{Builder, NodeId, Tree, TreeBudget};
@@ -78,10 +78,25 @@ impl Session {
     ) -> Option<(io::Result<Serialized>, Vec<Origin>)> {
         let catalogue = self.options.catalogue;
         let message = self.decode_original(catalogue, exchange, direction, TreeBudget::USUAL)?;
-        let identification = identify(catalogue, exchange, &message);
-        let serialized = redact_to_wire(&message.tree, identification, report);
+        let serialized = if message.gathered.has_masks() {
+            Ok(header_and_filler(&message, report))
+        } else {
+            redact_to_wire(&message.tree, identify(catalogue, exchange, &message), report)
+        };
         Some((serialized, message.gathered.origins))
     }
+}
+
+/// A masked message, which stays masked. As uncaptured bytes, its asterisks would claim a packet loss.
+fn header_and_filler(message: &DecodedMessage, report: &mut RedactionReport) -> Serialized {
+    let mut bytes = frame(&redact(&message.tree, Identification::Ambiguous, report)).to_vec();
+    for range in &message.gathered.missing {
+        bytes.get_mut(range.clone()).unwrap_or_default().fill(FILLER);
+    }
+    let captured = Vec::from_iter(message.gathered.origins.iter().map(|it| it.range.clone()));
+    let uncaptured = gaps::captured(0..bytes.len(), &captured).collect();
+    let parts = captured.into_iter().filter_map(|range| bytes.get(range));
+    Serialized { bytes: parts.flatten().copied().collect(), uncaptured, resized: Vec::new() }
 }
 
 /// The API of a response without its request is a guess. The guess is harmless if every API that

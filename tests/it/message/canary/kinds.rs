@@ -109,7 +109,9 @@ pub(super) const IN_RECORDS: &[Kind<Batch>] = &[
     ("config record", config_record),
     ("stored key", |it| scram_record("StoredKey", it)),
     ("server key", |it| scram_record("ServerKey", it)),
-    ("token record", |it| metadata_record(10, "DelegationTokenRecord", &json!({"TokenId": it}))),
+    ("token record", |it| {
+        metadata_record(10, "DelegationTokenRecord", &json!({"Owner": "User:alice", "TokenId": it}))
+    }),
     ("token removal", |it| {
         metadata_record(26, "RemoveDelegationTokenRecord", &json!({"TokenId": it}))
     }),

@@ -203,6 +203,7 @@ fn a_column_that_needs_a_schema_that_is_not_given_exits_with_2() {
     assert_eq!(status(&["avro", "json"], "offset,value"), 0);
     assert_eq!(status(&["json"], "offset,value.amount"), 0);
     assert_eq!(run("records", &["avro"], &["--json", &flag], &[AUTH]).status, 0);
+    assert_eq!(run("records", &["avro"], &["--sort", "value.amount", &flag], &[AUTH]).status, 2);
 }
 
 #[test]
