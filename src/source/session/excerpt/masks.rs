@@ -47,6 +47,8 @@ struct StreamMask {
     kept: Vec<Range<i64>>,
     /// The CRCs that change, in order.
     checksums: Vec<(i64, [u8; 4])>,
+    /// The messages that have such a CRC, in order.
+    checksummed: Vec<Range<i64>>,
     /// The length of its PROXY header, until the start of the stream has been seen.
     proxy_header_len: Option<u64>,
     /// Where that header ends.
@@ -132,6 +134,7 @@ impl ConnectionMask {
             positions: StreamMap::identity(),
             kept: Vec::new(),
             checksums: Vec::new(),
+            checksummed: Vec::new(),
             proxy_header_len,
             content_start: i64::MIN,
             skeleton: Some(Skeleton::new(info.protocol.filter(|_| info.from_start))),
@@ -162,6 +165,9 @@ impl ConnectionMask {
         for part in kept {
             stream.keep(start + part.start as i64..start + part.end as i64);
         }
+        if !checksums.is_empty() {
+            stream.checksummed.push(start..start + i64::from(message.size));
+        }
         stream.checksums.extend(checksums.into_iter().map(|(at, crc)| (start + at as i64, crc)));
     }
 
@@ -183,6 +189,7 @@ impl StreamMask {
         self.positions.finish();
         self.kept.sort_unstable_by_key(|range| range.start);
         self.checksums.sort_unstable();
+        self.checksummed.sort_unstable_by_key(|range| range.start);
     }
 
     /// The masked `payload`; `None` if all of it remains.
@@ -193,8 +200,11 @@ impl StreamMask {
         let checksums =
             overlapping(&self.checksums, start..end, |&(at, crc)| at..at + crc.len() as i64);
         let is_kept = kept.first().is_some_and(|range| range.start <= start && end <= range.end);
-        // Zeros, as in a keep-alive or an empty SASL token, tell nothing and may be a size.
-        if is_kept && checksums.is_empty() || payload.iter().all(|&byte| byte == 0) {
+        // Zeros, as in a keep-alive or an empty SASL token, tell nothing and may be a size. A new CRC
+        // counts on asterisks in their place.
+        let keeps_zeros = || overlapping(&self.checksummed, start..end, Range::clone).is_empty();
+        if is_kept && checksums.is_empty() || payload.iter().all(|&byte| byte == 0) && keeps_zeros()
+        {
             return None;
         }
         let part = |range: Range<i64>| {
