@@ -41,14 +41,10 @@ pub(crate) fn masked(text: &[u8]) -> Option<Vec<u8>> {
     masked
 }
 
-/// The offset after the first `://` that follows a scheme or a `${variable}`, unlike that in the pattern
-/// `s/:.*://`.
+/// The offset after the first `://`, whatever stands for the scheme. The pattern `s/:.*://` has no URL.
 fn scheme_end(text: &[u8]) -> Option<usize> {
-    let follows_scheme = |&at: &usize| {
-        let last = text.get(..at).and_then(<[u8]>::last);
-        last.is_some_and(|&byte| byte.is_ascii_alphanumeric() || byte == b'}')
-    };
-    Some(memmem::find_iter(text, AFTER_SCHEME).find(follows_scheme)? + AFTER_SCHEME.len())
+    let is_pattern = |at: usize| text.get(..at).is_some_and(|before| before.ends_with(b"*"));
+    Some(memmem::find_iter(text, AFTER_SCHEME).find(|&at| !is_pattern(at))? + AFTER_SCHEME.len())
 }
 
 /// For each URL of a list that lacks its first scheme, all that precedes the last `@`. People write `@`

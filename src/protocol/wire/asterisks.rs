@@ -37,9 +37,15 @@ pub(crate) fn masks(frame: &[u8]) -> Vec<Range<usize>> {
     masks
 }
 
-/// The `gaps` of a masked `frame` and its [`masks`], in order. No value may be read from either.
+/// The `gaps` of a masked `frame` and its [`masks`], in order. No value may be read from either. A gap
+/// takes in a short run before it, which is all that was captured of a mask.
 pub(crate) fn unreadable(frame: &[u8], gaps: &[Range<usize>]) -> Vec<Range<usize>> {
-    let mut ranges = [gaps, &masks(frame)].concat();
+    let with_short_run = |gap: &Range<usize>| {
+        let before = frame.get(N_UNMASKED..gap.start).unwrap_or_default();
+        let len = before.iter().rev().take_while(|&&byte| byte == b'*').count();
+        if len < SHORTEST_RUN.len() { gap.start - len..gap.end } else { gap.clone() }
+    };
+    let mut ranges = Vec::from_iter(gaps.iter().map(with_short_run).chain(masks(frame)));
     ranges.sort_unstable_by_key(|range| range.start);
     ranges
 }

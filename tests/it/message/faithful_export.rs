@@ -204,6 +204,22 @@ fn masked_neighbours_stay_masked_and_healthy_also_when_redacted() {
 }
 
 #[test]
+fn a_neighbour_of_which_the_copy_has_a_few_bytes_is_not_malformed() {
+    let batch = Batch::new(0, 0).record(0, None, Some(b"paid"), &[]).bytes();
+    let body = encoded("ProduceRequest", 7, &produce(1, &[batch]));
+    let [first, second] = [8, 9].map(|id| framed(&[&[0, 0, 0, 7, 0, 0, 0, id, 0xff, 0xff], &body]));
+    for n_shared in 0..8 {
+        let (head, tail) = second.split_at(second.len() - body.len() + n_shared);
+        let mut traffic = connected();
+        traffic.send(1, Direction::Request, &[&first, head].concat());
+        traffic.send(1, Direction::Request, tail);
+        traffic.exchange(1, "app", ("ApiVersions", 0), &json!({}), &json!({}));
+        let kinds = kinds(&export(&traffic.file(), "pcap", &["1", "2", "4"]).0);
+        assert!(!kinds.contains(&json!("malformed")), "{n_shared}: {kinds:?}");
+    }
+}
+
+#[test]
 fn a_paste_that_fails_at_asterisks_keeps_its_diagnosis() {
     let frame = framed(&[&[0, 3, 0, 1, 0, 0, 0, 2, 0xff, 0xff], b"********"]);
     let shown = kafscope(&["decode", "--json", "-"], hex(&frame)).stdout;

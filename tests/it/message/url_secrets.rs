@@ -31,6 +31,7 @@ fn the_user_information_and_the_values_of_parameters_are_masked() {
         "https://***@idp.example.com:8443/token",
         "redis://***@cache",
         "${env:SCHEME}://***@idp/token",
+        "<scheme>://***@idp/token",
         "https://***@one,https://***@two",
         "https://bucket/jwks?X-Amz-Signature=***&key=***",
         "Endpoint=sb://ns/;SharedAccessKeyName=***;SharedAccessKey=***",

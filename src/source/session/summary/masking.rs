@@ -56,7 +56,9 @@ pub(super) fn has_masked_body(kind: &MessageKind, frame: &[u8], gaps: &[Range<us
         _ => RESPONSE_BODY_AT,
     };
     let parts = || gaps::captured(body_at..frame.len(), gaps).filter_map(|part| frame.get(part));
-    let has_enough = parts().next().is_some_and(|it| gaps.is_empty() || asterisks::are_all(it));
+    // Before a gap, one may be a compact length.
+    let n_needed = if gaps.is_empty() { 1 } else { 2 };
+    let has_enough = parts().flatten().nth(n_needed - 1).is_some();
     has_enough && parts().flatten().all(|&byte| byte == b'*')
 }
 
