@@ -71,6 +71,12 @@ impl QueryError {
         self
     }
 
+    /// Ends the message with `advice`, in place of any other hint.
+    pub(super) fn with_advice(mut self, advice: &'static str) -> QueryError {
+        self.message.hint = Hint::Advice(advice);
+        self
+    }
+
     /// Replaces the rejected filter at the end of `line` with the corrected filter, if one was
     /// found.
     pub(crate) fn corrected(&self, line: &str) -> Option<String> {

@@ -18,6 +18,7 @@ mod record_column;
 mod selection;
 pub(crate) mod shorthand;
 mod sort;
+mod subnet;
 mod types;
 
 pub use column::{Column, column_names, columns};

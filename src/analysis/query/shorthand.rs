@@ -1,5 +1,5 @@
 //! Expands a bare word into one filter condition for each kind of name that it is in the capture.
-//! `orders-37` is a partition unless it is such a name, and an IP address is either end of a connection.
+//! `orders-37` is a partition unless it is such a name, and an IP address or subnet is either end of a connection.
 //! Several words must all match, unless `||` separates them. A valid filter, such as `routine`, keeps
 //! its meaning.
 
@@ -12,7 +12,11 @@ use std::{
 };
 
 use super::{
-    Column, Filter, ObservedValues, QueryError, RecordFilter, observed::WILDCARDS, text_literal,
+    Column, Filter, ObservedValues, QueryError, RecordFilter,
+    filter::literal::{address_test, subnet_test},
+    observed::WILDCARDS,
+    subnet::Subnet,
+    text_literal,
 };
 use crate::analysis::model::RecordField;
 use crate::protocol::explain::ErrorCode;
@@ -61,7 +65,8 @@ impl Shorthand {
         let observed = known.observed();
         let mut names = names_in_capture(word, observed);
         let address = word.trim_matches(['[', ']']).parse::<IpAddr>().ok();
-        let is_unknown = names.is_empty() && address.is_none();
+        let subnet = Subnet::parse(word);
+        let is_unknown = names.is_empty() && address.is_none() && subnet.is_none();
         let patterns = if is_unknown && rows == Rows::Exchanges {
             pattern::conditions(word, known)
         } else {
@@ -94,14 +99,17 @@ impl Shorthand {
         conditions.extend(names.iter().map(|name| rows.name_condition(name)));
         conditions.extend(partition.map(|partition| rows.partition_condition(partition)));
         // Stored records have no connection.
-        if let Some(address) =
-            address.filter(|_| rows == Rows::Exchanges || observed.of("client").is_some())
-        {
-            conditions.push(client_condition(address, observed.of("proxied_client").is_some()));
-            conditions.push(address_condition("server", address));
+        if rows == Rows::Exchanges || observed.of("client").is_some() {
+            let is_proxied = observed.of("proxied_client").is_some();
+            let tests =
+                address.map(address_test).into_iter().chain(subnet.map(|_| subnet_test(word)));
+            for test in tests {
+                conditions.extend([client_test(&test, is_proxied), format!("server.{test}")]);
+            }
             // A client that uses both is shown at 127.0.0.1.
-            if address == Ipv4Addr::LOCALHOST {
-                conditions.push(address_condition("client", Ipv6Addr::LOCALHOST.into()));
+            let localhost = IpAddr::from(Ipv4Addr::LOCALHOST);
+            if address == Some(localhost) || subnet.is_some_and(|it| it.contains(localhost)) {
+                conditions.push(client_condition(Ipv6Addr::LOCALHOST.into(), false));
             }
         }
         conditions.extend(observed.fetches_of(|group| group == word));
@@ -206,20 +214,15 @@ fn each_name(text: &str, rows: Rows, known: KnownNames<'_>) -> Option<String> {
 /// Selects the exchanges or records of the client at `address`, which a PROXY header may name if
 /// `is_proxied`.
 pub(crate) fn client_condition(address: IpAddr, is_proxied: bool) -> String {
-    let direct = address_condition("client", address);
-    if is_proxied {
-        let proxied = address_condition("proxied_client", address);
-        format!("{direct} || proxied_client != null && {proxied}")
-    } else {
-        direct
-    }
+    client_test(&address_test(address), is_proxied)
 }
 
-/// The colon before the port keeps `10.0.0.1` from matching `10.0.0.12`.
-fn address_condition(variable: &str, address: IpAddr) -> String {
-    match address {
-        IpAddr::V4(_) => format!("{variable}.startsWith(\"{address}:\")"),
-        IpAddr::V6(_) => format!("{variable}.startsWith(\"[{address}]:\")"),
+/// Calls the method `test` on the address of the client.
+fn client_test(test: &str, is_proxied: bool) -> String {
+    if is_proxied {
+        format!("client.{test} || proxied_client != null && proxied_client.{test}")
+    } else {
+        format!("client.{test}")
     }
 }
 

@@ -360,22 +360,6 @@ fn filters_csv_and_html_have_it_but_the_default_list_does_not() {
 }
 
 #[test]
-fn wiresharks_names_of_endpoints_get_a_filter_to_try() {
-    for (filter, correction) in [
-        (
-            "ip.addr == 10.0.0.1",
-            r#"client.startsWith("10.0.0.1:") || server.startsWith("10.0.0.1:")"#,
-        ),
-        ("tcp.port == 9092", r#"client.endsWith(":9092") || server.endsWith(":9092")"#),
-        ("tcp.stream eq 3", "connection == 4"),
-        (r#"topic contains "ord""#, r#"topics.exists(x, x.contains("ord"))"#),
-    ] {
-        let error = kafscope(&["list", SAMPLE, "--filter", filter], "").stderr;
-        assert!(error.contains(correction), "{error}");
-    }
-}
-
-#[test]
 fn the_tui_shows_it_at_80_columns_and_finds_its_text() {
     let mut terminal = Terminal::start(&[SAMPLE], 80, 24);
     terminal.wait_for("no topics → 2 brokers");

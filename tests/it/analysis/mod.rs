@@ -32,3 +32,4 @@ mod timeline;
 mod two_clusters;
 mod versions;
 mod waits;
+mod wireshark_filters;

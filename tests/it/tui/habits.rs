@@ -128,7 +128,6 @@ fn the_frame_fields_of_wireshark_get_corrections() {
     let error = |filter| shop().run(&["list", "--filter", filter]).stderr;
     assert!(error("frame.number == 7").contains("request.packet == 7 || response.packet == 7"));
     assert!(error("frame.number > 7").contains("packet > 7"));
-    assert!(error("frame contains \"x\"").contains("info.contains(\"x\") || client_id.contains("));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Constant folding for filters.
 //!
-//! Timestamps, durations and patterns are parsed once at compile time, so an invalid one is
+//! Timestamps, durations, patterns and subnets are parsed once at compile time, so an invalid one is
 //! reported at its position and a valid one costs nothing per exchange. Calls are also redirected
 //! here where the `cel` crate departs from the specification (UTC, RE2).
 
@@ -14,12 +14,14 @@ use cel::{
 use chrono::{DateTime, FixedOffset};
 
 use super::{functions::Function, re2, source_map::SourceMap};
-use crate::analysis::query::error::QueryError;
+use crate::analysis::query::{error::QueryError, subnet::Subnet};
+
+const EXPECTED_SUBNET: &str = "inSubnet expects a literal such as \"10.0.0.0/8\"";
 
 /// Replaces constant calls in `expr` with variables and functions that are added to `context`.
 ///
 /// # Errors
-/// An invalid timestamp, duration, time zone or pattern.
+/// An invalid timestamp, duration, time zone, pattern or subnet.
 pub(super) fn fold(
     expr: &mut IdedExpr,
     source_map: &SourceMap<'_>,
@@ -119,10 +121,13 @@ impl ConstantFolder<'_> {
         let Some(last) = call.args.last() else {
             return Ok(None);
         };
+        let name = call.func_name.as_str();
         let Expr::Literal(LiteralValue::String(text)) = &last.expr else {
+            if name == "inSubnet" {
+                return Err(self.source_map.error(last, EXPECTED_SUBNET.to_owned()));
+            }
             return Ok(None);
         };
-        let name = call.func_name.as_str();
         match name {
             "timestamp" | "duration" => {
                 let value = Value::resolve(expr, self.context);
@@ -145,27 +150,34 @@ impl ConstantFolder<'_> {
                     let reason = reason.trim_start_matches("error: ");
                     self.source_map.error(last, format!("invalid regular expression: {reason}"))
                 })?;
-                let name = self.name();
-                let matches = move |This(text): This<Arc<String>>| pattern.is_match(&text);
-                // The function's name is freshly generated, so registering it is not expected to
-                // fail.
-                if self.context.add_function(&name, matches).is_err() {
-                    return Ok(None);
-                }
-                let receiver = match (&call.target, &call.args[..]) {
-                    (Some(target), _) => target.clone(),
-                    (None, [receiver, _]) => Box::new(receiver.clone()),
-                    _ => return Ok(None),
-                };
-                Ok(Some(Expr::Call(CallExpr {
-                    func_name: name,
-                    target: Some(receiver),
-                    args: Vec::new(),
-                })))
+                Ok(self.text_test(call, move |text| pattern.is_match(text)))
+            }
+            "inSubnet" => {
+                let subnet = Subnet::parse(text.inner())
+                    .ok_or_else(|| self.source_map.error(last, EXPECTED_SUBNET.to_owned()))?;
+                Ok(self.text_test(call, move |text| subnet.contains_text(text)))
             }
             _ if Function::takes_time_zone(name) => self.check_time_zone(call, last).map(|()| None),
             _ => Ok(None),
         }
+    }
+
+    /// A call of `test` on the receiver of `call`, which may be its first argument.
+    fn text_test(
+        &mut self,
+        call: &CallExpr,
+        test: impl Fn(&str) -> bool + Send + Sync + 'static,
+    ) -> Option<Expr> {
+        let func_name = self.name();
+        let function = move |This(text): This<Arc<String>>| test(&text);
+        // The name is freshly generated, so registering it is not expected to fail.
+        self.context.add_function(&func_name, function).ok()?;
+        let receiver = match (&call.target, &call.args[..]) {
+            (Some(target), _) => target.clone(),
+            (None, [receiver, _]) => Box::new(receiver.clone()),
+            _ => return None,
+        };
+        Some(Expr::Call(CallExpr { func_name, target: Some(receiver), args: Vec::new() }))
     }
 
     /// Validates the time zone argument of `call` by evaluating the call on a fixed timestamp.

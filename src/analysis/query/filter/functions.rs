@@ -51,6 +51,7 @@ functions! {
     (Text) "endsWith"(Text) -> Bool;
     (Text) "matches"(Text) -> Bool;
     "matches"(Text, Text) -> Bool;
+    (Text) "inSubnet"(Text) -> Bool;
     (Sized) "size"() -> Int;
     "size"(Sized) -> Int;
     "timestamp"(TextOrNumber) -> Time;

@@ -1,5 +1,7 @@
 //! Builds CEL source text from values.
 
+use std::net::IpAddr;
+
 use chrono::{DateTime, SecondsFormat};
 use jiff::{Timestamp, civil};
 use serde_json::Value as Json;
@@ -25,6 +27,20 @@ pub(crate) fn time_operand(text: &str) -> Option<String> {
         (_, Ok(civil)) => Some(format!("timestamp(\"{civil}Z\")")),
         _ => TimeOfDay::parse(text).map(|_| text_literal(text)),
     }
+}
+
+/// The method call that is true for an endpoint at `address`. The colon before the port keeps
+/// `10.0.0.1` from matching `10.0.0.12`.
+pub(crate) fn address_test(address: IpAddr) -> String {
+    match address {
+        IpAddr::V4(_) => format!("startsWith(\"{address}:\")"),
+        IpAddr::V6(_) => format!("startsWith(\"[{address}]:\")"),
+    }
+}
+
+/// The method call that is true for an endpoint in `subnet`.
+pub(crate) fn subnet_test(subnet: &str) -> String {
+    format!("inSubnet({})", text_literal(subnet))
 }
 
 /// Joins two filters with `&&`. The first may be arbitrary user input, so it is parenthesised.

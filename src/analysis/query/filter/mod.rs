@@ -16,7 +16,7 @@ mod entities;
 mod functions;
 mod limits;
 mod lint;
-mod literal;
+pub(super) mod literal;
 mod long_number;
 mod objects;
 mod prefilter;

@@ -4,13 +4,15 @@ use super::{
     lexical::top_level,
     names::{Names, Subject},
     values::{bare, error_name, long_number, number, quoted, time_conditions},
+    wireshark,
 };
 use crate::analysis::model::ERROR_WORDS;
 use crate::analysis::query::{
     filter::{
         lint::{impossible_value, record_field},
-        literal::text_literal,
+        literal::{subnet_test, text_literal},
     },
+    subnet::Subnet,
     types::Ty,
 };
 use crate::protocol::schema::{ApiKey, nearest};
@@ -25,11 +27,17 @@ const METHODS: [&str; 4] = ["contains", "startsWith", "endsWith", "matches"];
 /// comparison with the variable.
 const ENUMERATIONS: [&str; 4] = ["status", "kind", "direction", "outcome"];
 
+/// The variables that hold an address.
+const ENDPOINTS: [&str; 3] = ["client", "server", "proxied_client"];
+
 /// Possible corrections of the condition `text`; `None` if it uses a record field in a filter of
-/// exchanges.
+/// exchanges, or a field of Wireshark that has no equivalent.
 pub(super) fn candidates(text: &str, names: &Names) -> Option<Vec<String>> {
     let is_foreign = |name: &str| !names.has(name) && record_field(name).is_some();
     let Some((left, operator, right)) = split(text) else {
+        if wireshark::is_field(text) && names.resolve(text).is_none() {
+            return Some(vec![wireshark::presence(text)?]);
+        }
         return (!is_foreign(text)).then(|| phrase(text, names));
     };
     let is_list = right.starts_with(['[', '(']);
@@ -42,26 +50,9 @@ pub(super) fn candidates(text: &str, names: &Names) -> Option<Vec<String>> {
     if is_foreign(name) {
         return None;
     }
-    match (name, operator) {
-        ("frame.number", "==") => {
-            return Some(vec![format!("request.packet == {value} || response.packet == {value}")]);
-        }
-        ("frame.number", _) => return Some(vec![applied("packet", operator, value)]),
-        // No variable has the bytes of a message, but these have its names.
-        ("frame", "contains" | "matches") => {
-            let texts = if names.has("info") { ["info", "client_id"] } else { ["key", "value"] };
-            return Some(vec![
-                texts.map(|text| applied(text, operator, &quoted(value))).join(" || "),
-            ]);
-        }
-        _ => {}
-    }
-    if let Some(condition) = bare(value).and_then(|value| of_endpoints(name, value)) {
-        match operator {
-            "==" => return Some(vec![condition]),
-            "!=" => return Some(vec![format!("!({condition})")]),
-            _ => {}
-        }
+    let name = wireshark::variable(name, operator, value).unwrap_or(name);
+    if name == "port" || wireshark::is_field(name) && names.resolve(name).is_none() {
+        return Some(vec![wireshark::comparison(name, operator, value)?]);
     }
     let subject = names.resolve(name).or_else(|| names.resolve_nearest(name));
     let Some(subject) = subject else {
@@ -74,20 +65,6 @@ pub(super) fn candidates(text: &str, names: &Names) -> Option<Vec<String>> {
     let operator = if is_membership { "==" } else { operator };
     let conditions = comparison(&subject, operator, value, names);
     Some(conditions.iter().map(|condition| subject.quantified(condition)).collect())
-}
-
-/// The condition that a field of Wireshark's TCP and IP layers equals `value`.
-fn of_endpoints(name: &str, value: &str) -> Option<String> {
-    let either = |test: String| format!("client.{test} || server.{test}");
-    Some(match name {
-        "port" => format!("server.endsWith(\":{value}\")"),
-        "tcp.port" => either(format!("endsWith(\":{value}\")")),
-        "ip.addr" => either(format!("startsWith(\"{value}:\")")),
-        "ipv6.addr" => either(format!("startsWith(\"[{value}]:\")")),
-        // Wireshark counts from 0.
-        "tcp.stream" => format!("connection == {}", u64::from(value.parse::<u32>().ok()?) + 1),
-        _ => return None,
-    })
 }
 
 /// A value or a list, with the suffixes that its long integers need.
@@ -152,6 +129,13 @@ fn comparison(subject: &Subject, operator: &str, value: &str, names: &Names) -> 
             (Ty::List(_), _) => vec![format!("!{name}.exists(x, x in {list})")],
             _ => with(name, &list),
         };
+    }
+    if is_equality
+        && ENDPOINTS.contains(&name)
+        && let Some(subnet) = bare(value).filter(|it| Subnet::parse(it).is_some())
+    {
+        let negation = if operator == "!=" { "!" } else { "" };
+        return vec![format!("{negation}{name}.{}", subnet_test(subnet))];
     }
     let error = error_name(value).filter(|_| is_error && (is_equality || number.is_none()));
     let text = error.map_or_else(|| quoted(value), text_literal);
@@ -233,6 +217,10 @@ fn phrase(text: &str, names: &Names) -> Vec<String> {
         if word.contains(' ') || word.split('.').next().is_some_and(|root| names.has(root)) {
             return Vec::new();
         }
+    }
+    if Subnet::parse(word).is_some() {
+        let test = subnet_test(word);
+        return vec![format!("client.{test} || server.{test}")];
     }
     if word.contains(['.', ':']) && word.chars().all(|c| matches!(c, '0'..='9' | '.' | ':')) {
         return vec![format!("client.contains({literal}) || server.contains({literal})")];

@@ -8,6 +8,7 @@ mod candidates;
 mod lexical;
 mod names;
 mod values;
+mod wireshark;
 
 use std::cell::Cell;
 
@@ -41,8 +42,12 @@ pub(super) fn with_correction(
     if text.len() > MAX_BYTES {
         return error;
     }
+    let text = normalised(text);
+    if let Some(advice) = wireshark::search_advice(&text) {
+        return error.with_advice(advice);
+    }
     let corrector = Corrector { names, compile, n_attempts: Cell::new(0) };
-    match corrector.expression(&normalised(text)) {
+    match corrector.expression(&text) {
         Some(filter) if compile(&filter).is_ok() => error.with_correction(filter),
         _ => error,
     }

@@ -58,7 +58,6 @@ impl Names {
 
     /// The variable or path that `text` names, ignoring case and separators.
     pub(super) fn resolve(&self, text: &str) -> Option<Subject> {
-        let text = text.strip_prefix("kafka.").unwrap_or(text);
         let wanted = folded(text);
         let same = || self.all().find(|known| folded(known) == wanted);
         let synonym = || SYNONYMS.iter().find(|(other, _)| *other == wanted);
