@@ -32,7 +32,7 @@ pub(super) fn keeps_values(edits: &[Edit], sent: &[u8], result: &Tree) -> bool {
                 && matches!(previous, Some(Value::Int32(id)) if id.to_be_bytes() == old)
         };
         match edit.effect {
-            EditEffect::Consequence | EditEffect::RemovesField(..) => true,
+            EditEffect::Consequence | EditEffect::Restores | EditEffect::RemovesField(..) => true,
             _ if old == new || old.is_empty() || is_text_conversion(old, new) => true,
             _ if new.is_empty() && repeats_id() => true,
             _ if new.is_empty() => is_padding(old, sent.get(edit.range.end..).unwrap_or_default()),

@@ -23,6 +23,7 @@ mod readings;
 mod recovered;
 mod repair;
 mod row_fault;
+mod searched_offsets;
 mod secret_signs;
 mod secrets;
 mod spans;

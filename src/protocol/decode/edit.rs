@@ -48,6 +48,8 @@ pub(crate) enum EditEffect {
     RemovesField(&'static OtherField, String),
     /// It removes a tagged-field count that the version lacks.
     RemovesTagCount,
+    /// It undoes a mistake of the copy, as a checksum proves.
+    Restores,
     /// It removes the rest of a message, which no reading explains.
     Unread,
 }

@@ -64,6 +64,9 @@ pub(super) fn answer(
         if let Some(frame) = item.tree.buffers().first() {
             requests.keep_response(idx, &frame.raw_bytes);
         }
+        item.tree.check_searched_offsets(|| {
+            requests.get(idx).filter(|request| request.api == api).map(request_tree)
+        });
         return;
     }
     let is_never_answered = |idx| look_ahead.is_some_and(|is_answered| !is_answered(idx));

@@ -1,8 +1,8 @@
 //! Explains why a message does not parse. The result is a list of repairs, most likely first, and
 //! the input is never modified.
 //!
-//! A few checks come first, because they change what the bytes are: a text conversion, the other
-//! direction, or further messages. Everything else is found by the search.
+//! A few checks come first, because they change what the bytes are: a miscounted copy, a text
+//! conversion, the other direction, or further messages. Everything else is found by the search.
 
 mod batch;
 mod changes;
@@ -10,6 +10,7 @@ mod embedded;
 mod faults;
 mod fix;
 mod guess;
+mod miscounted_run;
 mod misidentified;
 mod openings;
 mod ranking;
@@ -65,7 +66,7 @@ pub(crate) fn diagnose_records(bytes: &[u8]) -> Option<Repair> {
     if displaced_magic(bytes).is_some_and(|at| at > MAGIC_AT) {
         text_mode::diagnose_records(bytes)
     } else {
-        diagnose_records_field(bytes)
+        miscounted_run::diagnose_records(bytes).or_else(|| diagnose_records_field(bytes))
     }
 }
 
@@ -194,7 +195,8 @@ impl<'a> Case<'a> {
         if self.fits() && !has_wrong_size {
             return self.embedded_repairs(budget);
         }
-        let checks = [Case::text_mode_damage, Case::as_request, Case::trailing_data];
+        let checks =
+            [Case::miscounted_run, Case::text_mode_damage, Case::as_request, Case::trailing_data];
         if let Some(repair) = checks.into_iter().find_map(|check| check(self)) {
             return vec![repair];
         }

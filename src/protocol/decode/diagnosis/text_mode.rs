@@ -61,7 +61,7 @@ pub(super) fn diagnose_records(bytes: &[u8]) -> Option<Repair> {
 }
 
 /// The length of the leading entries that have a valid checksum.
-fn verified_len(bytes: &[u8]) -> usize {
+pub(super) fn verified_len(bytes: &[u8]) -> usize {
     let mut rest = bytes;
     while let Extent::Whole(len) = Extent::of(rest)
         && let Some((entry, after)) = rest.split_at_checked(len)

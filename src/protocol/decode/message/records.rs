@@ -13,9 +13,9 @@ use crate::protocol::event::{
 };
 use crate::protocol::payload::{self, ContentFormat, Structure, StructurePrefix};
 use crate::protocol::records::{
-    BATCH_HEADER_LEN, ControlType, Interpreter, Part, Payload, PayloadKind, ProduceRules,
-    RecordSetReader, Rejection, Source, count_valid_batches, count_valid_batches_in_pieces,
-    holds_records, looks_like_records, may_start_a_batch, why_not_records,
+    BATCH_HEADER_LEN, Interpreter, Part, Payload, PayloadKind, ProduceRules, RecordSetReader,
+    Rejection, Source, count_valid_batches, count_valid_batches_in_pieces, holds_records,
+    looks_like_records, may_start_a_batch, why_not_records,
 };
 use crate::protocol::schema::{
     Catalogue, Direction, FieldContent, FieldPlan, Kind, Plan, record_format,
@@ -288,18 +288,14 @@ pub(crate) fn control_value_format(part: &Part<'_>) -> ContentFormat {
     let Some(ty) = part.control_type() else {
         return undecodable("a control record needs a 4-byte key that gives its type".to_owned());
     };
-    let (name, lead) = match ty {
-        ControlType(0 | 1) => ("EndTxnMarker", StructurePrefix::VERSION),
-        // These have the version as their first field.
-        ControlType(2) => ("LeaderChangeMessage", StructurePrefix::None),
-        ControlType(3) => ("SnapshotHeaderRecord", StructurePrefix::None),
-        ControlType(4) => ("SnapshotFooterRecord", StructurePrefix::None),
-        ControlType(5) => ("KRaftVersionRecord", StructurePrefix::None),
-        ControlType(6) => ("VotersRecord", StructurePrefix::None),
-        ControlType(ty) => return undecodable(format!("unknown control record type {ty}")),
+    let Some(name) = ty.value_name() else {
+        return undecodable(format!("unknown control record type {}", ty.0));
     };
-    let Some(version) = part.bytes.first_chunk().copied().map(i16::from_be_bytes) else {
-        return undecodable(format!("too short to hold the version of {name}"));
+    // The other structures have the version as their first field.
+    let lead = if ty.is_marker() { StructurePrefix::VERSION } else { StructurePrefix::None };
+    // The reader of records warns of a value without a valid version.
+    let Some(version @ 0..) = part.bytes.first_chunk().copied().map(i16::from_be_bytes) else {
+        return ContentFormat::Opaque;
     };
     match Catalogue::current().plan(name, version) {
         Some(plan) => ContentFormat::Structure(Structure::complete(plan, lead)),

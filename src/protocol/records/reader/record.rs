@@ -88,6 +88,8 @@ static ATTRIBUTES: Node = field("attributes", "int8", "unused").node(Role::Plain
 static KEY: Node = field("key", "bytes", "key of the record, null for none").node(Role::Payload);
 static VALUE: Node =
     field("value", "bytes", "value of the record, null for a tombstone").node(Role::Payload);
+static CONTROL_VALUE: Node =
+    field("value", "bytes", "value of the control record, never null").node(Role::Payload);
 
 /// The properties of a record that are checked against the batch header.
 #[derive(Clone, Copy)]
@@ -220,7 +222,12 @@ impl<S: Sink> EntryReader<'_, S> {
         };
         let key = self.payload(walker, &KEY, Prefix::Varint, part, window)?;
         let part = Part { payload: Payload::Value, key, ..part };
-        self.payload(walker, &VALUE, Prefix::Varint, part, window)?;
+        let from = window.at();
+        let node = if part.is_control { &CONTROL_VALUE } else { &VALUE };
+        let value = self.payload(walker, node, Prefix::Varint, part, window)?;
+        if part.is_control {
+            control::check_value(walker, key, value, window.since(from));
+        }
         self.headers(walker, window)
     }
 

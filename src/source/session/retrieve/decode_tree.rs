@@ -160,14 +160,15 @@ impl Session {
                 let (mut tree, decoded) = builder.decode_within(budget, bytes, |bytes, sink| {
                     response_given(catalogue, framing, bytes, (ApiKey(key), version), context, sink)
                 });
+                let request = || {
+                    let found =
+                        self.decode_original(catalogue, exchange, Direction::Request, budget);
+                    found.map(|message| message.tree)
+                };
                 if may_quote_secrets(ApiKey(key)) {
-                    tree.mask_quotes_of(|| {
-                        Some(
-                            self.decode_original(catalogue, exchange, Direction::Request, budget)?
-                                .tree,
-                        )
-                    });
+                    tree.mask_quotes_of(request);
                 }
+                tree.check_searched_offsets(request);
                 (tree, Some(decoded))
             }
         }
