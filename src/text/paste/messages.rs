@@ -9,8 +9,9 @@ use super::{
         Identifier, Identity, MAX_DIAGNOSED, MAX_GUESSED,
         frame_type::{FrameType, Scored},
         label::{Label, is_exact, noted_response},
-        raw_evidence::{is_frame, is_size_prefixed},
+        raw_evidence::{header_offset, int32, is_frame, is_size_prefixed},
         settle::Surroundings,
+        stated::StatedResponse,
         token_among_requests,
         verdict::{Verdict, is_suggested, paired_response, winner},
     },
@@ -41,6 +42,8 @@ pub(super) struct MessageDecoder<'a> {
     pub frames: FrameDecoder,
     /// The message type given by the caller; `None` to detect it.
     claim: Option<DecodeAs>,
+    /// The type of responses, if the caller gave their API.
+    stated: Option<StatedResponse>,
     identifier: Identifier,
     /// It has the table of requests.
     pub correlator: PasteCorrelator,
@@ -62,6 +65,8 @@ struct Frame<'a> {
     request: Option<usize>,
     /// The response that has answered that request already.
     earlier_response: Option<Arc<Vec<u8>>>,
+    /// The response that the caller or the label names, unless it has a request.
+    stated: Option<StatedResponse>,
     lacks_id: bool,
     ends_at_gap: bool,
 }
@@ -73,10 +78,17 @@ impl MessageDecoder<'_> {
             DecodeMode::Api(api) => (None, Some(api)),
             _ => (None, None),
         };
+        let stated = match claim {
+            Some(DecodeAs::Responses { api, version }) => {
+                Some(StatedResponse { api, version: Some(version) })
+            }
+            _ => api.map(|api| StatedResponse { api, version: None }),
+        };
         MessageDecoder {
             catalogue,
             frames: FrameDecoder::new(catalogue),
             claim,
+            stated,
             identifier: Identifier::new(api),
             correlator: PasteCorrelator::new(catalogue),
             look_ahead: None,
@@ -111,15 +123,45 @@ impl MessageDecoder<'_> {
         visitor: &mut V,
     ) -> Result<(), V::Error> {
         self.correlator.set_endpoints(chunk.way);
-        let proposals = match self.claim {
-            Some(claim) => frames_of_type(self.catalogue, claim, &chunk.bytes),
-            None => self.propose(chunk),
+        let proposals = match (self.propose_stated(chunk), self.claim) {
+            (Some(whole), _) => vec![whole],
+            (None, Some(claim)) => frames_of_type(self.catalogue, claim, &chunk.bytes),
+            (None, None) => self.propose(chunk),
         };
         for proposal in proposals {
             let source = source.skip(proposal.range.start);
             self.decode_frame(&self.frame(chunk, proposal), &source, visitor)?;
         }
         Ok(())
+    }
+
+    /// The response that the caller or the label of `chunk` names.
+    fn stated_response(&self, chunk: &Part) -> Option<StatedResponse> {
+        self.stated.or_else(|| Label::new(chunk.label.as_deref()?).response)
+    }
+
+    /// Proposes all of `chunk` as one frame, if it is exactly the stated response.
+    fn propose_stated(&self, chunk: &Part) -> Option<IdentifiedMessage> {
+        let stated = self.stated_response(chunk)?;
+        let framing = stated.exact_framing(self.catalogue, &chunk.bytes)?;
+        let whole = unsplit(chunk, framing);
+        if let Some(decode_as) = self.claim {
+            return Some(IdentifiedMessage { decode_as, ..whole });
+        }
+        let requests = &self.correlator.requests;
+        let request = |framing| {
+            let id = int32(&chunk.bytes, header_offset(framing))?;
+            requests.get(requests.find(id, stated.api, chunk.way)?).filter(|it| !it.is_guess)
+        };
+        // Once it is answered, the request of another API only shares the id with this connection.
+        if let Some(own) = request(framing).filter(|it| it.is_pending() || it.api == stated.api) {
+            let decode_as = DecodeAs::Responses { api: own.api, version: own.version };
+            let identification = Identification::Paired;
+            return Some(IdentifiedMessage { decode_as, identification, ..whole });
+        }
+        let has_wrong_size =
+            request(Framing::Sized).is_some_and(|it| it.is_pending() && it.api == stated.api);
+        (!has_wrong_size).then_some(whole)
     }
 
     /// Splits `chunk`, unless it is exactly what its label names and no size prefixes say otherwise.
@@ -188,12 +230,21 @@ impl MessageDecoder<'_> {
         }
         let ends_at_gap = chunk.holes.iter().any(|gap| gap.at == proposal.range.end);
         let earlier_response = request.and_then(|idx| requests.get(idx)?.response.clone());
+        // A label above several consecutive frames does not say which one it names.
+        let stated = if request.and_then(|idx| requests.get(idx)).is_some_and(|it| !it.is_guess) {
+            None
+        } else if bytes.len() < chunk.bytes.len() {
+            self.stated
+        } else {
+            self.stated_response(chunk)
+        };
         Frame {
             chunk,
             bytes,
             proposal,
             request,
             earlier_response,
+            stated,
             lacks_id: without_id.is_some(),
             ends_at_gap,
         }
@@ -238,7 +289,10 @@ impl MessageDecoder<'_> {
             if let Some(token) = token {
                 (ty, item) = (Some(token), self.frames.item(token, bytes, source));
             }
-        } else if !is_certain(proposal, &item) || request.is_some_and(|it| it.is_guess) {
+        } else if !is_certain(proposal, &item)
+            || request.is_some_and(|it| it.is_guess)
+            || frame.stated.is_some_and(|it| it.exact_framing(self.catalogue, bytes).is_some())
+        {
             let surroundings = self.surroundings(frame);
             let has_secret =
                 |ranking: &[Scored]| self.frames.first_secret(ranking, bytes).is_some();
@@ -376,6 +430,7 @@ impl MessageDecoder<'_> {
             lacks_id: frame.lacks_id,
             previous_request: previous.map(|request| (request.api, request.version)),
             label: chunk.label.as_deref(),
+            stated: frame.stated,
             noted_response: noted_response(&chunk.notes, proposal.range.start),
             ends_at_gap: frame.ends_at_gap,
             is_answered: frame.ends_at_gap

@@ -27,7 +27,7 @@ pub(crate) struct Message {
     claim: DecodeAs,
     pub(crate) frame: Vec<u8>,
     /// The frame of the request that a response is pasted after.
-    request: Option<Vec<u8>>,
+    pub(crate) request: Option<Vec<u8>>,
 }
 
 /// A value, a count or a tagged-field count in the body.

@@ -15,7 +15,9 @@ mod paste_round_trip;
 mod paste_surroundings;
 mod pasted_packets;
 mod prompts;
+mod proven_faults;
 mod settled_types;
+mod stated_types;
 mod terminal_output;
 mod text_beside_bytes;
 // The options are those of the GNU tools.

@@ -1,7 +1,9 @@
 //! What the text before pasted bytes, such as `Metadata response:`, and the notes beside them say
 //! about their type.
 
-use super::{evidence::Score, frame_type::FrameType, raw_evidence::is_size_prefixed};
+use super::{
+    evidence::Score, frame_type::FrameType, raw_evidence::is_size_prefixed, stated::StatedResponse,
+};
 use crate::protocol::decode::{Coverage, Framing, LayoutMatch, StructurePrefix};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Kind, Plan};
 use crate::text::hextext::{Note, Part};
@@ -23,6 +25,8 @@ pub(crate) struct Label {
     /// The API with the longest name in the text, since OffsetFetch contains Fetch.
     pub api: Option<ApiKey>,
     pub version: Option<i16>,
+    /// The response that the text names in full.
+    pub response: Option<StatedResponse>,
     /// Whether the text is little more than the name of a response, such as `Fetch v4 response`.
     pub is_response_title: bool,
 }
@@ -42,19 +46,20 @@ impl Label {
             name.and_then(|name| text.split_once(&name)).is_some_and(|(_, rest)| {
                 rest.is_empty() || rest.starts_with('v') || rest.starts_with("response")
             });
-        let is_response_title =
-            direction == Some(Direction::Response) && is_whole_name && n_words <= MAX_TITLE_WORDS;
-        Label { text, direction, api, version, is_response_title }
+        let response = match (api, direction) {
+            (Some(api), Some(Direction::Response)) if is_whole_name => {
+                Some(StatedResponse { api, version })
+            }
+            _ => None,
+        };
+        let is_response_title = response.is_some() && n_words <= MAX_TITLE_WORDS;
+        Label { text, direction, api, version, response, is_response_title }
     }
 
     /// Whether `ty` is a response of the labelled API, and of the labelled version if any.
     pub(crate) fn states(&self, ty: FrameType) -> bool {
-        let FrameType::Response { api, version, .. } = ty else {
-            return false;
-        };
-        self.direction != Some(Direction::Request)
-            && self.api == Some(api)
-            && self.version.is_none_or(|stated| stated == version)
+        let stated = self.api.map(|api| StatedResponse { api, version: self.version });
+        self.direction != Some(Direction::Request) && stated.is_some_and(|it| it.includes(ty))
     }
 
     /// Whether the text has the API, the direction and the version of this response or body.
@@ -99,10 +104,12 @@ impl Label {
 }
 
 /// Labels each part with the message that its line or the nearest title above it names, if the bytes
-/// are exactly that message or its body. A title applies only to the next part.
+/// are exactly that message or its body, or if the title of a response stands directly above them. A
+/// title applies only to the next part.
 pub(crate) fn label_stated_types(catalogue: &'static Catalogue, input: &[u8], parts: &mut [Part]) {
     let text = String::from_utf8_lossy(input).to_ascii_lowercase();
-    let named = Vec::from_iter(text.lines().map(|line| {
+    let lines = Vec::from_iter(text.lines());
+    let named = Vec::from_iter(lines.iter().map(|line| {
         let (direction, version) = (named_direction(line)?, named_version(line));
         let apis = mentioned_apis(line).into_iter();
         let layouts = version.map(|version| apis.map(move |api| (direction, api, version)));
@@ -114,8 +121,12 @@ pub(crate) fn label_stated_types(catalogue: &'static Catalogue, input: &[u8], pa
             [part.places.first(), part.places.last()].map(|it| it.map_or(0, |it| it.line as usize));
         let first = n_used.max(line.saturating_sub(MAX_TITLE_DISTANCE)).min(line.saturating_sub(1));
         n_used = last;
-        let nearest = named.get(first..line).and_then(|lines| lines.iter().flatten().next_back());
-        let fitting = nearest.into_iter().flatten().filter_map(|&(direction, api, version)| {
+        let mut above = (first..line).rev();
+        let Some((idx, nearest)) = above.find_map(|idx| Some((idx, named.get(idx)?.as_ref()?)))
+        else {
+            continue;
+        };
+        let fitting = nearest.iter().filter_map(|&(direction, api, version)| {
             let plan = |direction| fitting_plan(catalogue, (direction, api, version), &part.bytes);
             // A whole response outweighs a line that names its request.
             let content = part.bytes.get(4..).filter(|_| is_size_prefixed(&part.bytes));
@@ -131,6 +142,13 @@ pub(crate) fn label_stated_types(catalogue: &'static Catalogue, input: &[u8], pa
         });
         if let [plan] = Vec::from_iter(fitting)[..] {
             part.label = Some(format!("{} v{}", plan.name, plan.version));
+        } else if let Some(&title) = lines.get(idx) {
+            let label = Label::new(title);
+            let is_heading = label.is_response_title && idx + 2 == line;
+            let fits = |it: StatedResponse| it.exact_framing(catalogue, &part.bytes).is_some();
+            if is_heading || label.response.is_some_and(fits) {
+                part.label = Some(title.to_owned());
+            }
         }
     }
 }

@@ -13,6 +13,7 @@ mod record_evidence;
 mod scoring;
 pub(super) mod self_evident;
 pub(super) mod settle;
+pub(super) mod stated;
 pub(super) mod verdict;
 
 use super::options::Purpose;

@@ -76,6 +76,10 @@ pub(super) fn rank_types(
         ranking.responses();
         ranking.structures();
         ranking.contents();
+    } else if let Some(stated) = surroundings.stated {
+        for version in stated.versions(catalogue) {
+            ranking.unpaired_response(stated.api, version);
+        }
     }
     if let Some((api, version, framing)) = surroundings.paired {
         ranking.response(api, version, framing, true);
@@ -111,10 +115,14 @@ impl Ranking<'_> {
                 continue;
             };
             for version in definition.ever.iter().rev() {
-                self.response(api, version, Framing::Sized, false);
-                self.response(api, version, Framing::Bare, false);
+                self.unpaired_response(api, version);
             }
         }
+    }
+
+    fn unpaired_response(&mut self, api: ApiKey, version: i16) {
+        self.response(api, version, Framing::Sized, false);
+        self.response(api, version, Framing::Bare, false);
     }
 
     fn response(&mut self, api: ApiKey, version: i16, framing: Framing<'static>, is_paired: bool) {

@@ -7,7 +7,8 @@ use super::{
     evidence::{Basis, CONVINCING},
     frame_type::{FrameType, Scored},
     label::{LABEL, Label},
-    raw_evidence::{header_offset, int32, is_size_prefixed},
+    raw_evidence::{header_offset, int32, is_frame, is_size_prefixed},
+    stated::StatedResponse,
 };
 use crate::protocol::decode::{
     Coverage, Framing, Premises, Repair, RequestHeader, Subject, diagnose, is_ambiguous_id,
@@ -40,6 +41,8 @@ pub(crate) struct Surroundings<'a> {
     pub previous_request: Option<(ApiKey, i16)>,
     /// The text before the bytes.
     pub label: Option<&'a str>,
+    /// The response that the label or the caller names, unless a request contradicts it.
+    pub stated: Option<StatedResponse>,
     /// The framing of a response, if the notes beside the bytes name its header.
     pub noted_response: Option<Framing<'static>>,
     /// Whether the paste omits the bytes that follow.
@@ -81,9 +84,15 @@ pub(crate) struct Facts<'a> {
 impl Facts<'_> {
     /// Whether `found` takes the size prefix or the header of a message for data.
     pub(crate) fn rule_out(&self, found: &Scored) -> bool {
+        if let FrameType::Response { framing: Framing::Bare, is_paired: false, .. } = found.ty {
+            let is_named = self.surroundings.stated.is_some_and(|it| it.includes(found.ty));
+            return is_named && is_frame(self.bytes);
+        }
+        if self.is_stated(found) {
+            return false;
+        }
         let is_frame = self.bytes.len() >= MIN_FRAME_BYTES && is_size_prefixed(self.bytes);
         match found.ty {
-            _ if self.is_stated(found) => false,
             FrameType::Structure(plan, _) => is_frame && plan.api().is_some(),
             FrameType::RegistryValue { .. } => is_frame && found.score.bits < CONVINCING,
             FrameType::Records => is_frame || self.names_version_and_client(),
@@ -123,9 +132,13 @@ impl Facts<'_> {
         }
     }
 
-    /// Whether the label names the API, direction and version of `found`, and the bytes are just that.
+    /// Whether the bytes are exactly `found`, which is the stated response or has the labelled API,
+    /// direction and version.
     fn is_stated(&self, found: &Scored) -> bool {
-        found.score.fit() == Coverage::Exact && self.label.names(found.ty)
+        let is_named = self.surroundings.stated.is_some_and(|it| it.includes(found.ty));
+        let is_sized = found.ty.message().is_some_and(|(_, framing)| framing == Framing::Sized);
+        let fits = found.score.coverage == Coverage::Exact && is_sized == is_frame(self.bytes);
+        is_named && fits || found.score.fit() == Coverage::Exact && self.label.names(found.ty)
     }
 
     /// Whether the notes name the header of this response.

@@ -1,0 +1,45 @@
+//! The type of a response that a label or the caller states. Bytes that are exactly such a response
+//! are never read as anything else, unless their size prefix or their request says otherwise.
+
+use super::{
+    frame_type::FrameType,
+    label::is_exact,
+    raw_evidence::{header_offset, is_frame},
+};
+use crate::protocol::decode::Framing;
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+
+/// A response to `api`, in any version unless one is given.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct StatedResponse {
+    pub api: ApiKey,
+    pub version: Option<i16>,
+}
+
+impl StatedResponse {
+    /// The versions that it may have, newest first.
+    pub(crate) fn versions(self, catalogue: &'static Catalogue) -> impl Iterator<Item = i16> {
+        let definition = catalogue.api(self.api, Direction::Response);
+        let all = definition.into_iter().flat_map(|it| it.ever.iter().rev());
+        all.filter(move |&version| self.version.is_none_or(|stated| stated == version))
+    }
+
+    /// Whether `ty` is this response.
+    pub(crate) fn includes(self, ty: FrameType) -> bool {
+        matches!(ty, FrameType::Response { api, version, .. }
+            if api == self.api && self.version.is_none_or(|stated| stated == version))
+    }
+
+    /// The framing of `bytes`, if they are exactly this response. A correct size is never read as a
+    /// correlation id, because it would make up for a missing field such as ThrottleTimeMs.
+    pub(crate) fn exact_framing(
+        self,
+        catalogue: &'static Catalogue,
+        bytes: &[u8],
+    ) -> Option<Framing<'static>> {
+        let framing = if is_frame(bytes) { Framing::Sized } else { Framing::Bare };
+        let content = bytes.get(header_offset(framing)..)?;
+        let fits = |version| is_exact(catalogue, (Direction::Response, self.api, version), content);
+        self.versions(catalogue).any(fits).then_some(framing)
+    }
+}
