@@ -5,7 +5,7 @@ use std::{
     path::Path,
 };
 
-use crate::text::hextext::{self, Candidate, ParseOutcome};
+use crate::text::{hextext::ParseOutcome, paste::parses_as};
 
 /// Fewer digits than this are taken as a file name, unless they are written as bytes.
 const MIN_PLAIN_DIGITS: usize = 16;
@@ -35,13 +35,17 @@ pub(in crate::cli) fn text(argument: &Path) -> Option<&str> {
         || text.starts_with("AAA")
             && text.bytes().all(|it| it.is_ascii_alphanumeric() || b"+/".contains(&it))
         || text.starts_with("0,"))
-        && matches!(hextext::read(text.as_bytes()), ParseOutcome::Bytes(found) if found.iter().any(has_size_prefix));
+        && parses_as(text.as_bytes(), has_size_prefix);
     ((is_hex || is_notation) && argument.symlink_metadata().is_err()).then_some(text)
 }
 
 /// Whether there are bytes enough for a size prefix, unlike in `capture[1]`.
-fn has_size_prefix(candidate: &Candidate) -> bool {
-    candidate.parts.iter().any(|part| 2 * part.bytes.len() >= MIN_DIGITS)
+fn has_size_prefix(outcome: ParseOutcome) -> bool {
+    let ParseOutcome::Bytes(candidates) = outcome else {
+        return false;
+    };
+    let mut parts = candidates.iter().flat_map(|candidate| &candidate.parts);
+    parts.any(|part| 2 * part.bytes.len() >= MIN_DIGITS)
 }
 
 /// Joins `arguments` into one if together they are hex and the first is not a file.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
 
 use super::lex::ellipsis;
+use super::line_style::LineStyle;
 use super::normalise::NormalisedText;
 use super::outcome::{LineColumn, ParseOutcome, Part};
 use super::plain::fields::is_empty_field;
@@ -91,6 +92,11 @@ impl Lines {
     pub(crate) fn likeness(&self, place: LineColumn) -> Likeness {
         let line = self.0.get(index(place));
         line.map_or(Likeness::Text, |line| line.likeness)
+    }
+
+    /// The style of the line whose bytes start at the sorted `places`.
+    pub(crate) fn style(&self, places: &[LineColumn]) -> Option<LineStyle> {
+        LineStyle::of(&self.0.get(index(*places.first()?))?.pasted, places)
     }
 
     /// Whether every line that is not blank holds bytes. Without any text around it, a word of hex
@@ -214,7 +220,7 @@ impl Lines {
         let text: String = lines.iter().map(|line| line.pasted.as_str()).collect();
         let above = excerpt.start.checked_sub(1).and_then(|idx| self.0.get(idx));
         let shift = |place: &mut LineColumn| place.line += excerpt.start as u32;
-        let mut parsed = super::parse(text.as_bytes(), super::NO_APIS);
+        let mut parsed = super::read(text.as_bytes());
         match &mut parsed {
             ParseOutcome::Bytes(candidates) => {
                 for candidate in candidates {

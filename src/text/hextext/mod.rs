@@ -5,7 +5,7 @@
 //!
 //! The text passes through `normalise` and `preprocess`. The parsers in `conversation`, `dump`,
 //! `plain`, `literal` and `tools`, built on `lex`, then each search all of it independently and
-//! report candidates with a confidence, and `rank` selects among them. `skipped` checks
+//! report candidates with a `confidence`, and `rank` selects among them. `skipped` checks
 //! the reading that is finally chosen against the text.
 //!
 //! The only protocol knowledge used is the 4-byte size prefix. It decides whether blank lines
@@ -13,11 +13,13 @@
 //! messages of a stream end. `conversation` also looks at
 //! request headers, to distinguish clients from brokers and Kafka from other data.
 
+mod confidence;
 mod conversation;
 mod dump;
 mod excerpt;
 mod findings;
 mod lex;
+mod line_style;
 mod literal;
 mod normalise;
 mod outcome;
@@ -42,10 +44,9 @@ pub use outcome::{
 pub(crate) use preprocess::prompts::WithoutPrompts;
 pub(crate) use size_prefix::are_frames;
 pub(crate) use skipped::{SkippedKind, SkippedText, skipped_text};
-pub(crate) use tools::log_numbers::ApiLookup;
+pub(crate) use tools::log_numbers::Vocabulary;
 
-use std::cmp;
-
+use confidence::{CERTAIN, PLAUSIBLE};
 use dump::{od_chars, od_words, repetitions};
 use findings::Findings;
 use lex::{
@@ -58,37 +59,23 @@ use plain::{base64, fields, log_frames, table};
 use preprocess::nested_strings;
 use tools::{display_escapes, log_numbers, node_buffer, packet_summary, sed_list, tshark};
 
-/// Confidence at which a dump or tool output is accepted without trying other notations.
-const CERTAIN: u8 = 93;
-/// Confidence below which the text is searched again, including comments and quotes.
-const PLAUSIBLE: u8 = 50;
+/// For callers that have no use for the numbers in log messages.
+const NO_VOCABULARY: Vocabulary = Vocabulary { api_key: |_| None, starts_protocol: |_| false };
 
-/// For callers that know no names of APIs, or have no use for the numbers in log messages.
-const NO_APIS: ApiLookup = |_| None;
-
-/// Parses a paste.
+/// Parses a paste as it is, with any prompts of a shell.
 ///
 /// Takes time and memory linear in the input, and never panics.
 pub fn read(input: &[u8]) -> ParseOutcome {
-    let unchanged = parse(input, NO_APIS);
-    let Some(without_prompts) = WithoutPrompts::of(input) else {
-        return unchanged;
-    };
-    // Size prefixes are all that can show a fault here.
-    let n_faults = |outcome: &ParseOutcome| {
-        let parts = outcome.best().map(|best| best.parts.iter());
-        parts.map_or(usize::MAX, |parts| parts.filter(|part| !are_frames(&part.bytes)).count())
-    };
-    cmp::min_by_key(unchanged, parse(without_prompts.text.as_bytes(), NO_APIS), n_faults)
+    parse(input, NO_VOCABULARY)
 }
 
-/// Like [`read`], but keeps prompts.
-pub(crate) fn parse(input: &[u8], apis: ApiLookup) -> ParseOutcome {
+/// Like [`read`], but also finds the numbers that only `vocabulary` explains.
+pub(crate) fn parse(input: &[u8], vocabulary: Vocabulary) -> ParseOutcome {
     let text = match NormalisedText::new(input) {
         Ok(text) => text,
         Err(not_text) => return ParseOutcome::Binary(not_text),
     };
-    parse_text(text, nested_strings::MAX_DEPTH, apis)
+    parse_text(text, nested_strings::MAX_DEPTH, vocabulary)
 }
 
 /// The content of a text that may record network traffic.
@@ -111,7 +98,8 @@ pub(crate) fn read_traffic(input: &[u8]) -> Option<Traffic> {
         return Some(Traffic::Conversation(conversation));
     }
     let code = text.bytes().to_vec();
-    let ParseOutcome::Bytes(candidates) = parse_text(text, nested_strings::MAX_DEPTH, NO_APIS)
+    let ParseOutcome::Bytes(candidates) =
+        parse_text(text, nested_strings::MAX_DEPTH, NO_VOCABULARY)
     else {
         return None;
     };
@@ -122,12 +110,12 @@ pub(crate) fn read_traffic(input: &[u8]) -> Option<Traffic> {
 }
 
 /// The labelled numbers in log messages, which [`read`] returns only if it finds no bytes.
-pub(crate) fn read_numbers(input: &[u8], apis: ApiLookup) -> Vec<LogNumber> {
+pub(crate) fn read_numbers(input: &[u8], vocabulary: Vocabulary) -> Vec<LogNumber> {
     let Ok(text) = NormalisedText::new(input) else {
         return Vec::new();
     };
     let raw = scan::scan(text.bytes(), text.substitutions(), ScanMode::QuotesAsText);
-    log_numbers::find(&text, &raw, &Endpoints::of(text.bytes()), apis)
+    log_numbers::find(&text, &raw, &Endpoints::of(text.bytes()), vocabulary)
 }
 
 /// Whether `input` is in an encoding that [`read`] accepts as text.
@@ -136,7 +124,7 @@ pub(crate) fn is_text(input: &[u8]) -> bool {
 }
 
 /// Parses normalised text, unwrapping up to `depth` levels of nested strings.
-fn parse_text(text: NormalisedText, depth: usize, apis: ApiLookup) -> ParseOutcome {
+fn parse_text(text: NormalisedText, depth: usize, vocabulary: Vocabulary) -> ParseOutcome {
     let code = preprocess::blank_decoration(text.bytes());
     let mut found = Findings::default();
     tshark::find(&code, &mut found);
@@ -149,7 +137,7 @@ fn parse_text(text: NormalisedText, depth: usize, apis: ApiLookup) -> ParseOutco
             && let Some(inner) = nested_strings::unwrap_strings(&text, b"\"'`")
             && dump_confidence(&inner) >= CERTAIN.max(found.confidence() + 1)
         {
-            return parse_text(inner, depth - 1, apis);
+            return parse_text(inner, depth - 1, vocabulary);
         }
     }
     if found.confidence() >= CERTAIN {
@@ -160,7 +148,7 @@ fn parse_text(text: NormalisedText, depth: usize, apis: ApiLookup) -> ParseOutco
         && !nested_strings::has_byte_escapes(&text)
         && let Some(inner) = nested_strings::unwrap_strings(&text, b"\"")
     {
-        return parse_text(inner, depth - 1, apis);
+        return parse_text(inner, depth - 1, vocabulary);
     }
     // In these notations, quotes and comment markers may be data.
     let raw = scan::scan(&code, text.substitutions(), ScanMode::QuotesAsText);
@@ -202,7 +190,7 @@ fn parse_text(text: NormalisedText, depth: usize, apis: ApiLookup) -> ParseOutco
     if found.confidence() < PLAUSIBLE {
         packet_summary::find(text.bytes(), &mut found);
     }
-    let numbers = log_numbers::find(&text, &raw, &endpoints, apis);
+    let numbers = log_numbers::find(&text, &raw, &endpoints, vocabulary);
     if !numbers.is_empty() {
         found.candidates.retain(|candidate| !log_numbers::is_json_text(&code, candidate));
     }

@@ -2,20 +2,12 @@
 //!
 //! Candidates close to the best are kept as alternatives. An error with higher confidence than
 //! every candidate rejects the paste, so that misread bytes are never shown.
-//!
-//! Confidence runs from 0 to 100. Structure that confirms itself scores 93 to 98: consecutive
-//! offsets or indexes, packets, and fields that form frames. Syntax that denotes bytes scores 84 to
-//! 96: escapes, typed lists, quoted hex and labelled Base64. Plain hex scores 90, or 80 to 86 within
-//! prose. What may be an accident, such as a few bytes or unlabelled Base64, scores 40 to 70.
 
+use super::confidence::{PLAUSIBLE, WORTH_AN_ALTERNATIVE};
 use super::findings::{Findings, RawCandidate, RawError, RawPart};
 use super::normalise::NormalisedText;
 use super::outcome::{LogNumber, ParseError, ParseOutcome};
 
-/// A candidate below this confidence is kept only if there is no other.
-const MIN_ALTERNATIVE_CONFIDENCE: u8 = 35;
-/// Below this confidence, numbers from a log message take precedence over bytes.
-const MIN_CONFIDENCE_OVER_NUMBERS: u8 = 50;
 /// Maximum confidence by which an alternative may trail the best candidate.
 const MAX_CONFIDENCE_MARGIN: u8 = 55;
 /// Maximum number of candidates returned.
@@ -37,7 +29,7 @@ pub(super) fn decide(
         .reduce(|worst, error| if error.confidence > worst.confidence { error } else { worst });
     let best = found.candidates.first().map_or(0, |candidate| candidate.confidence);
     let highest = error.as_ref().map_or(best, |error| error.confidence.max(best));
-    if highest < MIN_CONFIDENCE_OVER_NUMBERS && !numbers.is_empty() {
+    if highest < PLAUSIBLE && !numbers.is_empty() {
         return ParseOutcome::Numbers(numbers);
     }
     match error {
@@ -50,7 +42,7 @@ pub(super) fn decide(
             u32::from(candidate.confidence) + u32::from(MAX_CONFIDENCE_MARGIN) >= u32::from(best);
         let known = kept.iter().any(|other| other.same_bytes(&candidate));
         // A guess next to a better candidate would only confuse.
-        let guess = candidate.confidence < MIN_ALTERNATIVE_CONFIDENCE && !kept.is_empty();
+        let guess = candidate.confidence < WORTH_AN_ALTERNATIVE && !kept.is_empty();
         let fragment = kept.first().is_some_and(|best| is_fragment(&candidate, best));
         if is_close && !known && !guess && !fragment && kept.len() < MAX_CANDIDATES {
             kept.push(candidate);

@@ -75,7 +75,7 @@ pub(super) fn parse_bytes(
     if Token::of(token).is_some_and(is_textual) {
         return Ok(vec![raw_bytes(token)]);
     }
-    match hextext::parse(input, log_numbers::api_key) {
+    match hextext::parse(input, log_numbers::VOCABULARY) {
         ParseOutcome::Binary(_) if is_capture(input) => Err(PasteError::Capture),
         ParseOutcome::Binary(_) => Ok(vec![raw_bytes(input)]),
         outcome => parse_outcome(catalogue, outcome),

@@ -2,7 +2,7 @@
 //! receive size. Every statement follows from the number's bytes alone.
 
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::text::hextext::{LineColumn, LogNumber, NumberRole};
+use crate::text::hextext::{LineColumn, LogNumber, NumberRole, Vocabulary};
 use crate::traffic::kafka::Protocol;
 
 /// Opening bytes of other protocols, which Kafka misreads as a size. Longer prefixes come first.
@@ -58,9 +58,15 @@ pub(crate) struct ExplainedNumber {
     pub facts: Vec<String>,
 }
 
-/// The key of the API that a log line calls `name`.
-pub(super) fn api_key(name: &str) -> Option<i16> {
-    ApiKey::parse(name).map(|api| api.0)
+/// What the parser needs to know of Kafka and other protocols to find the numbers.
+pub(super) const VOCABULARY: Vocabulary =
+    Vocabulary { api_key: |name| ApiKey::parse(name).map(|api| api.0), starts_protocol };
+
+/// Whether `bytes` start another protocol, by more evidence than an ordinary size has by chance.
+fn starts_protocol(bytes: [u8; 4]) -> bool {
+    // A content type, a version up to TLS 1.3, and the high byte of at most 18,432 bytes.
+    let is_tls_record = matches!(bytes, [0x15..=0x17, 3, 0..=4, 0..=0x48]);
+    is_tls_record || PROTOCOL_PREFIXES.iter().any(|(prefix, _)| *prefix == bytes)
 }
 
 /// Explains each number that was read from the wire. Limits only serve as context.

@@ -56,6 +56,7 @@ pub(crate) use item::{ItemKind, NoteKind, PasteItem, PasteNote, PasteVisitor};
 pub(crate) use log_numbers::ExplainedNumber;
 pub(crate) use options::{Controls, DecodeMode, PasteOptions};
 pub(crate) use parse::Paste;
+pub(crate) use prompts::parses_as;
 pub(crate) use rank::RankedInterpretation;
 pub(crate) use records::{DecodedItem, PastedRecords, has_records, is_batches};
 

@@ -9,12 +9,13 @@ use super::{
     doubt::TextDoubt,
     error::PasteError,
     interpret::Interpretations,
+    log_numbers::VOCABULARY,
     options::PasteOptions,
     rank::ParsedBytes,
     trial::{Fit, Trial, is_valid, try_parts, with_right_size},
 };
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{Family, LineColumn, Part, WithoutPrompts};
+use crate::text::hextext::{self, Family, LineColumn, ParseOutcome, Part, WithoutPrompts};
 
 /// Interprets `input` with `read`, both with and without its prompts, and returns the better result.
 pub(super) fn settle_prompts(
@@ -54,6 +55,13 @@ pub(super) fn settle_prompts(
     };
     winner.doubt_prompt(&loser, &blanked);
     winner.found
+}
+
+/// Whether `is_accepted` holds for what the parsers find in `input`, with or without its prompts.
+/// Nothing is decoded, so it is quick enough to tell bytes from a file name or from keys.
+pub(crate) fn parses_as(input: &[u8], is_accepted: impl Fn(ParseOutcome) -> bool) -> bool {
+    let accepts = |text: &[u8]| is_accepted(hextext::parse(text, VOCABULARY));
+    accepts(input) || WithoutPrompts::of(input).is_some_and(|it| accepts(it.text.as_bytes()))
 }
 
 /// Adds a doubt for each malformed part that ends like a prompt of any shell. The output of `cat -v` has

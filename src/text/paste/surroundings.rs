@@ -14,10 +14,16 @@ use super::{
     trial::{Fit, Trial, try_parts},
 };
 use crate::protocol::{decode::is_ambiguous_id, schema::Catalogue};
-use crate::text::hextext::{self, Family, Likeness, Lines, ParseWarning, Part};
+use crate::source::log_segment::find_batches;
+use crate::text::hextext::{
+    self, Family, Likeness, LineColumn, Lines, ParseWarning, Part, are_frames,
+};
 
 /// Larger input is parsed only as a whole, because every excerpt is decoded on trial.
 pub(super) const MAX_INPUT_BYTES: usize = 1 << 20;
+
+/// One line in the same style proves nothing: `length: 22` may precede `data: 00 00 00 12`.
+const MIN_ALIKE_LINES: usize = 2;
 
 /// Corrects `whole`, the result of parsing all of `input`, for the lines that are not bytes and for
 /// those that are bytes in another notation.
@@ -88,7 +94,7 @@ fn ignore_surroundings(
         lines.mark_as_comment(place);
     }
     if lines.excerpts(lines.all()).is_empty() && !parts.is_empty() {
-        let numbers = hextext::read_numbers(input, log_numbers::api_key);
+        let numbers = hextext::read_numbers(input, log_numbers::VOCABULARY);
         let is_id = |part: &Part| {
             let len = part.bytes.len();
             len <= MAX_ID_BYTES
@@ -148,11 +154,46 @@ fn mark_message(lines: &mut Lines, part: &Part, parsed: Option<&ParsedBytes>, tr
     }
     places.retain(|&place| lines.likeness(place) >= least);
     if let (Some(&first), Some(&last)) = (places.first(), places.last()) {
+        let (first, last) = if least == Likeness::Numbers {
+            with_alike_lines(lines, part, first, last)
+        } else {
+            (first, last)
+        };
         lines.mark_as_bytes(first, last);
         if parsed.is_some_and(|parsed| parsed.family == Some(Family::Dump)) {
             lines.mark_further_offsets(last);
         }
     }
+}
+
+/// Extends the lines of `part` from `first` to `last` by the adjacent ones that are written like them,
+/// such as `3e  # length`. Only a correct size or checksum shows that those are not data.
+fn with_alike_lines(
+    lines: &Lines,
+    part: &Part,
+    first: LineColumn,
+    last: LineColumn,
+) -> (LineColumn, LineColumn) {
+    let is_kept = |place: &LineColumn| (first.line..=last.line).contains(&place.line);
+    let kept = part.bytes.iter().zip(&part.places).filter(|(_, place)| is_kept(place));
+    let kept = Vec::from_iter(kept.map(|(&byte, _)| byte));
+    let is_batches = || find_batches(&kept).first() == Some(&(0..kept.len()));
+    if kept.len() == part.bytes.len() || are_frames(&kept) || is_batches() {
+        return (first, last);
+    }
+    let mut places = part.places.clone();
+    places.sort();
+    let rows = places.chunk_by(|one, next| one.line == next.line);
+    let rows = Vec::from_iter(rows.filter_map(|row| Some((*row.first()?, lines.style(row)?))));
+    let is_alike = |(_, style): &&(LineColumn, _)| {
+        let mut alike = rows.iter().filter(|(place, other)| is_kept(place) && other == style);
+        alike.nth(MIN_ALIKE_LINES - 1).is_some()
+    };
+    let above = rows.iter().rev().filter(|(place, _)| place.line < first.line);
+    let below = rows.iter().filter(|(place, _)| place.line > last.line);
+    let top = above.take_while(is_alike).last().map_or(first, |(place, _)| *place);
+    let bottom = below.take_while(is_alike).last().map_or(last, |(place, _)| *place);
+    (top, bottom)
 }
 
 /// Whether `response` has the size 0 and the correlation id of `request`. Its zeros are then not the

@@ -8,7 +8,10 @@ use std::{collections::VecDeque, io, time::Duration};
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers};
 
 use super::typed_paths::is_dropped_file;
-use crate::text::hextext::{self, Family, ParseOutcome};
+use crate::text::{
+    hextext::{Family, ParseOutcome},
+    paste::parses_as,
+};
 
 /// Shorter text is never a paste: it has fewer than [`MIN_BYTES`] in hex.
 const MIN_CHARS: usize = 2 * MIN_BYTES;
@@ -160,14 +163,14 @@ fn is_paste(text: &str) -> bool {
     if n_prose_lines > 1 || n_digits >= MIN_CHARS && 10 * n_digits >= 9 * n_visible {
         return true;
     }
-    match hextext::read(data.as_bytes()) {
+    parses_as(data.as_bytes(), |outcome| match outcome {
         ParseOutcome::Numbers(_) => true,
         outcome => outcome.best().is_some_and(|best| {
             // Any letters are Base64, but sizes and offsets start with a zero byte.
             let bytes = best.bytes();
             bytes.len() >= MIN_BYTES && (best.family != Family::Base64 || bytes.starts_with(&[0]))
         }),
-    }
+    })
 }
 
 /// Whether `line` enters a command, a search or a filter, any of which may quote bytes.
@@ -187,6 +190,13 @@ mod tests {
     use ratatui::crossterm::event::KeyEvent;
 
     use super::*;
+
+    #[test]
+    fn bytes_that_a_prompt_follows_are_a_paste() {
+        assert!(is_paste("0000000a001200000000root@0a1b2c3d4e5f:/#"));
+        assert!(is_paste(r#"{"msg":"rejected","size":1195725856}"#));
+        assert!(!is_paste("root@broker-1:/# ls"));
+    }
 
     #[test]
     fn the_events_of_a_paste_in_a_windows_console_give_its_text() {

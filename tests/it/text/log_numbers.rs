@@ -118,3 +118,17 @@ fn only_the_log_text_in_json_is_explained() {
         written(&value).iter().for_each(|text| assert_numbers(text, &[(SIZE, size)]));
     }
 }
+
+#[test]
+fn a_member_named_size_counts_if_it_spells_another_protocol() {
+    let line = |size: i64| format!(r#"{{"msg":"invalid request size","size":{size}}}"#);
+    for bytes in [b"GET ", b"SSH-", b"\x16\x03\x01\x02", b"\x15\x03\x03\x00"] {
+        let size = i32::from_be_bytes(*bytes).into();
+        assert_numbers(&line(size), &[(SIZE, size)]);
+        assert_numbers(&line(size).replace("\"size\"", "\"offset\""), &[]);
+    }
+    // 48 MiB starts like RDP, and the last two like NTLM and TLS.
+    for size in [512, 48 << 20, 0x4e54_0000, 0x1603_9000] {
+        assert_numbers(&line(size), &[]);
+    }
+}

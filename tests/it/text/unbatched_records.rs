@@ -61,3 +61,32 @@ fn the_secret_of_a_connector_is_masked() {
     assert!(decode(&["--show-secrets"]).contains("hunter2"));
     assert!(!decode(&[]).contains("hunter2"));
 }
+
+#[test]
+fn a_first_or_last_line_that_is_written_like_the_others_is_data() {
+    let fields = ["3e", "00", "00", "00", "01", "14", "76 61 6c 76 65 20 6f 70 65 6e", "02"];
+    let fields = [&fields[..], &["0c 73 6f 75 72 63 65", "0e 67 61 74 65 77 61", "79"]].concat();
+    let styles: [fn(&str) -> String; 4] = [
+        |field| format!("{field}\n"),
+        |field| format!("{field:30}# field\n"),
+        |field| format!("    {field} // part\n"),
+        |field| format!("{field:32}its use\n"),
+    ];
+    for style in styles {
+        let paste = String::from_iter(fields.iter().map(|field| style(field)));
+        let output = kafscope(&["decode"], &paste).stdout;
+        assert!(output.contains("[0x0000, 32B]") && !output.contains("SchemaReg"), "{output}");
+    }
+}
+
+#[test]
+fn a_correct_size_shows_that_such_a_line_is_no_data() {
+    let fields = ["37", "00 00 00 0b", "00 12", "00 00", "00 00 00 01", "00 01 63"];
+    let paste = String::from_iter(fields.map(|field| format!("{field:12}# step\n")));
+    let output = kafscope(&["decode"], &paste);
+    assert!(
+        output.stdout.contains("ApiVersionsRequest") && output.status == 0,
+        "{}",
+        output.stdout
+    );
+}

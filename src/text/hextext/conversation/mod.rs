@@ -22,12 +22,10 @@ pub(crate) use clock::{Clock, Timestamp};
 pub(crate) use model::{Chunk, Connection, Conversation, Side};
 pub(crate) use reassembly::join_payloads;
 
+use super::confidence;
 use super::findings::{Findings, RawCandidate};
 use super::normalise::NormalisedText;
 use super::outcome::Family;
-
-/// Outranks the parsers that see only the strings or rows of such a dump.
-const CONFIDENCE: u8 = 97;
 
 /// Parses the text as a conversation. `code` is the text without log prefixes.
 pub(super) fn parse(text: &NormalisedText, code: &[u8]) -> Option<Conversation> {
@@ -64,7 +62,7 @@ pub(super) fn find(text: &NormalisedText, code: &[u8], found: &mut Findings) {
         family: conversation.family,
         notation: conversation.notation,
         is_table: false,
-        confidence: CONFIDENCE,
+        confidence: confidence::CONVERSATION,
         evidence: match conversation.family {
             Family::Hex => "the text shows both directions of a stream in Wireshark's format",
             _ => "the text logs the data sent and received on connections",

@@ -24,6 +24,7 @@ use self::layout::{
     DumpLayout, DumpLine, DumpRows, column_match, has_word_prefix, last_row_len, offset, row_len,
 };
 use self::row::DumpRow;
+use super::confidence;
 use super::findings::{Findings, RawCandidate, RawPart};
 use super::outcome::Family;
 use crate::text::hextext::lex::bytes::slice;
@@ -139,7 +140,7 @@ fn build_big_endian(code: &[u8], rows: &DumpRows, layout: &DumpLayout, found: &m
     let mut other = Findings::default();
     build(code, rows, &layout, &mut other);
     for mut candidate in other.candidates {
-        candidate.confidence = candidate.confidence.min(55);
+        candidate.confidence = candidate.confidence.min(confidence::BIG_ENDIAN_DUMP);
         candidate.evidence.push_str(", if the words are big-endian");
         found.add(candidate);
     }
@@ -154,20 +155,22 @@ fn confidence(code: &[u8], rows: &DumpRows, layout: &DumpLayout, first: &DumpRow
     let may_be_plain = is_like_cell && rows.rows().nth(3).is_some();
     Some(match (layout.links, layout.breaks, layout.matching_columns) {
         (links, breaks, _) if breaks > links => return None,
-        (2.., 0, _) | (1.., 0, 1..) => 98,
-        (1, 0, 0) if may_be_plain => 75,
-        (1.., 0, _) => 93,
-        (1.., _, 1..) => 90,
-        (1.., _, _) => 70,
-        (_, _, 1..) => 95,
-        _ if layout.jumps > 0 => 93,
+        (2.., 0, _) | (1.., 0, 1..) => confidence::CONFIRMED_DUMP,
+        (1, 0, 0) if may_be_plain => confidence::DUMP_LIKE_PLAIN_HEX,
+        (1.., 0, _) => confidence::TWO_ROW_DUMP,
+        (1.., _, 1..) => confidence::BROKEN_DUMP_WITH_ASCII,
+        (1.., _, _) => confidence::BROKEN_DUMP,
+        (_, _, 1..) => confidence::ROW_WITH_ASCII,
+        _ if layout.jumps > 0 => confidence::DUMP_WITH_GAPS,
         _ if offset(code, first, layout.radix) != Some(0) => return None,
-        _ if style.colon || style.bracket => 92,
-        _ if style.zero_x => 88,
-        _ if style.bar || style.gap >= 2 => 75,
+        _ if style.colon || style.bracket => confidence::ROW_WITH_MARKED_OFFSET,
+        _ if style.zero_x => confidence::ROW_WITH_HEX_OFFSET,
+        _ if style.bar || style.gap >= 2 => confidence::ROW_WITH_DETACHED_OFFSET,
         // `0000 00 00 00 12`: one four-digit group followed only by pairs.
-        _ if rows.cells(first).len() >= 4 && are_pairs(rows.cells(first)) => 91,
-        _ => 40,
+        _ if rows.cells(first).len() >= 4 && are_pairs(rows.cells(first)) => {
+            confidence::ROW_OF_PAIRS
+        }
+        _ => confidence::ROW_WITH_BARE_OFFSET,
     })
 }
 

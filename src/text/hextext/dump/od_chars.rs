@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::cells::{self, ROW_LEN};
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawPart},
     lex::bytes::{byte, line_end, slice},
     outcome::Family,
@@ -40,7 +41,7 @@ pub(crate) fn find(code: &[u8], found: &mut Findings) -> bool {
         family: Family::Dump,
         notation: "od -c",
         is_table: false,
-        confidence: 94,
+        confidence: confidence::OD_CHARACTERS,
         evidence: "characters and escapes are aligned in four-character columns".into(),
         parts,
         warnings: Vec::new(),

@@ -5,6 +5,7 @@
 //! candidates, little-endian first.
 
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawPart},
     lex::bytes::{line_end, slice},
     outcome::Family,
@@ -57,8 +58,10 @@ pub(crate) fn find(code: &[u8], found: &mut Findings) -> bool {
     }
     for (order, part) in orders {
         let (confidence, evidence) = match order {
-            ByteOrder::Little => (91, "little-endian as od prints it"),
-            ByteOrder::Big => (89, "big-endian"),
+            ByteOrder::Little => {
+                (confidence::LITTLE_ENDIAN_OD_WORDS, "little-endian as od prints it")
+            }
+            ByteOrder::Big => (confidence::BIG_ENDIAN_OD_WORDS, "big-endian"),
         };
         found.add(RawCandidate {
             family: Family::List,

@@ -8,6 +8,7 @@ use std::ops::Range;
 use super::bytes::{byte, hex_value, slice};
 use super::scan::Scan;
 use crate::text::hextext::{
+    confidence,
     findings::{RawError, RawPart},
     normalise::Substitution,
 };
@@ -416,13 +417,18 @@ impl Unescaper<'_, '_> {
 
     fn error(&self, at: usize, end: usize, expected: &str) -> RawError {
         let text = String::from_utf8_lossy(slice(self.code, at..end.min(self.end))).into_owned();
-        RawError { at, confidence: 90, found: format!("`{text}`"), expected: expected.to_owned() }
+        RawError {
+            at,
+            confidence: confidence::ESCAPE_ERROR,
+            found: format!("`{text}`"),
+            expected: expected.to_owned(),
+        }
     }
 
     fn replacement_char_error(&self, at: usize) -> RawError {
         RawError {
             at,
-            confidence: 94,
+            confidence: confidence::LOST_BYTES_ERROR,
             found: "U+FFFD, which replaces bytes that a text decoder discarded".into(),
             expected: "the original bytes: copy them as hex, or read them from the source".into(),
         }

@@ -6,6 +6,7 @@
 use std::ops::Range;
 
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawPart},
     lex::{
         bytes::{byte, line_end, slice},
@@ -88,7 +89,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) -> bool {
         family: Family::Escaped,
         notation: "assembler data",
         is_table: false,
-        confidence: 95,
+        confidence: confidence::ASSEMBLER,
         evidence: "data directives of an assembler".into(),
         parts,
         warnings: word.map(|at| (at, warning.to_owned())).into_iter().collect(),

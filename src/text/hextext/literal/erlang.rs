@@ -8,6 +8,7 @@
 use std::ops::Range;
 
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawError, RawPart},
     lex::{
         bytes::{byte, hex_value, line_start, slice, word_end},
@@ -68,7 +69,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
         family: Family::BitSyntax,
         notation: if elixir { "Elixir binary" } else { "Erlang binary" },
         is_table: false,
-        confidence: 95,
+        confidence: confidence::BIT_SYNTAX,
         evidence,
         parts,
         warnings,
@@ -430,7 +431,7 @@ fn too_wide(scan: &Scan, segment: Range<usize>) -> RawError {
     let text = slice(&scan.code, segment.start..segment.end.min(segment.start + 32));
     RawError {
         at: segment.start,
-        confidence: 95,
+        confidence: confidence::BIT_SYNTAX,
         found: format!("segments as wide as `{}`", String::from_utf8_lossy(text)),
         expected: format!("at most {BUDGET_PER_BYTE} bytes for each character of the paste"),
     }

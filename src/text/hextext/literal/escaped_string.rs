@@ -12,6 +12,7 @@ use super::interpolation::{self, Expansion};
 use super::quoted_hex;
 use super::unquoted_escapes::{self, is_bytea};
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawError, RawPart},
     lex::{
         bytes::{byte, line_start, slice},
@@ -38,7 +39,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
         (_, Some(string)) => name(scan, string, &values),
         (_, None) => unquoted_escapes::NOTATION,
     };
-    let confidence = if quoted { 93 } else { 85 };
+    let confidence = if quoted { confidence::QUOTED_ESCAPES } else { confidence::UNQUOTED_ESCAPES };
     let mut candidate = match read(scan, &values, rules, TrailingDots::Elided, confidence) {
         Ok(candidate) => candidate,
         Err(error) => return found.errors.push(error),
@@ -48,7 +49,9 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     }
     candidate.notation = named(rules);
     let mut add_alternative = |rules: EscapeRules, dots: TrailingDots, evidence: &str| {
-        let Ok(mut other) = read(scan, &values, rules, dots, ALTERNATIVE_CONFIDENCE) else {
+        let Ok(mut other) =
+            read(scan, &values, rules, dots, confidence::ESCAPES_OF_ANOTHER_LANGUAGE)
+        else {
             return;
         };
         if !other.same_bytes(&candidate) {
@@ -136,9 +139,6 @@ impl<'a> ByteStrings<'a> {
         found_strings
     }
 }
-
-/// Confidence of an interpretation under another language's rules.
-const ALTERNATIVE_CONFIDENCE: u8 = 40;
 
 /// How to interpret an ellipsis at the end of a string.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -5,6 +5,7 @@
 
 use super::concatenation;
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate},
     lex::{
         bytes::{byte, line_end, line_start, slice},
@@ -53,12 +54,12 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     let named = values.iter().any(|value| value.named);
     let zeros = values.iter().any(|value| starts_with_zeros(scan, value));
     let confidence = match longest {
-        16.. if named || zeros => 91,
-        16.. => 84,
-        8.. if named || zeros => 85,
-        8.. => 50,
-        _ if named => 60,
-        _ => 20,
+        16.. if named || zeros => confidence::LONG_MARKED_QUOTED_HEX,
+        16.. => confidence::LONG_QUOTED_HEX,
+        8.. if named || zeros => confidence::MARKED_QUOTED_HEX,
+        8.. => confidence::QUOTED_HEX,
+        _ if named => confidence::SHORT_NAMED_QUOTED_HEX,
+        _ => confidence::SHORT_QUOTED_HEX,
     };
     let mut parts = Vec::with_capacity(values.len());
     for value in &values {
@@ -135,7 +136,7 @@ fn value(scan: &Scan, strings: &[StringLiteral], found: &mut Findings) -> Option
     for string in strings {
         if let Err(bad) = split(&scan.code, string, &mut cells) {
             if let Some(at) = bad {
-                found.errors.push(hex::invalid_digit_error(&scan.code, at, 75));
+                found.errors.push(hex::invalid_digit_error(&scan.code, at, confidence::TYPO_ERROR));
             }
             return None;
         }

@@ -6,6 +6,7 @@
 use std::ops::Range;
 
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawPart},
     lex::{
         bytes::{byte, line_end, line_start, slice},
@@ -21,11 +22,6 @@ pub(super) const NOTATION: &str = "escapes without quotes";
 
 /// The text ranges that make up each value.
 type Values = Vec<Vec<Range<usize>>>;
-
-/// The confidence of a verbatim interpretation that has other bytes than the usual one, if it
-/// consists of frames and otherwise.
-const FRAMED_CONFIDENCE: u8 = 94;
-const UNFRAMED_CONFIDENCE: u8 = 45;
 
 /// Returns the values. If every word of one starts with an escape, its spaces are separators.
 pub(super) fn find(scan: &Scan) -> Values {
@@ -62,14 +58,18 @@ pub(crate) fn find_verbatim(raw: &Scan, found: &mut Findings) {
         family: Family::Escaped,
         notation: NOTATION,
         is_table: false,
-        confidence: if are_frames { FRAMED_CONFIDENCE } else { UNFRAMED_CONFIDENCE },
+        confidence: if are_frames {
+            confidence::FRAMED_VERBATIM_ESCAPES
+        } else {
+            confidence::VERBATIM_ESCAPES
+        },
         evidence: "if every character among the escapes is data".into(),
         parts,
         warnings: Vec::new(),
         comments: Vec::new(),
     };
     let completed = RawCandidate {
-        confidence: UNFRAMED_CONFIDENCE - 1,
+        confidence: confidence::COMPLETED_VERBATIM_ESCAPES,
         evidence: "if the text after the escapes is data".into(),
         parts: completed,
         comments,

@@ -9,6 +9,7 @@ use base64::alphabet;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawPart},
     lex::bytes::{byte, line_start, slice},
     outcome::Family,
@@ -198,17 +199,17 @@ fn score(code: &[u8], start: usize, word: &Base64Word) -> u8 {
     let before = slice(code, line_start(code, start, 80)..start).to_ascii_lowercase();
     let has = |mark: &[u8]| memchr::memmem::find(&before, mark).is_some();
     if has(b"base64") || has(b"b64") {
-        return 88;
+        return confidence::LABELLED_BASE64;
     }
     if word.digits.starts_with(b"AAA") {
-        return 86;
+        return confidence::BASE64_WITH_ZEROS;
     }
     let standard = word.digits.iter().all(|b| !matches!(b, b'-' | b'_'));
     match (word.padding > 0, mixed) {
-        (_, true) if word.lines > 1 => 80,
-        (true, true) => 65,
-        (true, false) if len >= 16 => 50,
-        (false, true) if len >= 24 && len.is_multiple_of(4) && standard => 40,
+        (_, true) if word.lines > 1 => confidence::WRAPPED_BASE64,
+        (true, true) => confidence::PADDED_MIXED_BASE64,
+        (true, false) if len >= 16 => confidence::PADDED_BASE64,
+        (false, true) if len >= 24 && len.is_multiple_of(4) && standard => confidence::MIXED_BASE64,
         _ => 0,
     }
 }

@@ -7,6 +7,7 @@
 use std::ops::Range;
 
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawPart},
     lex::{
         bytes::{byte, hex_pair, line_end, slice},
@@ -22,7 +23,6 @@ pub(super) const MIN_FIELDS: usize = 3;
 /// Maximum number of delimiters per line after which bytes are looked for.
 const MAX_DELIMITERS: usize = 16;
 
-pub(super) const FRAMED_CONFIDENCE: u8 = 96;
 pub(super) const FRAMED_REASON: &str = "the total length of the fields matches the size prefix";
 
 /// The bytes on one line, and their name.
@@ -53,7 +53,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) {
         family: Family::Hex,
         notation: TABLE_NOTATION,
         is_table: true,
-        confidence: FRAMED_CONFIDENCE,
+        confidence: confidence::FRAMED_FIELDS,
         evidence: FRAMED_REASON.into(),
         parts: vec![part],
         warnings: Vec::new(),

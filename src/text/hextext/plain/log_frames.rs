@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawPart},
     lex::bytes::{byte, hex_pair, line_end, slice},
     outcome::Family,
@@ -41,7 +42,7 @@ pub(crate) fn find(code: &[u8], found: &mut Findings) {
         family: Family::Hex,
         notation: "hex in a log",
         is_table: false,
-        confidence: 97,
+        confidence: confidence::FRAMES_IN_LOG,
         evidence: "each hex string is a complete frame or has the length stated on its line".into(),
         parts,
         warnings: Vec::new(),

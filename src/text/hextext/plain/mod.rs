@@ -15,6 +15,7 @@ pub(super) mod table;
 use std::ops::Range;
 
 use self::lines::{Entry, HexLines, Line};
+use super::confidence;
 use super::findings::{Findings, RawCandidate, RawError, RawPart};
 use super::outcome::Family;
 use crate::text::hextext::lex::{
@@ -60,7 +61,8 @@ pub(super) fn find(scan: &Scan, endpoints: &Endpoints, found: &mut Findings) {
     if confidence == 0 {
         return;
     }
-    let parts = match build_parts(&scan.code, &groups, confidence.min(85)) {
+    let parts = match build_parts(&scan.code, &groups, confidence.min(confidence::ODD_DIGITS_ERROR))
+    {
         Ok(parts) => parts,
         Err(error) => return found.errors.push(error),
     };
@@ -79,7 +81,7 @@ pub(super) fn find(scan: &Scan, endpoints: &Endpoints, found: &mut Findings) {
         family: Family::Hex,
         notation: stats.name(),
         is_table: false,
-        confidence: if bits.is_some() { 60 } else { confidence },
+        confidence: if bits.is_some() { confidence::BINARY_DIGITS_AS_HEX } else { confidence },
         evidence: if only_hex {
             "hex digits and separators only".into()
         } else {
@@ -94,7 +96,7 @@ pub(super) fn find(scan: &Scan, endpoints: &Endpoints, found: &mut Findings) {
             family: Family::Binary,
             notation: "binary digits",
             is_table: false,
-            confidence: 75,
+            confidence: confidence::BINARY_DIGITS,
             evidence: "the digits are all 0 or 1, eight per byte".into(),
             parts,
             warnings: Vec::new(),
@@ -107,7 +109,7 @@ pub(super) fn find(scan: &Scan, endpoints: &Endpoints, found: &mut Findings) {
 fn named_characters_error(at: usize) -> RawError {
     RawError {
         at,
-        confidence: 93,
+        confidence: confidence::OD_NAMES_ERROR,
         found: "character names from `od -t a`, which drops the high bit of each byte".into(),
         expected: "the output of `od -t x1`".into(),
     }
@@ -153,7 +155,7 @@ fn triples(scan: &Scan, groups: &[Group<'_>]) -> Option<RawCandidate> {
             family: Family::Hex,
             notation,
             is_table: false,
-            confidence: 91,
+            confidence: confidence::DIGIT_TRIPLES,
             evidence: evidence.into(),
             parts: triples_of(radix, &scan.code, groups)?,
             warnings: Vec::new(),
@@ -306,28 +308,32 @@ impl DigitStats {
             return 0;
         }
         if self.uuid {
-            return 35;
+            return confidence::UUID;
         }
         if !hexlike && self.uneven && self.longest <= 3 {
             // `0 18 116` is decimal. Without a three-digit group it may still be hex.
-            return if self.longest <= 2 { 35 } else { 0 };
+            return if self.longest <= 2 { confidence::UNEVEN_DECIMALS_AS_HEX } else { 0 };
         }
         // Decimal numbers that stand alone are ports, ids and counts.
         if !hexlike && !self.has_row && self.longest > 2 {
-            return if only_hex && self.digits.is_multiple_of(2) { 30 } else { 0 };
+            return if only_hex && self.digits.is_multiple_of(2) {
+                confidence::DECIMAL_NUMBER_AS_HEX
+            } else {
+                0
+            };
         }
         match self.digits {
-            8.. if only_hex => 90,
-            4.. if only_hex => 70,
-            _ if only_hex => 45,
+            8.. if only_hex => confidence::PLAIN_HEX,
+            4.. if only_hex => confidence::SHORT_HEX,
+            _ if only_hex => confidence::SINGLE_BYTE,
             // A single byte within prose is just a number.
             ..=2 => 0,
-            16.. if self.zeros => 86,
-            8.. if annotated => 84,
-            _ if annotated && self.zeros => 84,
-            16.. => 80,
-            8.. => 65,
-            _ => 40,
+            16.. if self.zeros => confidence::HEX_WITH_ZEROS_IN_TEXT,
+            8.. if annotated => confidence::ANNOTATED_HEX,
+            _ if annotated && self.zeros => confidence::ANNOTATED_HEX,
+            16.. => confidence::LONG_HEX_IN_TEXT,
+            8.. => confidence::HEX_IN_TEXT,
+            _ => confidence::SHORT_HEX_IN_TEXT,
         }
     }
 

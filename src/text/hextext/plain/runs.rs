@@ -4,6 +4,7 @@
 use std::ops::Range;
 
 use super::non_data::{self, LineContext};
+use crate::text::hextext::confidence;
 use crate::text::hextext::dump::ascii_column::{self, ColumnMatch};
 use crate::text::hextext::lex::{
     bytes::{byte, hex_pair, slice},
@@ -138,7 +139,7 @@ impl<'a> RunParser<'a> {
         }
         // A line of pairs ends with an invalid pair.
         if let Some(at) = self.bad_cell.take() {
-            self.suspect = self.suspect.or(Some((at, 80)));
+            self.suspect = self.suspect.or(Some((at, confidence::INVALID_CELL_ERROR)));
         }
         self.close(self.line.end, false);
     }
@@ -210,11 +211,11 @@ impl<'a> RunParser<'a> {
             return self.close(at, true);
         }
         if slice(self.code, at..at + 3) == REPLACEMENT && self.hex_digits >= 4 {
-            self.suspect = self.suspect.or(Some((at, 85)));
+            self.suspect = self.suspect.or(Some((at, confidence::LOST_DIGIT_ERROR)));
         }
         // `A%00%12`: percent-encoding, in which letters are literal rather than hex.
         if here == b'%' && self.last_end == at && !self.is_percent() {
-            self.suspect = self.suspect.or(Some((at, 80)));
+            self.suspect = self.suspect.or(Some((at, confidence::INVALID_CELL_ERROR)));
         }
         if b" \t\r,:;-|_'\"`[]{}()<>%".contains(&here) {
             return;
@@ -308,7 +309,7 @@ impl<'a> RunParser<'a> {
         if let Some(bad) = self.bad_cell.take()
             && self.width_before() == Some(digits.len())
         {
-            self.suspect = self.suspect.or(Some((bad, 80)));
+            self.suspect = self.suspect.or(Some((bad, confidence::INVALID_CELL_ERROR)));
         }
         self.open_run();
         self.cells.push(Cell::Digits(digits));
@@ -344,7 +345,7 @@ impl<'a> RunParser<'a> {
         let base64 = punctuation(end) || at.checked_sub(1).is_some_and(punctuation);
         if hex::first_typo(word).is_some() && !base64 {
             self.hex_digits += word.len();
-            self.suspect = self.suspect.or(Some((at + bad, 75)));
+            self.suspect = self.suspect.or(Some((at + bad, confidence::TYPO_ERROR)));
         }
         // `00 0g 00`: between cells of the same length, this is a corrupt cell.
         let alike = self.open.is_some() && self.width_before() == Some(word.len());
@@ -356,7 +357,7 @@ impl<'a> RunParser<'a> {
         let pair = slice(self.code, end + 1..end + 4);
         let pairs = matches!(pair, [a, b, b' '] if a.is_ascii_hexdigit() && b.is_ascii_hexdigit());
         if first && masked && pairs {
-            self.suspect = self.suspect.or(Some((at + bad, 80)));
+            self.suspect = self.suspect.or(Some((at + bad, confidence::INVALID_CELL_ERROR)));
         }
         if self.bad_cell.is_none() {
             self.close(at, true);

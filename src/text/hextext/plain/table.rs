@@ -9,8 +9,9 @@ mod bare_rows;
 use std::{cmp::Reverse, ops::Range};
 
 use self::bare_rows::with_bare_rows;
-use super::fields::{FRAMED_CONFIDENCE, FRAMED_REASON, MIN_FIELDS, bytes};
+use super::fields::{FRAMED_REASON, MIN_FIELDS, bytes};
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawPart},
     lex::{
         bytes::{byte, line_end, slice},
@@ -50,11 +51,6 @@ const MIN_MESSAGE_BYTES: usize = 12;
 
 /// The digits of the widest offset or int32.
 const MAX_OFFSET_DIGITS: usize = 8;
-
-/// The confidence of a column without frames. It is above that of plain hex if no other column is
-/// written like bytes.
-const SOLE_CONFIDENCE: u8 = 91;
-const RIVALLED_CONFIDENCE: u8 = 87;
 
 /// One line of a table.
 struct Row {
@@ -248,9 +244,9 @@ impl<'r> Column<'r> {
     fn into_candidate(self, scan: &Scan) -> RawCandidate {
         let evidence = "one column of the table has bytes in its rows";
         let (confidence, evidence) = match (self.is_framed, self.has_rival) {
-            (true, _) => (FRAMED_CONFIDENCE, FRAMED_REASON),
-            (false, false) => (SOLE_CONFIDENCE, evidence),
-            (false, true) => (RIVALLED_CONFIDENCE, evidence),
+            (true, _) => (confidence::FRAMED_FIELDS, FRAMED_REASON),
+            (false, false) => (confidence::SOLE_COLUMN, evidence),
+            (false, true) => (confidence::RIVALLED_COLUMN, evidence),
         };
         let mut comments = scan.comments.clone();
         if self.has_notes {

@@ -8,6 +8,7 @@
 use std::ops::Range;
 
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawPart},
     lex::{
         bytes::{byte, hex_value, line_end, slice},
@@ -149,7 +150,11 @@ pub(crate) fn find(scan: &Scan, raw: &Scan, found: &mut Findings) {
             family: Family::Escaped,
             notation: style.name(),
             is_table: false,
-            confidence: if is_framed { 89 } else { 88 },
+            confidence: if is_framed {
+                confidence::FRAMED_DISPLAY_ESCAPES
+            } else {
+                confidence::DISPLAY_ESCAPES
+            },
             evidence: format!("{} bytes are escaped, {} of them NUL", parser.escapes, parser.nuls),
             warnings,
             parts: parser.parts,

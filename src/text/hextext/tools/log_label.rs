@@ -143,7 +143,11 @@ impl<'t> Label<'t> {
 /// Whether `word` says nothing of the wire if it is the whole name of a JSON member, or ends that of a
 /// setting.
 pub(super) fn is_generic(word: &[u8]) -> bool {
-    is_any(word, &SIZES) || is_any(word, &[VERSION])
+    is_size(word) || is_any(word, &[VERSION])
+}
+
+pub(super) fn is_size(word: &[u8]) -> bool {
+    is_any(word, &SIZES)
 }
 
 /// Compares without regard to case and underscores, so that `api_key` is `apiKey`.

@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use super::{
-    log_label::{Label, is_any, is_generic},
+    log_label::{Label, is_any, is_generic, is_size},
     packet_summary::is_summary,
 };
 use crate::text::hextext::{
@@ -25,8 +25,14 @@ const QUOTED_WORDS: usize = 4;
 /// Maximum number of results.
 const MAX_NUMBERS: usize = 64;
 
-/// Looks up the key of an API by its name.
-pub(crate) type ApiLookup = fn(&str) -> Option<i16>;
+/// The knowledge of protocols that a caller lends to the search.
+#[derive(Clone, Copy)]
+pub(crate) struct Vocabulary {
+    /// Looks up the key of an API by its name.
+    pub api_key: fn(&str) -> Option<i16>,
+    /// Whether the bytes of a size are certainly the start of another protocol.
+    pub starts_protocol: fn([u8; 4]) -> bool,
+}
 
 /// A number whose position is not resolved yet.
 struct RawNumber {
@@ -40,7 +46,7 @@ pub(crate) fn find(
     text: &NormalisedText,
     scan: &Scan,
     endpoints: &Endpoints,
-    apis: ApiLookup,
+    vocabulary: Vocabulary,
 ) -> Vec<LogNumber> {
     let code = &scan.code;
     let mut numbers = Vec::<LogNumber>::new();
@@ -48,6 +54,8 @@ pub(crate) fn find(
     let mut label = Label::default();
     // The offsets of the words since the last number of the line.
     let mut word_starts = Vec::new();
+    // Whether the last word is a member or setting that is named only `size`.
+    let mut follows_size = false;
     let mut at = 0;
     while at < code.len() && numbers.len() < MAX_NUMBERS {
         if (at == 0 || byte(code, at - 1) == b'\n')
@@ -72,9 +80,13 @@ pub(crate) fn find(
         let word = slice(code, range.clone());
         let is_number = word.iter().all(|byte| byte.is_ascii_digit() || *byte == b',');
         let found = if !is_number {
-            named_api(code, &range, &label, apis)
+            named_api(code, &range, &label, vocabulary)
         } else if endpoints.end(range.start).is_none() {
-            number(code, &range, &label)
+            let spells_protocol = |value| {
+                let size = i32::try_from(value).map(i32::to_be_bytes);
+                follows_size && size.is_ok_and(vocabulary.starts_protocol)
+            };
+            number(code, &range, &label, spells_protocol)
         } else {
             None
         };
@@ -85,6 +97,7 @@ pub(crate) fn find(
             let label = String::from_utf8_lossy(slice(code, from..at)).trim().to_owned();
             numbers.push(LogNumber { value, role, bytes, label, place: locator.position(at) });
         }
+        follows_size = false;
         if is_number {
             // The words before this number do not apply to the next one.
             label.clear();
@@ -96,6 +109,7 @@ pub(crate) fn find(
             }
         } else if is_generic(word) && is_member_or_setting(code, &range) {
             label.clear();
+            follows_size = is_size(word);
         } else {
             label.push(word);
             word_starts.push(range.start);
@@ -144,13 +158,13 @@ fn named_api(
     code: &[u8],
     word: &Range<usize>,
     label: &Label<'_>,
-    apis: ApiLookup,
+    vocabulary: Vocabulary,
 ) -> Option<RawNumber> {
     if !label.is_api_key() {
         return None;
     }
     let name = String::from_utf8_lossy(slice(code, word.clone())).replace('_', "");
-    let key = apis(&name)?;
+    let key = (vocabulary.api_key)(&name)?;
     Some(RawNumber { value: key.into(), role: NumberRole::ApiKey, at: word.start })
 }
 
@@ -170,7 +184,13 @@ fn grouped_end(code: &[u8], at: usize) -> usize {
     end
 }
 
-fn number(code: &[u8], range: &Range<usize>, label: &Label<'_>) -> Option<RawNumber> {
+/// The number in `range`, if it has a label or `spells_protocol`.
+fn number(
+    code: &[u8],
+    range: &Range<usize>,
+    label: &Label<'_>,
+    spells_protocol: impl Fn(i64) -> bool,
+) -> Option<RawNumber> {
     let before = |back: usize| range.start.checked_sub(back).map_or(b' ', |at| byte(code, at));
     let negative = before(1) == b'-' && !before(2).is_ascii_alphanumeric();
     // Part of a date, an address, a fraction.
@@ -190,7 +210,8 @@ fn number(code: &[u8], range: &Range<usize>, label: &Label<'_>) -> Option<RawNum
     let digits = std::str::from_utf8(slice(code, range.clone())).ok()?;
     let value: i64 = digits.replace(',', "").parse().ok()?;
     let value = if negative { -value } else { value };
-    let role = role_from_unit(code, value, range.end, label).or_else(|| label.role())?;
+    let role = role_from_unit(code, value, range.end, label).or_else(|| label.role());
+    let role = role.or_else(|| spells_protocol(value).then_some(NumberRole::Size))?;
     Some(RawNumber { value, role, at: range.start - usize::from(negative) })
 }
 

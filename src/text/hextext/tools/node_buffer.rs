@@ -5,6 +5,7 @@
 //! byteOffset: 3, buffer: ArrayBuffer { ... } }` yields 22 bytes starting at offset 3.
 
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawPart},
     lex::{
         bytes::{byte, hex_pair, line_start, slice},
@@ -58,7 +59,7 @@ fn candidate(code: &[u8], marker: &str, notation: &'static str) -> RawCandidate 
         family: Family::Hex,
         notation,
         is_table: false,
-        confidence: 96,
+        confidence: confidence::NODE_BUFFER,
         evidence: format!("the bytes follow `{}`, as Node prints them", marker.trim_end()),
         parts,
         warnings,

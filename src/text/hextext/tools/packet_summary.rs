@@ -3,6 +3,7 @@
 
 use memchr::memmem;
 
+use crate::text::hextext::confidence;
 use crate::text::hextext::findings::{Findings, RawError};
 
 /// What a summary has in tcpdump (also with `-v` or `-q`), tshark and DeepFlow, and what
@@ -17,9 +18,6 @@ const MARKS: [[&str; 2]; 7] = [
     [" > ", " LEN "],
 ];
 
-/// Below that of plausible bytes, and of the numbers in a log.
-const CONFIDENCE: u8 = 49;
-
 pub(super) fn is_summary(line: &[u8]) -> bool {
     MARKS.iter().any(|marks| marks.iter().all(|mark| memmem::find(line, mark.as_bytes()).is_some()))
 }
@@ -31,7 +29,7 @@ pub(crate) fn find(code: &[u8], found: &mut Findings) {
     if at < code.len() {
         found.errors.push(RawError {
             at,
-            confidence: CONFIDENCE,
+            confidence: confidence::PACKET_SUMMARY_ERROR,
             found: "a summary of a packet, which lacks its bytes".to_owned(),
             expected: "a dump from `tcpdump -X`, or a capture from `tcpdump -w`".to_owned(),
         });

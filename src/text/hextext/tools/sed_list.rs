@@ -6,6 +6,7 @@
 use std::ops::Range;
 
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawPart},
     lex::{
         bytes::{byte, line_end, slice},
@@ -41,7 +42,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) -> bool {
         notation: "sed -n l",
         is_table: false,
         // Outranks the string parsers, since the data may contain quotes and comments.
-        confidence: 94,
+        confidence: confidence::SED_LIST,
         evidence: "its lines end in `\\` or `$`, and all escapes are sed's".into(),
         parts,
         warnings: Vec::new(),

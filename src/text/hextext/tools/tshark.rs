@@ -5,6 +5,7 @@
 //! warning.
 
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawPart},
     lex::bytes::hex_value,
     outcome::Family,
@@ -47,7 +48,7 @@ pub(crate) fn find(code: &[u8], found: &mut Findings) {
             family: Family::Hex,
             notation: "tshark packets",
             is_table: false,
-            confidence: 97,
+            confidence: confidence::TSHARK_FIELDS,
             evidence: "the text has tshark's field names".into(),
             warnings,
             parts: packets.into_iter().map(|packet| packet.part).collect(),

@@ -9,6 +9,7 @@ use std::ops::Range;
 
 use super::List;
 use crate::text::hextext::{
+    confidence,
     findings::{Findings, RawCandidate, RawError},
     lex::{
         bytes::{byte, line_start, slice, word_end},
@@ -22,7 +23,9 @@ pub(super) fn choose(scan: &Scan, lists: Vec<(u8, List)>, found: &mut Findings) 
     let mut kept: Vec<(u8, List)> = Vec::new();
     // A short list is a piece of the bytes if it is introduced like a list of bytes.
     let lead = |list: &List| list.open.map(|_| context(list, &scan.code).trim_ascii());
-    let certain = lists.iter().filter(|(confidence, list)| *confidence >= 90 && list.elements > 1);
+    let certain = lists
+        .iter()
+        .filter(|(confidence, list)| *confidence >= confidence::HEX_NUMBERS && list.elements > 1);
     let leads: HashMap<_, _> = certain.filter_map(|(it, list)| Some((lead(list)?, *it))).collect();
     let as_piece = |list: &List| {
         let lead = lead(list).filter(|lead| list.explicit > 0 || lead.ends_with(b"("))?;
@@ -88,7 +91,7 @@ fn range_error(list: &List) -> Option<RawError> {
     let bits = list.width == Some(8) && !list.uneven;
     (!bits && list.elements >= 8 && list.n_out_of_range * 8 <= list.elements).then(|| RawError {
         at: *at,
-        confidence: 80,
+        confidence: confidence::LIST_RANGE_ERROR,
         found: format!("the number {text} in a list of bytes"),
         expected: "a value from -128 to 255".into(),
     })
@@ -98,7 +101,11 @@ fn range_error(list: &List) -> Option<RawError> {
 pub(super) fn score(list: &List, code: &[u8]) -> u8 {
     let n = list.elements;
     if n == 1 && !is_byte_literal(list, code) {
-        return if list.hex == 1 && list.part.bytes.len() >= 4 { 70 } else { 0 };
+        return if list.hex == 1 && list.part.bytes.len() >= 4 {
+            confidence::HEX_INTEGER
+        } else {
+            0
+        };
     }
     // F# lists are bracketed; durations such as `10y` rarely are.
     if list.years > 0 && (list.open.is_none() || n < 4) {
@@ -107,22 +114,22 @@ pub(super) fn score(list: &List, code: &[u8]) -> u8 {
     let typed = typed(list, code).is_some();
     // Outranks reading the `\u` characters as strings.
     if (list.paired == n || list.unicode > 0) && n >= 4 {
-        return 94;
+        return confidence::CHARACTER_LIST;
     }
     match list.indexed {
         0 => {}
         // Outranks the parsers that would match only some of the elements.
-        indexed if indexed == n && n >= 4 => return 94,
+        indexed if indexed == n && n >= 4 => return confidence::INDEXED_LIST,
         // A number before only the first element labels the list and is not an index.
         1 if n > 1 => {}
         _ => return 0,
     }
     if list.explicit > 0 || list.hex > 0 {
         return match n {
-            2..=3 if !typed && list.open.is_none() => 40,
-            4..=7 if list.hours == n && !typed => 40,
-            _ if list.casts > 0 || typed || list.open.is_some() => 92,
-            _ => 90,
+            2..=3 if !typed && list.open.is_none() => confidence::FEW_HEX_NUMBERS,
+            4..=7 if list.hours == n && !typed => confidence::NUMBERS_LIKE_HOURS,
+            _ if list.casts > 0 || typed || list.open.is_some() => confidence::BYTE_LIST,
+            _ => confidence::HEX_NUMBERS,
         };
     }
     let even_padding = list.padded > 0 && !list.uneven && list.width == Some(3);
@@ -132,15 +139,15 @@ pub(super) fn score(list: &List, code: &[u8]) -> u8 {
     // Uniformly two-digit elements could also be unprefixed hex.
     let ambiguous = !list.uneven && list.width == Some(2) && !typed;
     match (list.open.is_some(), list.casts > 0 || typed) {
-        (_, true) => 92,
-        _ if list.rows > 0 && list.uneven && n >= 4 => 88,
-        (true, _) if ambiguous => 55,
-        (true, _) if n >= 8 => 88,
-        (true, _) if n >= 4 => 70,
-        (false, _) if ambiguous && n >= 4 => 35,
-        (false, _) if n >= 8 && list.commas + 1 >= n => 85,
-        (false, _) if n >= 8 => 75,
-        (false, _) if n >= 4 && list.commas + 1 >= n => 55,
+        (_, true) => confidence::BYTE_LIST,
+        _ if list.rows > 0 && list.uneven && n >= 4 => confidence::DECIMAL_ROWS,
+        (true, _) if ambiguous => confidence::BRACKETED_TWO_DIGIT_DECIMALS,
+        (true, _) if n >= 8 => confidence::BRACKETED_DECIMALS,
+        (true, _) if n >= 4 => confidence::FEW_BRACKETED_DECIMALS,
+        (false, _) if ambiguous && n >= 4 => confidence::TWO_DIGIT_DECIMALS,
+        (false, _) if n >= 8 && list.commas + 1 >= n => confidence::DECIMALS_WITH_COMMAS,
+        (false, _) if n >= 8 => confidence::DECIMALS_WITH_SPACES,
+        (false, _) if n >= 4 && list.commas + 1 >= n => confidence::FEW_DECIMALS,
         _ => 0,
     }
 }
