@@ -12,6 +12,8 @@ use kafscope::internals::{
 use crate::layers;
 use crate::support::{
     batch_builder::{Batch, CODECS, captured, message},
+    payload::hex,
+    planted_mistakes::real_messages,
     sweep,
     vectors::{unhex, vectors},
 };
@@ -109,6 +111,7 @@ fn seeds(layer: &str) -> Vec<Vec<u8>> {
         "decode" => messages(&[0, 8, 16]),
         "encode" => values(),
         "hextext" => pastes(),
+        "paste" => [pastes(), pasted_exchanges()].concat(),
         "value_format" => framed_values(),
         "filter" => filters(),
         "redaction" => redactions(),
@@ -417,6 +420,20 @@ fn pastes() -> Vec<Vec<u8>> {
     ] {
         seeds.push(text.into_bytes());
     }
+    seeds
+}
+
+/// Real exchanges and batches in the input format of the `paste` target: paired, labelled and alone.
+fn pasted_exchanges() -> Vec<Vec<u8>> {
+    let mut seeds = Vec::from_iter(batches().iter().map(|batch| prefixed_with(&[0], batch)));
+    for pair in real_messages().windows(2).step_by(5) {
+        let [first, second] = [&pair[0].frame, &pair[1].frame];
+        let (api, _) = pair[1].api_and_version();
+        seeds.push(prefixed_with(format!("{}\n\n\0", hex(first)).as_bytes(), second));
+        seeds.push(prefixed_with(format!("{api} response:\n\0").as_bytes(), &second[4..]));
+        seeds.push(prefixed_with(&[0], first));
+    }
+    seeds.retain(|seed| seed.len() < 1000);
     seeds
 }
 

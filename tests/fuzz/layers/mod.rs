@@ -11,6 +11,7 @@ mod flow;
 mod hextext;
 mod kafka;
 pub(crate) mod net;
+mod paste;
 mod payload;
 mod pcap;
 mod records;
@@ -26,7 +27,7 @@ mod wire;
 type Layer = (&'static str, fn(&[u8]));
 
 /// The layers that are fuzzed, in the order in which data flows through them.
-pub(crate) const LAYERS: [Layer; 16] = [
+pub(crate) const LAYERS: [Layer; 17] = [
     ("wire", wire::run),
     ("capture", capture::run),
     ("net", net::run),
@@ -40,6 +41,7 @@ pub(crate) const LAYERS: [Layer; 16] = [
     ("decode", decode::run),
     ("encode", encode::run),
     ("hextext", hextext::run),
+    ("paste", paste::run),
     ("redaction", redaction::run),
     ("filter", filter::run),
     ("render", render::run),
