@@ -34,16 +34,18 @@ impl Offsets<'_> {
         topology: &Topology,
         others: impl Iterator<Item = Exchange>,
     ) {
-        let mut end_txns = Vec::new();
+        let mut endings = Vec::new();
         for exchange in others {
             match exchange.api_key() {
-                ApiKey::END_TXN => end_txns.push((topology.cluster_of(&exchange), exchange.n)),
+                ApiKey::END_TXN | ApiKey::WRITE_TXN_MARKERS | ApiKey::INIT_PRODUCER_ID => {
+                    endings.push((topology.cluster_of(&exchange), exchange.n));
+                }
                 ApiKey::LIST_OFFSETS | ApiKey::DELETE_RECORDS => self.read_log_starts(&exchange),
                 _ => {}
             }
         }
         let truncations = self.truncations.iter().map(|it| (it.partition, it.resumed.time));
-        self.partition_logs = PartitionLogs::new(self.logs.keys().copied(), truncations, end_txns);
+        self.partition_logs = PartitionLogs::new(self.logs.keys().copied(), truncations, endings);
     }
 
     fn read_log_starts(&mut self, exchange: &Exchange) {

@@ -249,6 +249,7 @@ fn lag(
     let mut consumed = 0.0;
     let mut produced = 0.0;
     let mut is_exact = true;
+    let mut has_other_offsets = false;
     for one @ (partitions, trend) in series {
         let Some(samples) = &trend.growth else {
             continue;
@@ -273,6 +274,7 @@ fn lag(
         consumed += flow.read.most as f64 / seconds;
         produced += flow.written.most as f64 / seconds;
         is_exact &= flow.written.is_exact();
+        has_other_offsets |= flow.has_other_offsets;
         exchanges.extend(traffic.index.exchange(peak.at.n as usize));
         lagging.push((first, peak));
         affected.extend(partitions);
@@ -313,10 +315,15 @@ fn lag(
     scope.groups.extend(consumer.group().map(str::to_owned));
     let period = end.saturating_sub(start);
     let article = if is_exact { "the" } else { "up to" };
+    let growth = if has_other_offsets {
+        format!(". Its lag grew from {from} to {to} offsets, which include markers or gaps,")
+    } else {
+        format!(", so its lag grew from {from} to {to}")
+    };
     let incident = Incident {
         summary: format!(
             "fell at least {} behind on {}: it reads {n_read} of {article} {} written there per \
-             {unit}, so its lag grew from {from} to {to} in {}",
+             {unit}{growth} in {}",
             duration(delay),
             list_partitions(affected.iter().map(|&it| (offsets.reader.topic(it), it.index))),
             counted(n_written, "record"),

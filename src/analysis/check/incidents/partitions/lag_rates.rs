@@ -13,6 +13,8 @@ use crate::source::session::Partition;
 pub(super) struct Flow {
     pub(super) read: RecordCount,
     pub(super) written: RecordCount,
+    /// Whether some of the offsets hold no record, so that the lag is no number of records.
+    pub(super) has_other_offsets: bool,
 }
 
 impl Flow {
@@ -52,8 +54,14 @@ impl Flow {
                     offsets.log_for(fetch.map_or(0, |it| it.connection), partition, time)
                 }
             };
-            flow.read = flow.read + log.count(first.at.offset..last.at.offset);
-            flow.written = flow.written + log.count(first.log_end()..last.log_end());
+            let ranges = [first.at.offset..last.at.offset, first.log_end()..last.log_end()];
+            let [read, written] = ranges.map(|offsets| {
+                let count = log.count(offsets.clone());
+                flow.has_other_offsets |= count.most < offsets.end.saturating_sub(offsets.start);
+                count
+            });
+            flow.read = flow.read + read;
+            flow.written = flow.written + written;
         }
         flow
     }

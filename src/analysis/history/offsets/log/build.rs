@@ -29,8 +29,8 @@ pub(crate) struct PartitionLogs {
     topics: HashMap<usize, (Vec<Replica>, OnceLock<TopicLogs>)>,
     /// When each partition was seen to be truncated.
     truncations: HashMap<Partition, Vec<i64>>,
-    /// The cluster and the number of each EndTxn exchange.
-    end_txns: Vec<(usize, u32)>,
+    /// The cluster and the number of each exchange that can end a transaction.
+    endings: Vec<(usize, u32)>,
     transaction_ends: OnceLock<TransactionEnds>,
     unknown: PartitionLog,
 }
@@ -70,9 +70,9 @@ impl PartitionLogs {
     pub(crate) fn new(
         replicas: impl Iterator<Item = Replica>,
         truncations: impl Iterator<Item = (Partition, i64)>,
-        end_txns: Vec<(usize, u32)>,
+        endings: Vec<(usize, u32)>,
     ) -> PartitionLogs {
-        let mut logs = PartitionLogs { end_txns, ..PartitionLogs::default() };
+        let mut logs = PartitionLogs { endings, ..PartitionLogs::default() };
         for replica @ (_, partition) in replicas {
             logs.topics.entry(partition.topic).or_default().0.push(replica);
         }
@@ -154,7 +154,7 @@ impl PartitionLogs {
                 topic.has_transactions = true;
                 let Sources { session, index, reader, .. } = sources;
                 let ends = &self.transaction_ends;
-                let ends = ends.get_or_init(|| TransactionEnds::of(session, index, &self.end_txns));
+                let ends = ends.get_or_init(|| TransactionEnds::of(session, index, &self.endings));
                 ends.add_writes(reader.instance(partition.topic).cluster, &mut log, &mut writes);
                 merge_extents(&mut log.extents);
                 markers::decide_by_markers(&mut log.extents);

@@ -9,8 +9,10 @@ use foldhash::HashMap;
 use super::{
     Watermarks,
     contents::{Content, Extent, PartitionLog, overlapping},
+    fences::{Fences, has_all_requests},
 };
 use crate::protocol::records::BatchOverview;
+use crate::protocol::schema::ApiKey;
 use crate::source::record_scan::{EndTxn, Moment, RequestGaps};
 use crate::source::session::{Exchange, Index, Session};
 
@@ -20,12 +22,17 @@ pub(super) struct TransactionalWrite {
     producer_id: i64,
     epoch: i16,
     sent: Moment,
-    /// When the producer next ended a transaction, if the coordinator accepted that.
+    /// When the coordinator next ended a transaction of the producer.
     ended: Option<Moment>,
 }
 
-/// The EndTxn requests of each cluster, producer id and epoch, in time order.
-pub(super) struct TransactionEnds(HashMap<(usize, i64, i16), Vec<End>>);
+/// What ended transactions.
+pub(super) struct TransactionEnds {
+    /// The EndTxn requests of each cluster, producer id and epoch, in time order.
+    requests: HashMap<(usize, i64, i16), Vec<End>>,
+    /// Empty if an EndTxn request may be missing from the capture.
+    fences: Fences,
+}
 
 struct End {
     sent: Moment,
@@ -62,14 +69,18 @@ impl TransactionEnds {
     pub(super) fn of(
         session: &Session,
         index: &Index,
-        end_txns: &[(usize, u32)],
+        exchanges: &[(usize, u32)],
     ) -> TransactionEnds {
         let mut ends: HashMap<_, Vec<End>> = HashMap::default();
         let mut gaps = RequestGaps::default();
-        for &(cluster, n) in end_txns {
-            if let Some(exchange) = index.exchange(n as usize)
-                && let Some(request) = EndTxn::of(session, index, &exchange)
-            {
+        let (mut fences, is_complete) = (Fences::default(), has_all_requests(index));
+        for &(cluster, n) in exchanges {
+            let Some(exchange) = index.exchange(n as usize) else { continue };
+            if exchange.api_key() != ApiKey::END_TXN {
+                if is_complete {
+                    fences.add(session, cluster, &exchange);
+                }
+            } else if let Some(request) = EndTxn::of(session, index, &exchange) {
                 ends.entry((cluster, request.producer_id, request.epoch)).or_default().push(End {
                     sent: Moment::of(&exchange),
                     is_commit: if exchange.is_accepted() { request.is_committed } else { None },
@@ -77,10 +88,11 @@ impl TransactionEnds {
                 });
             }
         }
-        TransactionEnds(ends)
+        TransactionEnds { requests: ends, fences }
     }
 
-    /// Adds the `writes` to a log, each with the outcome of its producer's next EndTxn request.
+    /// Adds the `writes` to a log, each with the outcome of its producer's next EndTxn request, or else
+    /// as aborted if its coordinator did that.
     pub(super) fn add_writes(
         &self,
         cluster: usize,
@@ -89,7 +101,12 @@ impl TransactionEnds {
     ) {
         for write in writes {
             let mut content = Content::Undecided { producer_id: Some(write.producer_id) };
-            if let Some(end) = self.after(cluster, write)
+            let end = self.after(cluster, write);
+            if end.is_none() {
+                let producer = (cluster, write.producer_id);
+                write.ended = self.fences.abort_after(producer, write.epoch, write.sent);
+                content = write.ended.map_or(content, |_| Content::Aborted);
+            } else if let Some(end) = end
                 && let Some(is_commit) = end.is_commit
             {
                 write.ended = Some(end.sent);
@@ -102,7 +119,7 @@ impl TransactionEnds {
     }
 
     fn after(&self, cluster: usize, write: &TransactionalWrite) -> Option<&End> {
-        let ends = self.0.get(&(cluster, write.producer_id, write.epoch))?;
+        let ends = self.requests.get(&(cluster, write.producer_id, write.epoch))?;
         ends.get(ends.partition_point(|end| end.sent < write.sent))
     }
 }

@@ -2,6 +2,7 @@
 
 mod build;
 mod contents;
+mod fences;
 mod markers;
 mod sightings;
 
