@@ -13,8 +13,12 @@ use crate::analysis::history::{
     Subject,
     endings::{Reason, TcpConnection},
 };
-use crate::protocol::event::{counted, times};
+use crate::protocol::event::{MILLISECOND, counted, times};
 use crate::source::session::Exchange;
+
+/// Requests that arrive within this time of the last one are a burst. The broker may have refused any
+/// of them, and reads none after that.
+const BURST: i64 = MILLISECOND;
 
 /// Reports one incident per client.
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Vec<Incident> {
@@ -40,7 +44,8 @@ fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incide
     let connections: Vec<_> =
         all.iter().copied().filter(|connection| is_refused(connection)).collect();
     let mut refused = Vec::new();
-    let mut unread = Vec::new();
+    let (mut unread, mut in_burst) = (Vec::new(), Vec::new());
+    let arrival = |exchange: &Exchange| exchange.request.map_or(0, |sent| sent.last_time);
     let mut accepted_bytes = 0;
     let size = |exchange: &Exchange| exchange.request.map_or(0, |sent| sent.size);
     for connection in all {
@@ -52,21 +57,26 @@ fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incide
                     unread.push(exchange)
                 }
                 Some(last) if exchange.n >= last.n => {}
+                Some(last)
+                    if is_refused(connection) && arrival(&last) - arrival(&exchange) < BURST =>
+                {
+                    in_burst.push(exchange)
+                }
                 _ => accepted_bytes = accepted_bytes.max(size(&exchange)),
             }
         }
     }
-    // A single close has many possible causes, so it counts only if further writes were lost after
-    // it.
-    if refused.len() <= 1 && unread.is_empty() {
+    // A single close has many possible causes, so it counts only if it met further writes.
+    if refused.len() <= 1 && unread.is_empty() && in_burst.is_empty() {
         return None;
     }
-    let lost = || refused.iter().chain(&unread);
+    let lost = || refused.iter().chain(&unread).chain(&in_burst);
     let records: i64 = lost().map(|exchange| i64::from(exchange.records)).sum();
     let scope = traffic.scope(lost());
     let mut summary = format!(
-        "lost about {} sent with acks=0: a broker closed the connection after a Produce \
+        "lost {} {} sent with acks=0: a broker closed the connection after a Produce \
          request for {} {}, which is how it refuses such a write",
+        if in_burst.is_empty() { "about" } else { "up to" },
         counted(records, "record"),
         list(&scope.topics),
         times(refused.len()),
@@ -99,7 +109,9 @@ fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incide
     let late = unread
         .iter()
         .map(|exchange| cite(exchange, "sent after the broker had closed the connection"));
-    let evidence = closes.chain(late).collect();
+    let early =
+        in_burst.iter().map(|exchange| cite(exchange, "arrived together with the last write"));
+    let evidence = closes.chain(late).chain(early).collect();
     let onset = refused.iter().map(Exchange::time).min()?;
     let topology = &traffic.history.topology;
     let topics = refused.iter().flat_map(|exchange| {
@@ -118,5 +130,6 @@ fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incide
             (connection.failure(), String::new())
         })
     };
+    let incident = incident.naming_exchange(refused.first()?.n);
     Some(incident.after_last_change(traffic, &subjects, onset))
 }
