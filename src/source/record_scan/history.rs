@@ -83,7 +83,8 @@ impl History {
         self.clusters.add(session, exchange);
         self.add_batches_and_ends(session, index, exchange);
         if exchange.api_key() == ApiKey::PRODUCE {
-            self.retries.add(session, index, &session.relays(index), exchange, self.cluster);
+            let cluster_of = |exchange: &Exchange| self.clusters.cluster_of(exchange);
+            self.retries.add(session, index, &session.relays(index), exchange, cluster_of);
         }
     }
 
@@ -129,8 +130,7 @@ impl History {
             self.clusters = Clusters::default();
             self.forget_evidence();
         }
-        let n_facts = self.retries.n_pending()
-            + self.sequences.n_pending()
+        let n_facts = self.sequences.n_pending()
             + self.readers.len()
             + self.transactions.len()
             + self.request_gaps.len()
@@ -143,7 +143,7 @@ impl History {
     fn forget_evidence(&mut self) {
         *self = History {
             clusters: mem::take(&mut self.clusters),
-            retries: mem::take(&mut self.retries).without_pending(),
+            retries: mem::take(&mut self.retries),
             sequences: mem::take(&mut self.sequences).without_pending(),
             fetch_offsets: mem::take(&mut self.fetch_offsets),
             ..History::default()

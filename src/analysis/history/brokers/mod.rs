@@ -150,6 +150,12 @@ impl<'a> BrokerHistory<'a> {
         self.stoppages.iter().filter(|it| it.verdict.is_unsettled())
     }
 
+    /// Whether the broker at `server` had an outage in `period`.
+    pub(crate) fn has_failed(&self, server: Endpoint, period: Period) -> bool {
+        let server = canonical_server(server);
+        self.failures().any(|it| it.servers.contains(&server) && it.period().overlaps(period))
+    }
+
     /// The outages, and the stoppages after which the cluster went on without the broker.
     fn failures(&self) -> impl Iterator<Item = &Episode<'a>> {
         self.outages.iter().chain(self.stoppages.iter().filter(|it| it.verdict.has_failed_over()))

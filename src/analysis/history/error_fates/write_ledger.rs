@@ -52,7 +52,7 @@ pub(crate) struct WriteLedger {
 pub(super) struct Leftovers {
     /// By the exchange and partition of their last refusal: whether that was also their last attempt.
     pub(super) is_refused: HashMap<(u32, Target), bool>,
-    /// The exchanges whose records cannot be read, or have been redacted.
+    /// The exchanges whose records cannot be read, have been redacted or were too many to follow.
     pub(super) incomparable: HashSet<u32>,
 }
 
@@ -105,7 +105,8 @@ impl WriteLedger {
             Some(Outcome::Failed(code)) => Some(code),
             _ => None,
         };
-        if record.is_redacted() && record.producer.is_none() {
+        let is_untracked = retries.is_untracked(exchange.n);
+        if is_untracked || record.is_redacted() && record.producer.is_none() {
             self.incomparable.insert(exchange.n);
         }
         let from = record.provenance;
@@ -124,6 +125,9 @@ impl WriteLedger {
         };
         if retries.may_be_retried(attempt) {
             self.retried.insert(attempt, unacknowledged);
+        } else if is_untracked && error.is_none_or(is_retried) {
+            self.fates.n_unknown += 1;
+            self.untraced.extend(error);
         } else {
             self.abandoned.push(unacknowledged);
         }

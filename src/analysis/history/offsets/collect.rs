@@ -54,6 +54,8 @@ pub(crate) struct Offsets<'a> {
     /// The records that were produced to each partition. Complete only with [`Detail::Writes`].
     pub(crate) writes: HashMap<Partition, Writes>,
     pub(crate) duplicates: Vec<Duplicate>,
+    /// Whether some retries were not followed, because too many records awaited one.
+    pub(crate) may_lack_duplicates: bool,
     pub(crate) repeated_acks: Vec<RepeatedAck>,
     pub(crate) truncations: Vec<Truncation>,
     pub(crate) audit: FetchAudit,
@@ -91,6 +93,7 @@ impl<'a> Offsets<'a> {
             admin_clients: BTreeSet::new(),
             writes: HashMap::default(),
             duplicates: Vec::new(),
+            may_lack_duplicates: false,
             repeated_acks: Vec::new(),
             truncations: Vec::new(),
             audit: FetchAudit::default(),
@@ -181,6 +184,7 @@ impl<'a> Offsets<'a> {
             server(before) == server(after) && leader(before) == leader(after)
         };
         offsets.duplicates = retries.stored(index, &offsets.writes, renumbered, has_one_leader);
+        offsets.may_lack_duplicates = links.has_untracked();
         offsets
     }
 

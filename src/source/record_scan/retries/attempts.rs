@@ -1,323 +1,327 @@
 //! Matches the records of a request with those that its client may have to send again.
+//!
+//! A client retries only once it knows of a failure, so every period here starts at that moment. An
+//! attempt is found by one of three keys, so the cost does not depend on how many records are equal.
 
-use std::{collections::VecDeque, sync::Arc};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    net::IpAddr,
+    sync::Arc,
+};
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
-use super::Attempt;
+use super::{
+    links::{Attempt, Certainty, Links},
+    request::{MIN_TIMEOUT, Request, SentRecord, hash},
+};
 use crate::protocol::event::SECOND;
 use crate::protocol::explain::{
-    defaults::{MAX_IN_FLIGHT, MIN_RETRY_BACKOFF, REQUEST_TIMEOUT},
+    defaults::{MIN_RETRY_BACKOFF, REQUEST_TIMEOUT, RETRY_BACKOFF_MAX},
     is_retried,
 };
-use crate::protocol::schema::error_codes::DUPLICATE_SEQUENCE_NUMBER;
-use crate::source::record_scan::record::{Outcome, Provenance, Record};
-use crate::source::session::{Exchange, MAX_RELAY_DELAY, Status};
+use crate::source::record_scan::record::Outcome;
+use crate::source::session::MAX_RELAY_DELAY;
 
-/// The shortest request timeout that a producer is assumed to have.
-pub(super) const MIN_TIMEOUT: i64 = SECOND;
 /// librdkafka's `message.timeout.ms`, which is longer than Java's `delivery.timeout.ms`.
 pub(super) const MAX_RETRY_AGE: i64 = 300 * SECOND;
-/// Within how many requests to its partition a retry is expected. It queues behind those in flight.
-const USUAL_DISTANCE: usize = 3 * MAX_IN_FLIGHT;
-/// How many requests are searched for the retry of a record that was not acknowledged. Concurrent
-/// sends can overtake it.
-const MAX_DISTANCE: usize = 100;
-/// The most batches that are remembered for one key and value, because each is compared in turn.
-const MAX_EQUAL_BATCHES: usize = 1024;
 
-/// How sure it is that a record repeats another with the same key and value.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Certainty {
-    /// It may be a retry, and the earlier record is then not lost. It may also be a new record.
-    Possible,
-    /// It would be `Renewed`, but redaction has made all records of its size equal.
-    Redacted,
-    /// It soon follows in the same partition, with a new timestamp.
-    Renewed,
-    /// It has the same partition and timestamp.
-    Certain,
-}
+/// How many requests with only new records for a partition show that a client has moved on.
+const N_NEW_REQUESTS: usize = 15;
 
-/// A Produce request.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Request {
-    pub(super) n: u32,
-    pub(super) connection: u32,
-    pub(super) time: i64,
-    cluster: usize,
-    correlation_id: i32,
-    response_time: Option<i64>,
-    /// Whether no response was sent, as opposed to not captured.
-    is_unanswered: bool,
-}
+/// How many attempts under one key are tried. If the oldest give no reason for a retry, later ones
+/// hardly do.
+const MAX_TRIED: usize = 4;
 
-/// What is compared of a produced record.
-pub(super) struct SentRecord {
-    pub(super) provenance: Arc<Provenance>,
-    pub(super) ordinal: u32,
-    pub(super) offset: Option<i64>,
-    content: u64,
-    timestamp: Option<i64>,
-    outcome: Outcome,
-    is_idempotent: bool,
-    is_redacted: bool,
-}
-
-type Topic = Option<Arc<str>>;
-
-/// The records that one client may send again.
+/// The records that one client id may send again.
 #[derive(Debug, Default)]
 pub(super) struct Attempts {
-    /// By topic and by the hash of their key and value, oldest first.
-    open: HashMap<(Topic, u64), VecDeque<EqualRecords>>,
-    /// How many requests to each partition have been read.
-    n_requests: HashMap<(Topic, Option<i32>), usize>,
-    /// How many records have been read since the expired ones were last removed.
+    open: BTreeMap<(Key, Rank), Arc<Batch>>,
+    /// The latest timestamp among the keys.
+    latest_timestamp: Option<i64>,
+    /// The hosts that have an attempt under a key without a timestamp.
+    failing_hosts: HashSet<Option<IpAddr>>,
+    /// By the hash of a host and partition, the times of its last requests with only new records.
+    new_requests: HashMap<u64, VecDeque<i64>>,
+    /// How many records have been sent since the attempts that are over were last removed.
     n_unswept: usize,
 }
 
-/// The records of one batch that have the same key and value.
+/// What a retry shares with its earlier attempt. Each hash includes the key and value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Key {
+    /// The timestamp and the partition.
+    Exact(Option<i64>, u64),
+    /// The host and the partition.
+    Partition(u64),
+    /// The host and the topic.
+    Topic(u64),
+}
+
+/// Orders the attempts under one key. A failed one is more likely to come again, and then the oldest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    is_acknowledged: bool,
+    time: i64,
+    attempt: Attempt,
+}
+
+/// What the records of one partition in a request have in common.
 #[derive(Debug)]
-struct EqualRecords {
+struct Batch {
     request: Request,
-    partition: Option<i32>,
-    /// The number of requests to the partition up to this one.
-    n_requests: usize,
     outcome: Outcome,
+    /// The hash of its host and partition.
+    writer: u64,
     /// Whether redaction left nothing to tell the batch from another, not even different sizes.
     is_featureless: bool,
-    /// The ordinal and timestamp of each.
-    records: VecDeque<(u32, Option<i64>)>,
-    /// How many of the first have a possible retry. They stay, in case a certain one follows.
-    n_possibly_retried: usize,
 }
 
-impl Request {
-    pub(super) fn of(exchange: &Exchange, cluster: usize) -> Request {
-        Request {
-            n: exchange.n,
-            connection: exchange.connection,
-            time: exchange.time(),
-            cluster,
-            correlation_id: exchange.correlation_id,
-            response_time: exchange.response.map(|response| response.time),
-            is_unanswered: exchange.status == Status::Unanswered,
+impl Key {
+    /// The keys of `record`, the strongest first.
+    fn all(request: &Request, record: &SentRecord) -> [Key; 3] {
+        let in_partition = hash((request.partition(record), record.content));
+        [
+            Key::Exact(record.timestamp, in_partition),
+            Key::Partition(hash((request.host, in_partition))),
+            Key::Topic(hash((request.sender(record), record.content))),
+        ]
+    }
+
+    /// The least that a match under this key proves.
+    fn certainty(self) -> Certainty {
+        match self {
+            Key::Exact(..) => Certainty::Certain,
+            Key::Partition(_) => Certainty::Redacted,
+            Key::Topic(_) => Certainty::Possible,
         }
     }
 }
 
-impl SentRecord {
-    pub(super) fn of(record: &Record<'_>) -> SentRecord {
-        SentRecord {
-            provenance: Arc::clone(record.provenance),
-            ordinal: record.ordinal,
-            offset: record.offset,
-            content: record.content_hash(),
-            timestamp: record.wire_timestamp,
-            outcome: match record.outcome {
-                Some(Outcome::Failed(DUPLICATE_SEQUENCE_NUMBER)) => Outcome::Acknowledged,
-                outcome => outcome.unwrap_or(Outcome::Unknown),
-            },
-            is_idempotent: record.producer.is_some(),
-            is_redacted: record.is_redacted(),
-        }
-    }
-
-    fn partition(&self) -> (Topic, Option<i32>) {
-        (self.provenance.topic.clone(), self.provenance.partition)
-    }
+impl Rank {
+    const FIRST: Rank = Rank {
+        is_acknowledged: false,
+        time: i64::MIN,
+        attempt: Attempt { exchange: 0, ordinal: 0 },
+    };
 }
 
 impl Attempts {
-    pub(super) fn is_empty(&self) -> bool {
-        self.open.is_empty()
+    /// The number of entries, of which a record has up to three.
+    pub(super) fn len(&self) -> usize {
+        self.open.len()
     }
 
-    pub(super) fn len(&self) -> usize {
-        self.open.values().flatten().map(|equal| equal.records.len()).sum()
+    /// Whether `request` may have a retry, given the first timestamp of its records.
+    pub(super) fn may_repeat(&self, request: &Request, timestamp: impl FnOnce() -> i64) -> bool {
+        self.failing_hosts.contains(&request.host)
+            || self.latest_timestamp.is_some_and(|latest| timestamp() <= latest)
     }
 
     /// Remembers the records of a request that its client may take for failed. The sequence numbers
     /// alone show the retry of an idempotent write that was acknowledged.
     pub(super) fn open(&mut self, request: &Request, records: &[SentRecord]) {
-        for batch in by_partition(records) {
-            let Some(first) = batch.first() else { continue };
-            if first.is_idempotent && first.outcome == Outcome::Acknowledged {
+        for records in by_partition(records) {
+            let Some(first) = records.first() else { continue };
+            let is_acknowledged = first.outcome == Outcome::Acknowledged;
+            if first.is_idempotent && is_acknowledged {
                 continue;
             }
-            let (topic, partition) = first.partition();
-            let n_requests = *self.n_requests.entry(first.partition()).or_default();
-            let is_featureless =
-                batch.iter().all(|it| it.is_redacted && it.content == first.content);
-            for record in batch {
-                let all = self.open.entry((topic.clone(), record.content)).or_default();
-                let is_own =
-                    |it: &EqualRecords| (it.request.n, it.partition) == (request.n, partition);
-                if !all.back().is_some_and(is_own) {
-                    all.drain(..all.len().saturating_sub(MAX_EQUAL_BATCHES));
-                    all.push_back(EqualRecords {
-                        request: *request,
-                        partition,
-                        n_requests,
-                        outcome: record.outcome,
-                        is_featureless,
-                        records: VecDeque::new(),
-                        n_possibly_retried: 0,
-                    });
-                }
-                if let Some(own) = all.back_mut() {
-                    own.records.push_back((record.ordinal, record.timestamp));
+            let batch = Arc::new(Batch {
+                request: *request,
+                outcome: first.outcome,
+                writer: hash((request.host, request.partition(first))),
+                is_featureless: records
+                    .iter()
+                    .all(|it| it.is_redacted && it.content == first.content),
+            });
+            for record in records {
+                let attempt = Attempt { exchange: request.n, ordinal: record.ordinal };
+                let rank = Rank { is_acknowledged, time: request.time, attempt };
+                for key in Key::all(request, record).into_iter().filter(|&key| batch.has(key)) {
+                    self.expect(key, request);
+                    self.open.insert((key, rank), Arc::clone(&batch));
                 }
             }
         }
     }
 
-    /// Finds the earlier attempt of each of the `records` of a request that has one.
-    pub(super) fn take_repeated<'r>(
+    /// Makes [`Attempts::may_repeat`] true for the requests that may have `key`.
+    fn expect(&mut self, key: Key, request: &Request) {
+        if let Key::Exact(timestamp, _) = key {
+            self.latest_timestamp = self.latest_timestamp.max(timestamp.or(Some(i64::MIN)));
+        } else {
+            self.failing_hosts.insert(request.host);
+        }
+    }
+
+    /// Takes the earlier attempt that `record` is most certain to repeat.
+    pub(super) fn take(
         &mut self,
         request: &Request,
-        records: &'r [SentRecord],
-    ) -> Vec<(&'r SentRecord, Attempt, Certainty)> {
-        let mut repeated = Vec::new();
-        for batch in by_partition(records) {
-            let Some(first) = batch.first() else { continue };
-            *self.n_requests.entry(first.partition()).or_default() += 1;
-            for record in batch {
-                let found = self.take(request, record);
-                repeated.extend(found.map(|(earlier, certainty)| (record, earlier, certainty)));
+        record: &SentRecord,
+        links: &Links,
+    ) -> Option<(Attempt, Certainty)> {
+        let n_keys = if self.failing_hosts.contains(&request.host) { 3 } else { 1 };
+        Key::all(request, record).into_iter().take(n_keys).find_map(|key| {
+            // Only its sequence number shows that an idempotent record has a new timestamp.
+            if record.is_idempotent && matches!(key, Key::Partition(_)) {
+                return None;
             }
-        }
-        self.n_unswept += records.len() + 1;
-        if self.n_unswept >= self.open.len() {
-            self.remove_expired(request.time);
-        }
-        repeated
+            self.take_under(key, request, links)
+        })
     }
 
-    /// Takes the oldest of the attempts that `record` is most certain to repeat.
-    fn take(&mut self, request: &Request, record: &SentRecord) -> Option<(Attempt, Certainty)> {
-        let key = (record.provenance.topic.clone(), record.content);
-        let all = self.open.get_mut(&key)?;
-        let mut best: Option<(Certainty, usize)> = None;
-        for (idx, equal) in all.iter().enumerate() {
-            let distance = || equal.distance(&key.0, &self.n_requests);
-            let certainty = equal.certainty(request, record, distance);
-            if certainty > best.map(|(certainty, _)| certainty) {
-                best = certainty.zip(Some(idx));
+    fn take_under(
+        &mut self,
+        key: Key,
+        retry: &Request,
+        links: &Links,
+    ) -> Option<(Attempt, Certainty)> {
+        loop {
+            let same_key = self.open.range((key, Rank::FIRST)..).take_while(|(it, _)| it.0 == key);
+            let (entry, is_over) = same_key.take(MAX_TRIED).find_map(|(&entry, batch)| {
+                let is_over = self.is_over(entry, batch, retry.time, links);
+                (is_over || batch.gives_reason_for(retry, key)).then_some((entry, is_over))
+            })?;
+            let batch = self.open.remove(&entry)?;
+            if !is_over {
+                let is_renewed = matches!(key, Key::Partition(_)) && !batch.is_featureless;
+                let certainty = if is_renewed { Certainty::Renewed } else { key.certainty() };
+                return Some((entry.1.attempt, certainty));
             }
-            if certainty == Some(Certainty::Certain) {
-                break;
-            }
         }
-        let (certainty, idx) = best?;
-        let equal = all.get_mut(idx)?;
-        let exchange = equal.request.n;
-        let (ordinal, _) = if certainty == Certainty::Possible {
-            equal.n_possibly_retried += 1;
-            *equal.records.get(equal.n_possibly_retried - 1)?
-        } else {
-            equal.n_possibly_retried = equal.n_possibly_retried.saturating_sub(1);
-            equal.records.pop_front()?
-        };
-        if equal.records.is_empty() {
-            all.remove(idx);
-        }
-        if all.is_empty() {
-            self.open.remove(&key);
-        }
-        Some((Attempt { exchange, ordinal }, certainty))
     }
 
-    fn remove_expired(&mut self, time: i64) {
-        self.n_unswept = 0;
-        self.open.retain(|(topic, _), all| {
-            all.retain(|equal| !equal.has_expired(time, equal.distance(topic, &self.n_requests)));
-            !all.is_empty()
+    /// Notes that a batch of `request`, which starts with `first`, has only new records.
+    pub(super) fn add_new_batch(&mut self, request: &Request, first: &SentRecord) {
+        let has_failed = request.is_unanswered || matches!(first.outcome, Outcome::Failed(_));
+        if !has_failed && !self.open.is_empty() {
+            let writer = hash((request.host, request.partition(first)));
+            let times = self.new_requests.entry(writer).or_default();
+            times.truncate(N_NEW_REQUESTS - 1);
+            times.push_front(request.time);
+        }
+    }
+
+    /// Counts `n_records` as sent at `now`, and removes the attempts that are over once as many have
+    /// been sent as there are entries.
+    pub(super) fn advance(&mut self, n_records: usize, now: i64, links: &Links) {
+        self.n_unswept += n_records;
+        if self.n_unswept >= self.open.len() && !self.is_idle() {
+            self.sweep(now, links);
+        }
+    }
+
+    fn is_idle(&self) -> bool {
+        self.latest_timestamp.is_none() && self.failing_hosts.is_empty()
+    }
+
+    /// Removes the attempts that can no longer be repeated at `now`.
+    pub(super) fn sweep(&mut self, now: i64, links: &Links) {
+        let mut open = std::mem::take(&mut self.open);
+        (self.n_unswept, self.latest_timestamp) = (0, None);
+        self.failing_hosts.clear();
+        open.retain(|&entry, batch| {
+            let is_open = !self.is_over(entry, batch, now, links);
+            if is_open {
+                self.expect(entry.0, &batch.request);
+            }
+            is_open
         });
-        if self.open.is_empty() {
-            *self = Attempts::default();
+        if open.is_empty() {
+            self.new_requests.clear();
         }
+        self.open = open;
+    }
+
+    fn is_over(&self, (key, rank): (Key, Rank), batch: &Batch, now: i64, links: &Links) -> bool {
+        let known = batch.failure_known();
+        let has_moved_on = || {
+            let times = self.new_requests.get(&batch.writer);
+            times.and_then(|times| times.get(N_NEW_REQUESTS - 1)).is_some_and(|&time| time > known)
+        };
+        let age = now.saturating_sub(known);
+        // Equal contents alone repeat an acknowledged record only before its response.
+        let is_settled = rank.is_acknowledged && matches!(key, Key::Partition(_)) && age >= 0;
+        is_settled
+            || age > MAX_RETRY_AGE
+            || age > batch.patience(key) && has_moved_on()
+            || links.retried(rank.attempt) >= Some(key.certainty())
     }
 }
 
-impl EqualRecords {
-    /// How sure it is that `record` repeats one of these; `None` if it does not.
-    fn certainty(
-        &self,
-        retry: &Request,
-        record: &SentRecord,
-        distance: impl Fn() -> usize,
-    ) -> Option<Certainty> {
-        let has_same_timestamp = self.records.front()?.1 == record.timestamp;
-        let is_same_partition =
-            (self.request.cluster, self.partition) == (retry.cluster, record.provenance.partition);
-        if !self.gives_reason_for(retry, has_same_timestamp) {
-            return None;
+impl Batch {
+    /// Whether its records can be found under `key`.
+    fn has(&self, key: Key) -> bool {
+        match (self.outcome, key) {
+            // Without a real timestamp, any equal record would seem to be a retry.
+            (Outcome::Acknowledged, Key::Exact(timestamp, _)) => timestamp > Some(0),
+            (Outcome::Acknowledged, Key::Partition(_)) => !self.request.is_prompt,
+            (Outcome::Acknowledged, Key::Topic(_)) => false,
+            (_, Key::Exact(..)) => true,
+            // After an error that is not retriable, only a producer that splits or renumbers the
+            // batch sends it again, and that keeps the timestamps.
+            (Outcome::Failed(code), _) => is_retried(code),
+            // A response that the capture lacks has probably reached the client.
+            (Outcome::Unknown | Outcome::Unacknowledged, _) => self.request.is_unanswered,
         }
-        let distance = distance();
-        if self.has_expired(retry.time, distance) {
-            return None;
+    }
+
+    /// When the client knew at the latest that the request had failed, as far as the capture shows.
+    fn failure_known(&self) -> i64 {
+        let Request { time, response_time, is_unanswered, close, .. } = self.request;
+        let closed =
+            close.and_then(|close| close.time).filter(|&closed| is_unanswered && closed > time);
+        response_time.or(closed).unwrap_or(time)
+    }
+
+    /// For how long after the failure a retry under `key` is expected from a client that has moved on.
+    fn patience(&self, key: Key) -> i64 {
+        let is_uncaptured = self.outcome == Outcome::Unknown && !self.request.is_unanswered;
+        match key {
+            // Nothing dates the failure, and the longest default timeout is twice Java's.
+            Key::Exact(..) if is_uncaptured => 3 * REQUEST_TIMEOUT,
+            Key::Exact(..) => MAX_RETRY_AGE,
+            Key::Partition(_) => 2 * RETRY_BACKOFF_MAX,
+            // A producer may have a long backoff.
+            Key::Topic(_) => REQUEST_TIMEOUT,
         }
-        if is_same_partition && has_same_timestamp {
-            return Some(Certainty::Certain);
-        }
-        // A response that the capture lacks has probably reached the client.
-        let has_failed = self.outcome != Outcome::Unknown || self.request.is_unanswered;
-        if is_same_partition && has_failed && distance <= USUAL_DISTANCE && !record.is_idempotent {
-            return Some(if self.is_featureless {
-                Certainty::Redacted
-            } else {
-                Certainty::Renewed
-            });
-        }
-        (self.outcome != Outcome::Acknowledged && self.n_possibly_retried < self.records.len())
-            .then_some(Certainty::Possible)
     }
 
     /// Whether the client had reason to send these records again in `retry`. A retry follows an error or,
     /// if the client gave up waiting for the response, uses another connection.
-    fn gives_reason_for(&self, retry: &Request, has_same_timestamp: bool) -> bool {
+    fn gives_reason_for(&self, retry: &Request, key: Key) -> bool {
         let first = &self.request;
         let wait = retry.time.saturating_sub(first.time);
         let is_answered = first.response_time.is_some_and(|time| time <= retry.time);
         let has_reconnected = retry.connection != first.connection && wait >= 0;
         let has_timed_out = has_reconnected && !is_answered && wait >= MIN_TIMEOUT;
+        let close = first.close.filter(|close| has_reconnected && close.precedes(retry.time));
+        let has_same_id = retry.correlation_id == first.correlation_id;
+        if retry.host != first.host {
+            let is_relayed = has_same_id && retry.server != first.server;
+            return !is_relayed
+                && match self.outcome {
+                    Outcome::Failed(_) => is_answered || close.is_some(),
+                    // Another instance may write the same records after this one has exited.
+                    Outcome::Acknowledged => close.is_some_and(|it| !is_answered || !it.is_orderly),
+                    _ => close.is_some() || first.is_unanswered && has_timed_out,
+                };
+        }
         match self.outcome {
-            // After an error that is not retriable, only a producer that splits or renumbers the
-            // batch sends it again, and that keeps the timestamps.
-            Outcome::Failed(code) => {
-                (is_answered || has_timed_out) && (has_same_timestamp || is_retried(code))
-            }
+            Outcome::Failed(_) => is_answered || has_timed_out || close.is_some(),
             Outcome::Acknowledged => {
-                has_timed_out || has_reconnected && has_same_timestamp && wait >= MIN_RETRY_BACKOFF
+                let is_exact = matches!(key, Key::Exact(..));
+                has_timed_out || is_exact && has_reconnected && wait >= MIN_RETRY_BACKOFF
             }
             Outcome::Unknown | Outcome::Unacknowledged => {
-                let is_relayed =
-                    retry.correlation_id == first.correlation_id && wait < MAX_RELAY_DELAY;
-                has_reconnected && !is_relayed
+                has_reconnected && !(has_same_id && wait < MAX_RELAY_DELAY)
             }
         }
     }
-
-    /// How many requests to their partition have followed.
-    fn distance(&self, topic: &Topic, n_requests: &HashMap<(Topic, Option<i32>), usize>) -> usize {
-        let n_now = n_requests.get(&(topic.clone(), self.partition));
-        n_now.map_or(0, |n_now| n_now.saturating_sub(self.n_requests))
-    }
-
-    fn has_expired(&self, time: i64, distance: usize) -> bool {
-        let age = time.saturating_sub(self.request.time);
-        age > MAX_RETRY_AGE
-            || match self.outcome {
-                Outcome::Acknowledged => distance > USUAL_DISTANCE,
-                // A producer may have a long backoff.
-                Outcome::Failed(_) => distance > MAX_DISTANCE && age > REQUEST_TIMEOUT,
-                Outcome::Unknown | Outcome::Unacknowledged => distance > MAX_DISTANCE,
-            }
-    }
 }
 
-fn by_partition(records: &[SentRecord]) -> impl Iterator<Item = &[SentRecord]> {
+pub(super) fn by_partition(records: &[SentRecord]) -> impl Iterator<Item = &[SentRecord]> {
     records.chunk_by(|a, b| Arc::ptr_eq(&a.provenance, &b.provenance))
 }

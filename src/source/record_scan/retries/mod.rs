@@ -7,63 +7,45 @@
 //! Records are decoded only while their client may owe a retry.
 
 mod attempts;
+mod links;
+mod request;
 mod sequences;
+mod tails;
 
-use std::{collections::VecDeque, net::IpAddr, ops::ControlFlow, sync::Arc};
+use std::cell::LazyCell;
 
 use foldhash::{HashMap, HashSet};
 
-use super::{
-    record::Record,
-    scan::Scan,
-    visitor::{BatchStart, Visitor},
-};
-use crate::protocol::explain::defaults::MAX_IN_FLIGHT;
+use crate::protocol::event::SECOND;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index, NameId, Relays, Session};
-use attempts::{Attempts, Certainty, MAX_RETRY_AGE, MIN_TIMEOUT, Request, SentRecord};
+use attempts::{Attempts, by_partition};
+pub(crate) use links::Attempt;
+use links::{Link, Links};
+use request::{Request, SentRecord, first_timestamp, hash, records};
 pub(super) use sequences::RepeatedSequences;
+use tails::Tails;
 
-/// How many connections of a client are looked at for each of its requests, on average.
-const CONNECTIONS_PER_REQUEST: usize = 8;
+/// The most entries for records that may come again, in about 100 MB. A record has up to three.
+const MAX_ENTRIES: usize = 1_000_000;
 
-/// A record in a Produce request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Attempt {
-    pub(crate) exchange: u32,
-    /// As in [`Record::ordinal`].
-    pub(crate) ordinal: u32,
-}
+/// How often the attempts of all clients are swept while there is no room for more.
+const SWEEP_INTERVAL: i64 = 10 * SECOND;
 
 /// The links between the attempts to write one record.
 #[derive(Debug, Default)]
 pub(crate) struct Retries {
-    /// By the later attempt.
-    links: HashMap<Attempt, Link>,
-    /// The next attempt, by the earlier one.
-    successors: HashMap<Attempt, Attempt>,
+    links: Links,
     /// The first certain retry of each attempt that was acknowledged, and its offset.
     stored: HashMap<Attempt, (Attempt, i64)>,
-    /// The exchanges with an attempt that is linked to another.
-    linked_exchanges: HashSet<u32>,
-    /// The topics in which a client is known to give its retries new timestamps.
-    renewing: HashSet<(Client, Option<Arc<str>>)>,
     clients: HashMap<Client, ClientState>,
+    capacity: Capacity,
 }
 
-#[derive(Debug)]
-struct Link {
-    earlier: Attempt,
-    certainty: Certainty,
-    sender: (Client, Option<Arc<str>>),
-    /// The offset that the later attempt got.
-    offset: Option<i64>,
-}
-
-/// A producer. A relay's copies of its requests are another one, so that they repeat nothing.
+/// The producers with one client id, on any host. A relay's copies of their requests are another
+/// client, so that they repeat nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Client {
-    host: Option<IpAddr>,
     id: Option<NameId>,
     is_relay: bool,
 }
@@ -71,12 +53,17 @@ struct Client {
 #[derive(Debug, Default)]
 struct ClientState {
     attempts: Attempts,
-    /// By connection, the last requests that succeeded promptly. If the connection closes, the client
-    /// may not have read their responses.
-    tails: HashMap<u32, VecDeque<Request>>,
-    /// The requests since closed connections were last looked for.
-    n_unchecked: usize,
+    tails: Tails,
     last_exchange: u32,
+}
+
+/// Bounds the memory for the attempts of all clients.
+#[derive(Debug, Default)]
+struct Capacity {
+    n_entries: usize,
+    next_sweep: i64,
+    /// The exchanges for whose records there was no room.
+    untracked: HashSet<u32>,
 }
 
 impl Retries {
@@ -93,56 +80,44 @@ impl Retries {
         let relays = session.relays(index);
         let mut retries = Retries::default();
         for exchange in order.into_iter().filter_map(|(_, n)| index.exchange(n as usize)) {
-            retries.add(session, index, &relays, &exchange, cluster_of(&exchange));
+            retries.add(session, index, &relays, &exchange, &cluster_of);
         }
-        Retries { stored: retries.find_stored(), ..retries.without_pending() }
-    }
-
-    /// Follows each acknowledged retry back to the acknowledged attempt before it.
-    fn find_stored(&self) -> HashMap<Attempt, (Attempt, i64)> {
-        let mut stored = HashMap::default();
-        for (&retry, link) in &self.links {
-            let Some(offset) = link.offset else { continue };
-            let mut later = retry;
-            while let Some(link) = self.links.get(&later)
-                && (later == retry || link.offset.is_none())
-                && self.is_retry(later)
-                && self.successors.get(&link.earlier) == Some(&later)
-            {
-                stored.insert(link.earlier, (retry, offset));
-                later = link.earlier;
-            }
-        }
-        stored
+        Retries { stored: retries.links.stored_retries(), clients: HashMap::default(), ..retries }
     }
 
     /// Whether the record is certain to have been sent before.
     pub(super) fn is_retry(&self, attempt: Attempt) -> bool {
-        self.links.get(&attempt).is_some_and(|link| match link.certainty {
-            Certainty::Certain | Certainty::Renewed => true,
-            Certainty::Redacted => self.renewing.contains(&link.sender),
-            Certainty::Possible => false,
-        })
+        self.links.is_retry(attempt)
     }
 
     /// Whether any record of exchange `n` is linked to another attempt.
     pub(crate) fn has_links(&self, n: u32) -> bool {
-        self.linked_exchanges.contains(&n)
+        self.links.has_exchange(n)
     }
 
     /// The attempt that this one may repeat.
     pub(crate) fn predecessor(&self, attempt: Attempt) -> Option<Attempt> {
-        Some(self.links.get(&attempt)?.earlier)
+        self.links.predecessor(attempt)
     }
 
     /// Whether a later record may be its retry.
     pub(crate) fn may_be_retried(&self, attempt: Attempt) -> bool {
-        self.successors.contains_key(&attempt)
+        self.links.retried(attempt).is_some()
     }
 
     /// The first certain retry that was acknowledged, and its offset. Only [`Retries::of`] finds it.
     pub(crate) fn stored_retry(&self, attempt: Attempt) -> Option<(Attempt, i64)> {
         self.stored.get(&attempt).copied()
+    }
+
+    /// Whether a retry of exchange `n` would have been missed, because too many records awaited one.
+    pub(crate) fn is_untracked(&self, n: u32) -> bool {
+        self.capacity.untracked.contains(&n)
+    }
+
+    /// Whether that holds for any exchange, so that a count of retries is only a lower bound.
+    pub(crate) fn has_untracked(&self) -> bool {
+        !self.capacity.untracked.is_empty()
     }
 
     /// Adds the next Produce exchange.
@@ -152,131 +127,102 @@ impl Retries {
         index: &Index,
         relays: &Relays,
         exchange: &Exchange,
-        cluster: usize,
+        cluster_of: impl Fn(&Exchange) -> usize,
     ) {
         if !exchange.answered && exchange.response.is_none() {
             return;
         }
-        let client = Client {
-            host: index.client_address(exchange.connection),
-            id: exchange.client_id,
-            is_relay: relays.is_upstream(exchange.connection),
-        };
-        let state = self.clients.entry(client).or_default();
-        let request = Request::of(exchange, cluster);
-        state.last_exchange = exchange.n;
-        state.open_closed_tails(session, index, &request);
-        let is_doubtful =
-            !exchange.is_accepted() || exchange.latency().is_none_or(|wait| wait >= MIN_TIMEOUT);
-        if !is_doubtful {
-            let tail = state.tails.entry(exchange.connection).or_default();
-            tail.truncate(MAX_IN_FLIGHT - 1);
-            tail.push_front(request);
-            if state.attempts.is_empty() {
-                return;
+        let request = Request::of(index, exchange, cluster_of(exchange));
+        self.make_room(request.time);
+        let client =
+            Client { id: exchange.client_id, is_relay: relays.is_upstream(exchange.connection) };
+        let ClientState { attempts, tails, last_exchange } =
+            self.clients.entry(client).or_default();
+        *last_exchange = exchange.n;
+        tails.add(index, &request);
+        self.capacity.n_entries -= attempts.len();
+        let timestamp = LazyCell::new(|| first_timestamp(session, index, exchange));
+        if tails.has_lost() {
+            tails.rewind(*timestamp, |n| {
+                let exchange = index.exchange(n as usize)?;
+                let records = records(session, index, &exchange, false);
+                let earlier = Request::of(index, &exchange, cluster_of(&exchange));
+                self.capacity.open(attempts, &earlier, &records);
+                records.iter().map(|record| record.timestamp).max()?.filter(|&latest| latest > 0)
+            });
+        }
+        let may_repeat = attempts.may_repeat(&request, || *timestamp);
+        if may_repeat || !request.is_prompt {
+            let records = records(session, index, exchange, may_repeat || !exchange.is_accepted());
+            for batch in by_partition(&records) {
+                link_batch(client, &request, batch, attempts, &mut self.links);
+            }
+            if !request.is_prompt {
+                self.capacity.open(attempts, &request, &records);
             }
         }
-        let wants_idempotent = !exchange.is_accepted() || !state.attempts.is_empty();
-        let records = read(session, index, exchange, wants_idempotent);
-        for (record, earlier, certainty) in state.attempts.take_repeated(&request, &records) {
-            let attempt = Attempt { exchange: exchange.n, ordinal: record.ordinal };
-            let sender = (client, record.provenance.topic.clone());
-            if certainty == Certainty::Renewed {
-                self.renewing.insert(sender.clone());
-            }
-            self.linked_exchanges.extend([earlier.exchange, exchange.n]);
-            self.successors.insert(earlier, attempt);
-            self.links.insert(attempt, Link { earlier, certainty, sender, offset: record.offset });
+        attempts.advance(exchange.records as usize + 1, request.time, &self.links);
+        self.capacity.n_entries += attempts.len();
+    }
+
+    /// Removes the expired attempts of all clients if there is no room, since a client that has
+    /// stopped never removes its own.
+    fn make_room(&mut self, now: i64) {
+        if self.capacity.n_entries >= MAX_ENTRIES && now >= self.capacity.next_sweep {
+            self.capacity.next_sweep = now.saturating_add(SWEEP_INTERVAL);
+            self.clients.values_mut().for_each(|state| state.attempts.sweep(now, &self.links));
+            self.count_entries();
         }
-        if is_doubtful {
-            state.attempts.open(&request, &records);
-        }
+    }
+
+    fn count_entries(&mut self) {
+        self.capacity.n_entries = self.clients.values().map(|state| state.attempts.len()).sum();
     }
 
     /// Forgets the first `n` exchanges, which have left the window of live input.
     pub(super) fn discard(&mut self, n: usize) {
         let is_kept = |exchange: u32| exchange as usize > n;
-        self.links.retain(|attempt, _| is_kept(attempt.exchange));
-        self.successors.retain(|attempt, _| is_kept(attempt.exchange));
-        self.linked_exchanges.retain(|&exchange| is_kept(exchange));
-        self.clients.retain(|_, state| is_kept(state.last_exchange));
-        self.renewing.retain(|(client, _)| self.clients.contains_key(client));
-    }
-
-    /// The number of records and connections that are remembered in case of a retry.
-    pub(super) fn n_pending(&self) -> usize {
-        self.clients.values().map(|state| state.attempts.len() + state.tails.len()).sum()
-    }
-
-    /// Stops expecting any retry, and keeps the links.
-    pub(super) fn without_pending(self) -> Retries {
-        Retries { clients: HashMap::default(), ..self }
-    }
-}
-
-impl ClientState {
-    /// Expects retries of the last requests on the connections that closed before `next`.
-    fn open_closed_tails(&mut self, session: &Session, index: &Index, next: &Request) {
-        self.n_unchecked += 1;
-        if self.n_unchecked * CONNECTIONS_PER_REQUEST < self.tails.len()
-            && self.tails.contains_key(&next.connection)
-        {
-            return;
-        }
-        self.n_unchecked = 0;
-        let mut unread = Vec::new();
-        self.tails.retain(|&connection, tail| {
-            let age = tail.front().map_or(i64::MAX, |last| next.time.saturating_sub(last.time));
-            if age > MAX_RETRY_AGE {
-                return false;
-            }
-            if connection != next.connection && has_closed(index, connection, next.time) {
-                unread.extend(tail.drain(..));
-            }
-            !tail.is_empty()
+        self.links.retain(is_kept);
+        self.capacity.untracked.retain(|&exchange| is_kept(exchange));
+        self.clients.retain(|_, state| {
+            state.tails.retain(is_kept);
+            is_kept(state.last_exchange)
         });
-        unread.sort_by_key(|request| (request.time, request.n));
-        for request in unread {
-            if let Some(exchange) = index.exchange(request.n as usize) {
-                self.attempts.open(&request, &read(session, index, &exchange, false));
-            }
+        self.count_entries();
+    }
+}
+
+impl Capacity {
+    /// Remembers `records` among the `attempts` of a client, which `n_entries` omits meanwhile. If there
+    /// is no room, the older ones stay, because a broker is more likely to have stored those.
+    fn open(&mut self, attempts: &mut Attempts, request: &Request, records: &[SentRecord]) {
+        if self.n_entries + attempts.len() < MAX_ENTRIES {
+            attempts.open(request, records);
+        } else if !records.is_empty() {
+            self.untracked.insert(request.n);
         }
     }
 }
 
-fn has_closed(index: &Index, n: u32, time: i64) -> bool {
-    // A connection of live input has no timeline until it has finished.
-    let close = || index.timeline(n).and_then(|tcp| tcp.close);
-    index.connection(n).is_some_and(|it| it.is_closed_by_client() || it.is_closed_by_server())
-        && close().is_none_or(|(closed, ..)| closed <= time)
-}
-
-/// The records of a request; none if its producer is idempotent, unless that is wanted.
-fn read(
-    session: &Session,
-    index: &Index,
-    exchange: &Exchange,
-    wants_idempotent: bool,
-) -> Vec<SentRecord> {
-    let mut reader = Reader { wants_batches: wants_idempotent.then_some(true), records: vec![] };
-    let _ = Scan::UNMARKED.exchange(session, index, exchange, &mut reader);
-    reader.records
-}
-
-struct Reader {
-    /// The first batch decides for all, because skipping only some would change the ordinals.
-    wants_batches: Option<bool>,
-    records: Vec<SentRecord>,
-}
-
-impl Visitor for Reader {
-    fn batch(&mut self, start: &BatchStart<'_>) -> bool {
-        let lacks_producer_id = start.overview.batch.is_none_or(|batch| batch.producer_id < 0);
-        *self.wants_batches.get_or_insert(lacks_producer_id)
+/// Links each record of one partition in `request` to its earlier attempt, if it has one.
+fn link_batch(
+    client: Client,
+    request: &Request,
+    batch: &[SentRecord],
+    attempts: &mut Attempts,
+    links: &mut Links,
+) {
+    let Some(first) = batch.first() else { return };
+    let sender = hash((client, request.sender(first)));
+    let mut is_new = true;
+    for record in batch {
+        if let Some((earlier, certainty)) = attempts.take(request, record, links) {
+            let retry = Attempt { exchange: request.n, ordinal: record.ordinal };
+            links.insert(retry, Link { earlier, certainty, sender, offset: record.offset });
+            is_new = false;
+        }
     }
-
-    fn record(&mut self, record: &Record<'_>) -> ControlFlow<()> {
-        self.records.push(SentRecord::of(record));
-        ControlFlow::Continue(())
+    if is_new {
+        attempts.add_new_batch(request, first);
     }
 }

@@ -1,8 +1,8 @@
 //! `duplicate-writes`: a producer without idempotence retries a batch that was already stored.
 //!
 //! One case is reported, since it repeats data. The retry has the keys and values of a batch that
-//! got no response, a timeout, or an acknowledgement on a connection that the producer then
-//! replaced. The retry is acknowledged, and the first attempt was acknowledged, appears in a Fetch
+//! got no response, a timeout, NOT_LEADER_OR_FOLLOWER, or an acknowledgement on a connection that
+//! the producer then replaced. The retry is acknowledged, and the first attempt was acknowledged, appears in a Fetch
 //! response, or fills a hole between acknowledged offsets.
 
 use std::collections::BTreeMap;
@@ -28,17 +28,27 @@ use crate::protocol::event::{Text, counted, times};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::error_codes::NOT_LEADER_OR_FOLLOWER;
 
-/// Reports one incident per topic. The retries after a leader change are left to `stats`, since
-/// every controlled restart causes them.
+/// Reports one incident per topic.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let offsets = traffic.history.offsets();
     let mut topics: BTreeMap<usize, Vec<&Duplicate>> = BTreeMap::new();
     for duplicate in &offsets.duplicates {
-        if duplicate.error != Some(NOT_LEADER_OR_FOLLOWER) {
-            topics.entry(duplicate.partition.topic).or_default().push(duplicate);
-        }
+        topics.entry(duplicate.partition.topic).or_default().push(duplicate);
     }
-    topics.into_values().filter_map(|duplicates| incident(traffic, offsets, &duplicates)).collect()
+    let incidents = topics.into_values().filter_map(|duplicates| {
+        let is_routine = duplicates.iter().all(|duplicate| follows_handover(traffic, duplicate));
+        Some(incident(traffic, offsets, &duplicates)?.note_if(is_routine))
+    });
+    incidents.collect()
+}
+
+/// Whether the first attempt met a leader change that no outage caused. Every controlled restart can
+/// do that.
+fn follows_handover(traffic: &Traffic<'_>, duplicate: &Duplicate) -> bool {
+    let first = &duplicate.first;
+    let period = Period::new(first.time(), duplicate.retry.map_or(first.time(), |it| it.time));
+    duplicate.error == Some(NOT_LEADER_OR_FOLLOWER)
+        && !traffic.history.brokers().has_failed(first.server(), period)
 }
 
 fn incident(
@@ -76,9 +86,11 @@ fn incident(
         (None, None) => "got no response".to_owned(),
         (None, Some(_)) => "was acknowledged".to_owned(),
     };
+    incident.bound = if offsets.may_lack_duplicates { "at least " } else { "" };
     incident.summary = format!(
-        "stored {} twice: {} sent a stored batch again {}, without a producer id; the first \
+        "stored {}{} twice: {} sent a stored batch again {}, without a producer id; the first \
          {outcome} and is at offsets {} and {} of partition {}",
+        incident.bound,
         counted(records as usize, "record"),
         clients(duplicates.iter().map(|duplicate| traffic.client(&duplicate.first))),
         times(duplicates.len()),

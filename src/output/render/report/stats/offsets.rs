@@ -19,7 +19,7 @@ use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::{Losses, Precisions};
 use crate::output::render::text::time_of_day;
 use crate::protocol::event::Text;
-use crate::source::session::{Index, Partition, Session};
+use crate::source::session::{Index, Partition, Precision, Session};
 
 const COLUMNS: [TableColumn; 13] = [
     text_column("partition", 12, 0),
@@ -138,6 +138,7 @@ fn row(
     let progress = Progress::of(offsets, partition, end, group, positions);
     let (appended, fetched, committed) = (progress.appended, progress.fetched, progress.committed);
     let (end, lag) = (progress.log_end, progress.lag());
+    let of_duplicates = if offsets.may_lack_duplicates { Precision::AtLeast } else { of_writes };
     let duplicated: i64 = duplicates.iter().map(|it| it.repeated).sum();
     let stuck = positions.stall().first().map(|pass| pass.start.offset);
 
@@ -192,7 +193,7 @@ fn row(
         ("lag", of_reads),
         ("skipped", of_reads),
         ("refetched", of_reads),
-        ("duplicated", of_writes),
+        ("duplicated", of_duplicates),
     ];
     AccountRow {
         id: format!("{label} {consumer:?}"),
@@ -210,7 +211,7 @@ fn row(
                 .toned(Tone::Warning)
                 .marked(of_reads.derived()),
             count(positions.refetched.unsigned_abs()).marked(of_reads.derived()),
-            count(duplicated.unsigned_abs()).toned(Tone::Warning).marked(of_writes),
+            count(duplicated.unsigned_abs()).toned(Tone::Warning).marked(of_duplicates),
             optional(stuck).toned(Tone::Warning),
         ],
         details: jumps.chain(repeats).collect(),
