@@ -59,7 +59,9 @@ struct Name {
 impl Shorthand {
     /// Expands `word`, unless it is a valid filter or selects none of the `rows`.
     pub(crate) fn expand(word: &str, rows: Rows, known: KnownNames<'_>) -> Option<Shorthand> {
-        if word.is_empty() || rows.validate(word).is_ok() {
+        // As a name, a field of Wireshark would match nothing, as if the capture had no such packets.
+        let is_field = ["tcp.analysis.", "tcp.flags."].iter().any(|it| word.starts_with(it));
+        if word.is_empty() || is_field || rows.validate(word).is_ok() {
             return None;
         }
         let observed = known.observed();

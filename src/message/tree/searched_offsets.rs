@@ -19,6 +19,7 @@ impl Tree {
         if self.api() != Some(ApiKey::LIST_OFFSETS) || self.has_errors() || self.has_gaps() {
             return;
         }
+        // A record in the oldest format has no timestamp, which is then -1.
         let has_record = |id| {
             self.integer(id, "ErrorCode") == Some(0)
                 && self.integer(id, "Offset") >= Some(0)

@@ -26,6 +26,7 @@ table! {
     96 NODE_BUFFER;
     95 ROW_WITH_ASCII;
     95 ASSEMBLER;
+    /// Also that of an error in it.
     95 BIT_SYNTAX;
     94 OD_CHARACTERS;
     94 SED_LIST;
@@ -50,6 +51,8 @@ table! {
     /// Marked means that it is called hex, or starts with zeros.
     91 LONG_MARKED_QUOTED_HEX;
     91 DIGIT_TRIPLES;
+    /// From here, a list makes others with the same introduction bytes too.
+    90 CERTAIN_LIST;
     90 PLAIN_HEX;
     90 BROKEN_DUMP_WITH_ASCII;
     90 HEX_NUMBERS;

@@ -8,6 +8,8 @@ use super::outcome::LineColumn;
 pub(crate) struct LineStyle {
     before: Margin,
     after: Margin,
+    /// The length of its first group of digits.
+    width: usize,
     /// Whether the line has one byte and nothing else, as a printed count also does.
     is_lone_byte: bool,
 }
@@ -27,10 +29,11 @@ impl LineStyle {
         let chars = Vec::from_iter(line.chars());
         let before = chars.get(..(places.first()?.column as usize).saturating_sub(1))?;
         let after = chars.get(places.last()?.column as usize..)?;
+        let width = chars.iter().skip(before.len()).take_while(|c| c.is_alphanumeric()).count();
         let before = Margin::of(before.iter().rev());
         let after = Margin::of(after.iter().skip_while(|c| c.is_alphanumeric()));
         let is_lone_byte = places.len() == 1 && [before, after] == [Margin::Empty; 2];
-        Some(LineStyle { before, after, is_lone_byte })
+        Some(LineStyle { before, after, width, is_lone_byte })
     }
 }
 

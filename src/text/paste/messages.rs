@@ -9,7 +9,7 @@ use super::{
         Identifier, Identity, MAX_DIAGNOSED, MAX_GUESSED,
         frame_type::{FrameType, Scored},
         label::{Label, is_exact, noted_response},
-        raw_evidence::{header_offset, int32, is_frame, is_size_prefixed},
+        raw_evidence::{is_frame, is_size_prefixed},
         settle::Surroundings,
         stated::StatedResponse,
         token_among_requests,
@@ -135,9 +135,20 @@ impl MessageDecoder<'_> {
         Ok(())
     }
 
-    /// The response that the caller or the label of `chunk` names.
+    /// The response that the caller or the label of `chunk` names, unless the rest of the paste shows
+    /// that it starts with a wrong size.
     fn stated_response(&self, chunk: &Part) -> Option<StatedResponse> {
-        self.stated.or_else(|| Label::new(chunk.label.as_deref()?).response)
+        let stated = self.stated.or_else(|| Label::new(chunk.label.as_deref()?).response)?;
+        if stated.exact_framing(self.catalogue, &chunk.bytes) != Some(Framing::Bare) {
+            return Some(stated);
+        }
+        let is_noted = noted_response(&chunk.notes, 0) == Some(Framing::Sized);
+        // The request may also follow its response.
+        let has_request = |requests| stated.follows_size(self.catalogue, requests, chunk);
+        let has_wrong_size = is_noted
+            || has_request(&self.correlator.requests)
+            || self.look_ahead.is_some_and(|at_end| has_request(at_end()));
+        (!has_wrong_size).then_some(stated)
     }
 
     /// Proposes all of `chunk` as one frame, if it is exactly the stated response.
@@ -148,20 +159,16 @@ impl MessageDecoder<'_> {
         if let Some(decode_as) = self.claim {
             return Some(IdentifiedMessage { decode_as, ..whole });
         }
-        let requests = &self.correlator.requests;
-        let request = |framing| {
-            let id = int32(&chunk.bytes, header_offset(framing))?;
-            requests.get(requests.find(id, stated.api, chunk.way)?).filter(|it| !it.is_guess)
-        };
         // Once it is answered, the request of another API only shares the id with this connection.
-        if let Some(own) = request(framing).filter(|it| it.is_pending() || it.api == stated.api) {
-            let decode_as = DecodeAs::Responses { api: own.api, version: own.version };
-            let identification = Identification::Paired;
-            return Some(IdentifiedMessage { decode_as, identification, ..whole });
-        }
-        let has_wrong_size =
-            request(Framing::Sized).is_some_and(|it| it.is_pending() && it.api == stated.api);
-        (!has_wrong_size).then_some(whole)
+        let own = stated.request(&self.correlator.requests, chunk, framing);
+        Some(match own.filter(|own| own.is_pending() || own.api == stated.api) {
+            Some(own) => IdentifiedMessage {
+                decode_as: DecodeAs::Responses { api: own.api, version: own.version },
+                identification: Identification::Paired,
+                ..whole
+            },
+            None => whole,
+        })
     }
 
     /// Splits `chunk`, unless it is exactly what its label names and no size prefixes say otherwise.
@@ -291,7 +298,7 @@ impl MessageDecoder<'_> {
             }
         } else if !is_certain(proposal, &item)
             || request.is_some_and(|it| it.is_guess)
-            || frame.stated.is_some_and(|it| it.exact_framing(self.catalogue, bytes).is_some())
+            || frame.stated.is_some_and(|stated| stated.overrules(self.catalogue, &item, bytes))
         {
             let surroundings = self.surroundings(frame);
             let has_secret =
@@ -467,7 +474,11 @@ impl MessageDecoder<'_> {
         // A client may try any version of ApiVersions, and learns the known ones from the answer.
         let is_probe =
             item.header().is_some_and(|it| it.api == ApiKey::API_VERSIONS && it.plan.is_none());
-        if is_probe && own.zip(self.look_ahead).is_some_and(|(idx, is_answered)| is_answered(idx)) {
+        if is_probe
+            && own
+                .zip(self.look_ahead)
+                .is_some_and(|(idx, at_end)| pairing::is_answered(at_end(), idx))
+        {
             item.tree.set_repair(Err(NoRepair::Valid));
         }
     }

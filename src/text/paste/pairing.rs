@@ -22,9 +22,13 @@ use crate::protocol::decode::{
 use crate::protocol::event::{Code, FieldRef, Problem, Severity, Value};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::may_quote_secrets};
 
-/// Whether the request with this index is answered anywhere in the paste. The response to a
-/// pipelined request follows those to earlier ones, which may not have been pasted.
-pub(super) type LookAhead<'a> = &'a dyn Fn(usize) -> bool;
+/// All requests of the paste, once every response has been matched. The response to a pipelined request
+/// follows those to earlier ones, which may not have been pasted.
+pub(super) type LookAhead<'a> = &'a dyn Fn() -> &'a Requests;
+
+pub(super) fn is_answered(requests: &Requests, idx: usize) -> bool {
+    requests.get(idx).is_some_and(|request| request.state == RequestState::Answered)
+}
 
 /// The entry for `item`, if it is shown as a request.
 pub(super) fn as_request(
@@ -65,11 +69,14 @@ pub(super) fn answer(
             requests.keep_response(idx, &frame.raw_bytes);
         }
         item.tree.check_searched_offsets(|| {
-            requests.get(idx).filter(|request| request.api == api).map(request_tree)
+            // A client that reuses its ids leaves open which request is answered.
+            let all = (0..).map_while(|idx| requests.get(idx));
+            let n_with_id = all.filter(|it| (it.api, it.correlation_id) == (api, id)).count();
+            requests.get(idx).filter(|it| it.api == api && n_with_id == 1).map(request_tree)
         });
         return;
     }
-    let is_never_answered = |idx| look_ahead.is_some_and(|is_answered| !is_answered(idx));
+    let is_never_answered = |idx| look_ahead.is_some_and(|at_end| !is_answered(at_end(), idx));
     let pending = requests.pending(endpoints);
     let orphans = pending.filter(|&(idx, seen)| !seen.is_guess && is_never_answered(idx));
     if let Some((_, request)) = orphans.min_by_key(|(_, seen)| seen.api != api) {

@@ -18,7 +18,6 @@ use super::{
     surroundings::read_by_lines,
     trial::{Fit, try_pairing},
 };
-use crate::protocol::decode::RequestState;
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::Gap;
 
@@ -104,7 +103,7 @@ impl Paste {
         let parts = &interpretation.parsed.parts;
         let at_end =
             LazyCell::new(|| try_pairing(self.catalogue, self.options, &self.earlier, parts));
-        let look_ahead = |idx| at_end.get(idx).is_some_and(|it| it.state == RequestState::Answered);
+        let look_ahead = || &*at_end;
         let topic = visitor.topic().map(str::to_owned);
         let others = self.credible().filter(|&it| !ptr::eq(it, interpretation));
         let secret_text = LazyCell::new(|| self.secret_text(others, topic.as_deref()));
@@ -115,7 +114,7 @@ impl Paste {
                 secret_text.mask(item);
             }
             if item.is_inferred {
-                mask_quotes_of_later_request(|| &at_end, item);
+                mask_quotes_of_later_request(look_ahead, item);
             }
         };
         let mut decoder = PartDecoder::new(self.catalogue, self.options, visitor)

@@ -178,7 +178,11 @@ fn with_alike_lines(
     let kept = part.bytes.iter().zip(&part.places).filter(|(_, place)| is_kept(place));
     let kept = Vec::from_iter(kept.map(|(&byte, _)| byte));
     let is_batches = || find_batches(&kept).first() == Some(&(0..kept.len()));
-    if kept.len() == part.bytes.len() || are_frames(&kept) || is_batches() {
+    // A printed length such as `13` was read as hex.
+    let is_counted = part.bytes.first().is_some_and(|count| {
+        part.bytes.len() == kept.len() + 1 && format!("{count:x}") == kept.len().to_string()
+    });
+    if kept.len() == part.bytes.len() || is_counted || are_frames(&kept) || is_batches() {
         return (first, last);
     }
     let mut places = part.places.clone();

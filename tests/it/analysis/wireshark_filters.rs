@@ -62,6 +62,8 @@ fn a_field_without_an_equivalent_gets_none() {
         "kafka.port == 9092",
         "kafka.node_id == 1",
         "kafka.error > 5",
+        "kafka.error == 0",
+        "kafka.consumer_group != \"billing\"",
         "kafka.response_frame && version > 3",
     ] {
         assert_eq!(correction(filter), None, "{filter}");

@@ -10,6 +10,9 @@ use crate::support::{
     random::Random,
 };
 
+/// A Produce v3 request up to its records.
+const PRODUCE: &[u8] = b"\0\0\0\x03\0\0\0\x05\0\x03app\xff\xff\0\x01\0\0\x75\x30\0\0\0\x01\0\x04door\0\0\0\x01\0\0\0\0";
+
 fn problems(paste: &str) -> Vec<Problem> {
     let paste = decode_text(paste, &DecodeOptions::new()).unwrap();
     paste.messages.iter().flat_map(|message| message.problems()).collect()
@@ -72,8 +75,7 @@ fn the_crc_proves_a_miscounted_run_in_a_batch_or_a_request() {
         let value = format!("{} {}", random.word(), "z".repeat(3 + random.below(9)));
         let batch =
             Batch::new(0, 1_700_000_000_000).record(0, None, Some(value.as_bytes()), &[]).bytes();
-        let head = b"\0\0\0\x03\0\0\0\x05\0\x03app\xff\xff\0\x01\0\0\x75\x30\0\0\0\x01\0\x04door\0\0\0\x01\0\0\0\0";
-        let original = [batch.clone(), framed(head, &framed(&[], &batch))][round % 2].clone();
+        let original = [batch.clone(), framed(PRODUCE, &framed(&[], &batch))][round % 2].clone();
         let runs = original.len() - batch.len() + 21..original.len() - 1;
         let runs = Vec::from_iter(runs.filter(|&at| original[at] == original[at + 1]));
         let (at, mut copy) = (runs[random.below(runs.len())], original.clone());
@@ -86,6 +88,22 @@ fn the_crc_proves_a_miscounted_run_in_a_batch_or_a_request() {
         assert!(run.stderr.contains("the copy is miscounted"), "{}: {}", hex(&copy), run.stderr);
         assert_eq!((run.stdout.replace([' ', '\n'], ""), run.status), (hex(&original), 0));
     }
+}
+
+#[test]
+fn a_byte_after_a_valid_batch_is_no_miscount() {
+    let batch = Batch::new(0, 1_700_000_000_000).record(0, None, Some(b"opened"), &[]).bytes();
+    let problems = problems(&(hex(&framed(PRODUCE, &framed(&[], &batch))) + "00"));
+    assert!(!problems.is_empty() && problems.iter().all(|it| !it.message.contains("miscounted")));
+}
+
+#[test]
+fn a_miscounted_batch_is_found_inside_correct_sizes() {
+    let mut batch = Batch::new(0, 1_700_000_000_000).record(0, None, Some(b"opened"), &[]).bytes();
+    let original = hex(&framed(PRODUCE, &framed(&[], &batch)));
+    batch.insert(50, 0xff);
+    let run = kafscope(&["decode", "--repair"], hex(&framed(PRODUCE, &framed(&[], &batch))));
+    assert_eq!(run.stdout.trim(), original, "{}", run.stderr);
 }
 
 #[test]

@@ -56,7 +56,8 @@ fn a_repair_changes_nothing_under_a_label_or_flags() {
         ("JoinGroup", "0", "00000007 0019 ffffffff 0000 0000 0000 00000000"),
     ];
     for (api, version, bytes) in responses {
-        let ways: [(&[&str], String); 4] = [
+        let ways: [(&[&str], String); 5] = [
+            (&[], format!("{api} error response:\n{bytes}")),
             (&[], format!("{api} response:\n{bytes}")),
             (&[], format!("12:00:01.250 [debug] a {api} response came from the broker: {bytes}")),
             (&["--api", api], bytes.to_owned()),
@@ -91,4 +92,40 @@ fn a_request_outranks_the_label_if_the_response_has_its_id() {
     assert_eq!(second(7).correlation_id(), Some(7));
     assert!(diagnosis(&second(7)).contains("size"), "{}", diagnosis(&second(7)));
     assert_eq!((second(3).correlation_id(), diagnosis(&second(3))), (Some(10), String::new()));
+}
+
+#[test]
+fn a_wrong_size_is_found_wherever_the_paste_shows_it() {
+    let request =
+        |id: u8| format!("00000017000c0000000000{id:02x}00036170700001670000000100016d\n");
+    let response = "Heartbeat response:\n0000000a 00000007 0000\n";
+    for paste in [
+        request(0) + "Heartbeat response:\n00000000 00000000 0000",
+        request(7) + &request(10) + response,
+        response.to_owned() + &request(7),
+        "Heartbeat response:\n00 00 00 0a # size\n00 00 00 07 # correlation id\n00 00 # error"
+            .into(),
+    ] {
+        let faults = String::from_iter(messages(&paste).iter().map(diagnosis));
+        assert!(
+            faults.contains("expected 6") && !faults.contains("missing"),
+            "{paste}: {faults}"
+        );
+    }
+}
+
+#[test]
+fn a_log_line_that_mentions_a_response_does_not_name_other_bytes() {
+    let bytes = "0000000a0000000700000000001b";
+    for mention in ["Produce", "Heartbeat"] {
+        let paste = format!("DEBUG got {mention} response\nDEBUG LeaveGroup recv: {bytes}");
+        let message = &messages(&paste)[0];
+        assert_eq!((message.api(), diagnosis(message)), (Some("LeaveGroup"), String::new()));
+    }
+}
+
+#[test]
+fn an_api_without_a_direction_leaves_its_request_a_request() {
+    let run = kafscope(&["decode", "--api", "ApiVersions", "0000000a00120000000000000000"], "");
+    assert!(run.stdout.starts_with("ApiVersionsRequest"), "{}", run.stdout);
 }

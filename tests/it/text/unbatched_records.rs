@@ -90,3 +90,18 @@ fn a_correct_size_shows_that_such_a_line_is_no_data() {
         output.stdout
     );
 }
+
+#[test]
+fn a_printed_length_or_a_port_beside_a_message_is_no_data() {
+    for paste in [
+        "length: 13\nkey: 00 12\nversion: 00 00\nid: 00 00 00 01\nclient: 00 03 61 70 70",
+        "9092\n00 12 00 00 00 00 00 01\n00 03 61 70 70",
+        "00 12 00 00 00 00 00 01\n00 03 61 70 70\n9092",
+    ] {
+        let output = kafscope(&["decode"], paste).stdout;
+        assert!(
+            output.contains("ApiVersionsRequest") && output.contains("[0x0000, 13B]"),
+            "{output}"
+        );
+    }
+}

@@ -1,6 +1,6 @@
 //! Diagnoses the content of bytes and records fields.
 
-use super::{Case, Doubt, Fix, Repair, Subject, diagnose_records_field, wording};
+use super::{Case, Doubt, Fix, Repair, Subject, diagnose_records_field, miscounted_run, wording};
 use crate::protocol::decode::{
     DecodeAs, Framing, costs::UNUSUAL, edit::Edit, form::Form, request, response, search::Budget,
     structure_from, trial::EmbeddedContent,
@@ -68,7 +68,10 @@ impl Case<'_> {
         let bytes = self.bytes.get(at..end).unwrap_or_default();
         budget.spend(1 + bytes.len() / BYTES_PER_STEP);
         if matches!(content.plan.ty, TypePlan::Records) {
-            let found = diagnose_records_field(bytes);
+            // Nobody copies the bytes of a connection by hand.
+            let is_pasted = !self.premises.is_direction_known;
+            let miscount = is_pasted.then(|| miscounted_run::diagnose_records(bytes)).flatten();
+            let found = miscount.or_else(|| diagnose_records_field(bytes));
             return Vec::from_iter(found.map(|repair| self.lift(content, repair)));
         }
         let Some(inside) = content.plan.inside else {

@@ -4,7 +4,9 @@
 use super::{Case, Fix, Repair, text_mode::verified_len};
 use crate::protocol::decode::edit::{Edit, EditEffect};
 use crate::protocol::event::n_bytes;
-use crate::protocol::records::{BATCH_HEADER_LEN, BatchHeader, MAGIC_AT, declared_len};
+use crate::protocol::records::{
+    BATCH_HEADER_LEN, BatchHeader, MAGIC_AT, declared_len, has_valid_checksum,
+};
 
 /// Nobody copies more by hand, and each run costs a checksum of the whole batch.
 const MAX_LEN: usize = 16 << 10;
@@ -66,7 +68,7 @@ fn in_batch(bytes: &[u8], miscount: Miscount) -> Option<Repair> {
             Miscount::OneFewer => declared - 1,
         },
     )?;
-    if !starts_batch(batch) {
+    if !starts_batch(batch) || batch.get(..declared).is_some_and(has_valid_checksum) {
         return None;
     }
     let mut end = MAGIC_AT + 1;

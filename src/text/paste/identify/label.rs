@@ -36,23 +36,25 @@ impl Label {
         let mut text = text.to_ascii_lowercase();
         let version = named_version(&text);
         let words = text.split(|c: char| !c.is_ascii_alphanumeric());
-        let n_words = words.filter(|word| !word.is_empty()).count();
+        let words = Vec::from_iter(words.filter(|word| !word.is_empty()).map(str::to_owned));
         text.retain(|character| character.is_ascii_alphanumeric());
         let direction = named_direction(&text);
         let api = mentioned_apis(&text).into_iter().max_by_key(|api| api.name().map(str::len));
         // "producer response" does not name Produce.
         let name = api.and_then(ApiKey::name).map(str::to_ascii_lowercase);
         let is_whole_name =
-            name.and_then(|name| text.split_once(&name)).is_some_and(|(_, rest)| {
+            name.as_ref().and_then(|name| text.split_once(name)).is_some_and(|(_, rest)| {
                 rest.is_empty() || rest.starts_with('v') || rest.starts_with("response")
             });
-        let response = match (api, direction) {
-            (Some(api), Some(Direction::Response)) if is_whole_name => {
-                Some(StatedResponse { api, version })
-            }
-            _ => None,
+        let is_response = direction == Some(Direction::Response);
+        let is_response_title = is_response && is_whole_name && words.len() <= MAX_TITLE_WORDS;
+        let is_named = is_whole_name || name.is_some_and(|name| words.contains(&name));
+        // A body has no correlation id.
+        let response = if is_response && is_named && !text.contains("body") {
+            api.map(|api| StatedResponse { api, version })
+        } else {
+            None
         };
-        let is_response_title = response.is_some() && n_words <= MAX_TITLE_WORDS;
         Label { text, direction, api, version, response, is_response_title }
     }
 
@@ -104,7 +106,7 @@ impl Label {
 }
 
 /// Labels each part with the message that its line or the nearest title above it names, if the bytes
-/// are exactly that message or its body, or if the title of a response stands directly above them. A
+/// are exactly that message or its body, or else with the title of a response directly above them. A
 /// title applies only to the next part.
 pub(crate) fn label_stated_types(catalogue: &'static Catalogue, input: &[u8], parts: &mut [Part]) {
     let text = String::from_utf8_lossy(input).to_ascii_lowercase();
@@ -142,15 +144,24 @@ pub(crate) fn label_stated_types(catalogue: &'static Catalogue, input: &[u8], pa
         });
         if let [plan] = Vec::from_iter(fitting)[..] {
             part.label = Some(format!("{} v{}", plan.name, plan.version));
-        } else if let Some(&title) = lines.get(idx) {
-            let label = Label::new(title);
-            let is_heading = label.is_response_title && idx + 2 == line;
-            let fits = |it: StatedResponse| it.exact_framing(catalogue, &part.bytes).is_some();
-            if is_heading || label.response.is_some_and(fits) {
-                part.label = Some(title.to_owned());
-            }
+        } else if let Some([title, between @ .., _]) = lines.get(idx..line)
+            && between.iter().all(|line| line.trim().is_empty())
+            && is_title_of(catalogue, title, part)
+        {
+            part.label = Some((*title).to_owned());
         }
     }
+}
+
+/// Whether `title`, the line above `part`, names it as a response. A log line may mention any response,
+/// so that takes a version or an exact fit, and bytes whose own line names no API.
+fn is_title_of(catalogue: &'static Catalogue, title: &str, part: &Part) -> bool {
+    let is_plausible = |stated: StatedResponse| {
+        stated.version.is_some() || stated.exact_framing(catalogue, &part.bytes).is_some()
+    };
+    let title = Label::new(title);
+    title.response.is_some_and(is_plausible)
+        && part.label.as_deref().is_none_or(|own| Label::new(own).api.is_none())
 }
 
 type Layout = (Direction, ApiKey, i16);

@@ -85,17 +85,16 @@ impl Facts<'_> {
     /// Whether `found` takes the size prefix or the header of a message for data.
     pub(crate) fn rule_out(&self, found: &Scored) -> bool {
         if let FrameType::Response { framing: Framing::Bare, is_paired: false, .. } = found.ty {
-            let is_named = self.surroundings.stated.is_some_and(|it| it.includes(found.ty));
-            return is_named && is_frame(self.bytes);
+            return self.is_named(found.ty) && is_frame(self.bytes);
         }
         if self.is_stated(found) {
             return false;
         }
-        let is_frame = self.bytes.len() >= MIN_FRAME_BYTES && is_size_prefixed(self.bytes);
+        let is_long_frame = self.bytes.len() >= MIN_FRAME_BYTES && is_size_prefixed(self.bytes);
         match found.ty {
-            FrameType::Structure(plan, _) => is_frame && plan.api().is_some(),
-            FrameType::RegistryValue { .. } => is_frame && found.score.bits < CONVINCING,
-            FrameType::Records => is_frame || self.names_version_and_client(),
+            FrameType::Structure(plan, _) => is_long_frame && plan.api().is_some(),
+            FrameType::RegistryValue { .. } => is_long_frame && found.score.bits < CONVINCING,
+            FrameType::Records => is_long_frame || self.names_version_and_client(),
             _ => false,
         }
     }
@@ -135,10 +134,14 @@ impl Facts<'_> {
     /// Whether the bytes are exactly `found`, which is the stated response or has the labelled API,
     /// direction and version.
     fn is_stated(&self, found: &Scored) -> bool {
-        let is_named = self.surroundings.stated.is_some_and(|it| it.includes(found.ty));
         let is_sized = found.ty.message().is_some_and(|(_, framing)| framing == Framing::Sized);
         let fits = found.score.coverage == Coverage::Exact && is_sized == is_frame(self.bytes);
-        is_named && fits || found.score.fit() == Coverage::Exact && self.label.names(found.ty)
+        let is_labelled = found.score.fit() == Coverage::Exact && self.label.names(found.ty);
+        is_labelled || (fits && self.is_named(found.ty))
+    }
+
+    fn is_named(&self, ty: FrameType) -> bool {
+        self.surroundings.stated.is_some_and(|stated| stated.includes(ty))
     }
 
     /// Whether the notes name the header of this response.

@@ -4,10 +4,11 @@
 use super::{
     frame_type::FrameType,
     label::is_exact,
-    raw_evidence::{header_offset, is_frame},
+    raw_evidence::{header_offset, int32, is_frame},
 };
-use crate::protocol::decode::Framing;
+use crate::protocol::decode::{Framing, Requests, SeenRequest};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::text::{hextext::Part, paste::item::PasteItem};
 
 /// A response to `api`, in any version unless one is given.
 #[derive(Clone, Copy, Debug)]
@@ -41,5 +42,46 @@ impl StatedResponse {
         let content = bytes.get(header_offset(framing)..)?;
         let fits = |version| is_exact(catalogue, (Direction::Response, self.api, version), content);
         self.versions(catalogue).any(fits).then_some(framing)
+    }
+
+    /// Whether `bytes` are this response although they are also the valid `request`. One of the stated API
+    /// stays a request, because `--api` gives no direction.
+    pub(crate) fn overrules(
+        self,
+        catalogue: &'static Catalogue,
+        request: &PasteItem,
+        bytes: &[u8],
+    ) -> bool {
+        request.header().is_none_or(|header| header.api != self.api)
+            && self.exact_framing(catalogue, bytes).is_some()
+    }
+
+    /// The request whose correlation id `chunk` has under `framing`, unless its type is a guess.
+    pub(crate) fn request<'r>(
+        self,
+        requests: &'r Requests,
+        chunk: &Part,
+        framing: Framing<'_>,
+    ) -> Option<&'r SeenRequest> {
+        let id = int32(&chunk.bytes, header_offset(framing))?;
+        requests.get(requests.find(id, self.api, chunk.way)?).filter(|request| !request.is_guess)
+    }
+
+    /// Whether an unanswered request has the correlation id that follows the first four bytes of `chunk`,
+    /// and none explains those as an id.
+    pub(crate) fn follows_size(
+        self,
+        catalogue: &'static Catalogue,
+        requests: &Requests,
+        chunk: &Part,
+    ) -> bool {
+        let pending = |framing| {
+            let request = self.request(requests, chunk, framing);
+            request.filter(|request| request.is_pending() && request.api == self.api)
+        };
+        let is_answer = |request: &SeenRequest| {
+            is_exact(catalogue, (Direction::Response, request.api, request.version), &chunk.bytes)
+        };
+        pending(Framing::Sized).is_some() && !pending(Framing::Bare).is_some_and(is_answer)
     }
 }

@@ -50,7 +50,7 @@ pub(super) fn candidates(text: &str, names: &Names) -> Option<Vec<String>> {
     if is_foreign(name) {
         return None;
     }
-    let name = wireshark::variable(name, operator, value).unwrap_or(name);
+    let name = wireshark::variable(name, operator, value, names).unwrap_or(name);
     if name == "port" || wireshark::is_field(name) && names.resolve(name).is_none() {
         return Some(vec![wireshark::comparison(name, operator, value)?]);
     }

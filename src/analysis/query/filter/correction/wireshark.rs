@@ -3,7 +3,10 @@
 
 use std::net::IpAddr;
 
-use super::values::{bare, error_name};
+use super::{
+    names::Names,
+    values::{bare, error_name},
+};
 use crate::analysis::query::{
     filter::literal::{address_test, subnet_test},
     subnet::Subnet,
@@ -23,19 +26,27 @@ pub(super) fn is_field(name: &str) -> bool {
 
 /// The variable that equals the field `name` of Wireshark's Kafka dissector in this comparison. Its
 /// other fields stand for values at any depth of any message, which no path does.
-pub(super) fn variable(name: &str, operator: &str, value: &str) -> Option<&'static str> {
-    Some(match name.strip_prefix("kafka.")? {
-        "api_key" | "request_key" | "response_key" => "api_key",
-        "api_version" | "request.version" | "response.version" => "version",
-        "correlation_id" => "correlation_id",
-        "client_id" => "client_id",
-        "topic_name" => "topics",
-        "consumer_group" | "group_id" => "group",
-        "transactional_id" => "transactional_id",
-        "error" if value == "0" && matches!(operator, "==" | "!=" | ">") => "errors",
-        "error" if operator == "==" && error_name(value).is_some() => "errors",
-        _ => return None,
-    })
+pub(super) fn variable<'n>(
+    name: &'n str,
+    operator: &str,
+    value: &str,
+    names: &Names,
+) -> Option<&'n str> {
+    let field = name.strip_prefix("kafka.")?;
+    // A negation would also select the exchanges that lack the field.
+    let is_positive = !matches!(operator, "!=" | "not in");
+    match field {
+        "api_key" | "request_key" | "response_key" => Some("api_key"),
+        "api_version" | "request.version" | "response.version" => Some("version"),
+        "topic_name" | "topic" => is_positive.then_some("topic"),
+        "consumer_group" | "group" => is_positive.then_some("group"),
+        "transactional_id" => is_positive.then_some(field),
+        "error" => {
+            let is_any = value == "0" && matches!(operator, "!=" | ">");
+            (is_any || operator == "==" && error_name(value).is_some()).then_some("errors")
+        }
+        _ => names.has(field).then_some(field),
+    }
 }
 
 /// The condition that the field `name` is present.

@@ -25,7 +25,7 @@ pub(super) fn choose(scan: &Scan, lists: Vec<(u8, List)>, found: &mut Findings) 
     let lead = |list: &List| list.open.map(|_| context(list, &scan.code).trim_ascii());
     let certain = lists
         .iter()
-        .filter(|(confidence, list)| *confidence >= confidence::HEX_NUMBERS && list.elements > 1);
+        .filter(|(confidence, list)| *confidence >= confidence::CERTAIN_LIST && list.elements > 1);
     let leads: HashMap<_, _> = certain.filter_map(|(it, list)| Some((lead(list)?, *it))).collect();
     let as_piece = |list: &List| {
         let lead = lead(list).filter(|lead| list.explicit > 0 || lead.ends_with(b"("))?;
