@@ -8,7 +8,7 @@ use super::{
     identify::{
         Identifier, Identity, MAX_DIAGNOSED, MAX_GUESSED,
         frame_type::{FrameType, Scored},
-        label::{Label, is_exact, noted_response},
+        label::{Label, is_exact, is_noted_size, noted_response},
         raw_evidence::{is_frame, is_size_prefixed},
         settle::Surroundings,
         stated::StatedResponse,
@@ -142,10 +142,9 @@ impl MessageDecoder<'_> {
         if stated.exact_framing(self.catalogue, &chunk.bytes) != Some(Framing::Bare) {
             return Some(stated);
         }
-        let is_noted = noted_response(&chunk.notes, 0) == Some(Framing::Sized);
         // The request may also follow its response.
         let has_request = |requests| stated.follows_size(self.catalogue, requests, chunk);
-        let has_wrong_size = is_noted
+        let has_wrong_size = is_noted_size(&chunk.notes, 0)
             || has_request(&self.correlator.requests)
             || self.look_ahead.is_some_and(|at_end| has_request(at_end()));
         (!has_wrong_size).then_some(stated)

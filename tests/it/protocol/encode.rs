@@ -211,14 +211,16 @@ proptest! {
             let bytes = records(&value).unwrap();
             let (tree, again) = decode(&bytes);
             prop_assert!(covers(&value, &again), "want {value}\n got  {again}");
-            // Control records have random keys and values, which may cause notes. Other records
-            // must have no problems.
+            // Control records have random keys and values, which may cause notes, or a warning if
+            // the value has no version. Other records must have no problems.
             let is_control = value.to_string().contains("\"control\":");
-            let is_note = |found: &NodeProblem| {
+            let is_expected = |found: &NodeProblem| {
                 let problem = &found.problem;
-                is_control && problem.code == Code::Embedded && problem.severity == Severity::Note
+                let is_embedded =
+                    problem.code == Code::Embedded && problem.severity == Severity::Note;
+                is_control && (is_embedded || problem.message.ends_with("a valid EndTxnMarker"))
             };
-            prop_assert!(tree.problems().iter().all(is_note), "{value}\n {:?}", tree.problems());
+            prop_assert!(tree.problems().iter().all(is_expected), "{value}\n {:?}", tree.problems());
             check_round_trip(&bytes);
         }
     }

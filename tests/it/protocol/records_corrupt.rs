@@ -315,7 +315,7 @@ fn explains_why_a_control_record_cannot_be_decoded() {
         (b"\0\0", b"x", Some("needs a 4-byte key")),
         (b"\0\0\0\x09", b"x", Some("unknown control record type 9")),
         (b"\0\0\0\x01", b"\0\x01\0\0\0\x05", Some("EndTxnMarker has no version 1")),
-        (b"\0\0\0\x01", b"\0", Some("too short to hold the version")),
+        (b"\0\0\0\x01", b"\0", Some("has 1 byte, expected a valid EndTxnMarker")),
     ] {
         let mut batch = Batch::new(0, 0).record(0, Some(key), Some(value), &[]);
         batch.attributes = 0x20;

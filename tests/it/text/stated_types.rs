@@ -105,12 +105,10 @@ fn a_wrong_size_is_found_wherever_the_paste_shows_it() {
         response.to_owned() + &request(7),
         "Heartbeat response:\n00 00 00 0a # size\n00 00 00 07 # correlation id\n00 00 # error"
             .into(),
+        "Heartbeat response:\n00 00 00 0a # len\n00 00 00 07 # id\n00 00 # error".into(),
     ] {
         let faults = String::from_iter(messages(&paste).iter().map(diagnosis));
-        assert!(
-            faults.contains("expected 6") && !faults.contains("missing"),
-            "{paste}: {faults}"
-        );
+        assert!(faults.contains("expected 6") && !faults.contains("missing"), "{paste}: {faults}");
     }
 }
 
@@ -121,6 +119,23 @@ fn a_log_line_that_mentions_a_response_does_not_name_other_bytes() {
         let paste = format!("DEBUG got {mention} response\nDEBUG LeaveGroup recv: {bytes}");
         let message = &messages(&paste)[0];
         assert_eq!((message.api(), diagnosis(message)), (Some("LeaveGroup"), String::new()));
+    }
+}
+
+#[test]
+fn a_long_log_line_with_a_version_does_not_name_other_bytes() {
+    let line = "%7|RECV|rdkafka#consumer-1| Received MetadataResponse (v12, 200 bytes, CorrId 6)";
+    assert_eq!(diagnosis(&messages(&format!("{line}\n0000000a0000000700000000001b"))[0]), "");
+}
+
+#[test]
+fn a_label_holds_across_a_code_fence_and_for_a_header_with_its_body() {
+    for paste in [
+        "Heartbeat response (header + body):\n00000007 00000000 001b",
+        "Heartbeat response:\n```text\n00000007 00000000 001b\n```",
+    ] {
+        let message = &messages(paste)[0];
+        assert_eq!((message.correlation_id(), diagnosis(message)), (Some(7), String::new()));
     }
 }
 

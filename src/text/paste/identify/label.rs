@@ -50,7 +50,8 @@ impl Label {
         let is_response_title = is_response && is_whole_name && words.len() <= MAX_TITLE_WORDS;
         let is_named = is_whole_name || name.is_some_and(|name| words.contains(&name));
         // A body has no correlation id.
-        let response = if is_response && is_named && !text.contains("body") {
+        let is_body = text.contains("body") && !text.contains("header");
+        let response = if is_response && is_named && !is_body {
             api.map(|api| StatedResponse { api, version })
         } else {
             None
@@ -145,7 +146,7 @@ pub(crate) fn label_stated_types(catalogue: &'static Catalogue, input: &[u8], pa
         if let [plan] = Vec::from_iter(fitting)[..] {
             part.label = Some(format!("{} v{}", plan.name, plan.version));
         } else if let Some([title, between @ .., _]) = lines.get(idx..line)
-            && between.iter().all(|line| line.trim().is_empty())
+            && between.iter().all(|line| line.trim().is_empty() || line.trim().starts_with("```"))
             && is_title_of(catalogue, title, part)
         {
             part.label = Some((*title).to_owned());
@@ -154,12 +155,13 @@ pub(crate) fn label_stated_types(catalogue: &'static Catalogue, input: &[u8], pa
 }
 
 /// Whether `title`, the line above `part`, names it as a response. A log line may mention any response,
-/// so that takes a version or an exact fit, and bytes whose own line names no API.
+/// so that takes a short title with a version or else an exact fit, and bytes whose own line names no API.
 fn is_title_of(catalogue: &'static Catalogue, title: &str, part: &Part) -> bool {
-    let is_plausible = |stated: StatedResponse| {
-        stated.version.is_some() || stated.exact_framing(catalogue, &part.bytes).is_some()
-    };
     let title = Label::new(title);
+    let is_plausible = |stated: StatedResponse| {
+        title.is_response_title && stated.version.is_some()
+            || stated.exact_framing(catalogue, &part.bytes).is_some()
+    };
     title.response.is_some_and(is_plausible)
         && part.label.as_deref().is_none_or(|own| Label::new(own).api.is_none())
 }
@@ -220,19 +222,24 @@ fn named_version(text: &str) -> Option<i16> {
 /// The framing of the response at offset `start`, if `notes` name its header: a correlation id that
 /// comes first, or directly after the size. A request has its API key there.
 pub(crate) fn noted_response(notes: &[Note], start: usize) -> Option<Framing<'static>> {
-    let is_named = |at: usize, names: &[&str]| {
-        let first = notes.partition_point(|note| note.at < at);
-        let here = notes.iter().skip(first).take_while(|note| note.at == at);
-        // A note beside a longer row describes several fields.
-        let mut texts =
-            here.filter(|note| note.end <= at + 4).map(|note| note.text.to_ascii_lowercase());
-        texts.any(|text| names.iter().any(|name| text.contains(name)))
-    };
-    if is_named(start, &["size", "length"]) {
-        is_named(start + 4, &["correlation"]).then_some(Framing::Sized)
+    if is_noted_size(notes, start) {
+        is_noted(notes, start + 4, &["correlation"]).then_some(Framing::Sized)
     } else {
-        is_named(start, &["correlation"]).then_some(Framing::Bare)
+        is_noted(notes, start, &["correlation"]).then_some(Framing::Bare)
     }
+}
+
+/// Whether `notes` call the four bytes at offset `at` a size.
+pub(crate) fn is_noted_size(notes: &[Note], at: usize) -> bool {
+    is_noted(notes, at, &["size", "len"])
+}
+
+fn is_noted(notes: &[Note], at: usize, names: &[&str]) -> bool {
+    let first = notes.partition_point(|note| note.at < at);
+    let here = notes.iter().skip(first).take_while(|note| note.at == at);
+    // A note beside a longer row describes several fields.
+    let mut texts = here.filter(|note| note.end <= at + 4).map(|it| it.text.to_ascii_lowercase());
+    texts.any(|text| names.iter().any(|name| text.contains(name)))
 }
 
 /// The APIs in `text`, without Fetch if it has OffsetFetch.
