@@ -13,12 +13,15 @@ use crate::analysis::history::{
     Subject,
     endings::{Reason, TcpConnection},
 };
-use crate::protocol::event::{MILLISECOND, counted, times};
+use crate::protocol::event::{MILLISECOND, SECOND, counted, times};
 use crate::source::session::Exchange;
 
 /// Requests that arrive within this time of the last one are a burst. The broker may have refused any
 /// of them, and reads none after that.
 const BURST: i64 = MILLISECOND;
+
+/// How far from a write Metadata may show the leader change that made the broker refuse it.
+const MAX_MOVE_DISTANCE: i64 = 60 * SECOND;
 
 /// Reports one incident per client.
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Vec<Incident> {
@@ -38,6 +41,17 @@ fn is_refused(connection: &TcpConnection<'_>) -> bool {
 
 fn is_unacknowledged(exchange: &Exchange) -> bool {
     !exchange.answered && exchange.records > 0
+}
+
+/// Whether the broker that got `write` lost the leadership of a partition of its topic at about that time.
+fn is_for_former_leader(traffic: &Traffic<'_>, write: &Exchange) -> bool {
+    let (topology, time) = (&traffic.history.topology, write.time());
+    let broker = topology.broker_of(write.connection, write.server(), time);
+    let moves = topology.moves_from(time.saturating_sub(MAX_MOVE_DISTANCE)).iter();
+    moves.take_while(|moved| moved.time - time < MAX_MOVE_DISTANCE).any(|moved| {
+        let (topic, _) = moved.partition.name_and_index();
+        Some(moved.from) == broker && traffic.index.topics(write).any(|name| name == topic)
+    })
 }
 
 fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incident> {
@@ -66,8 +80,10 @@ fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incide
             }
         }
     }
-    // A single close has many possible causes, so it counts only if it met further writes.
-    if refused.len() <= 1 && unread.is_empty() && in_burst.is_empty() {
+    // A single close has many possible causes, so it counts only if further writes were lost after
+    // it, or if a burst went to a former leader.
+    let is_misdirected = || in_burst.iter().any(|write| is_for_former_leader(traffic, write));
+    if refused.len() <= 1 && unread.is_empty() && !is_misdirected() {
         return None;
     }
     let lost = || refused.iter().chain(&unread).chain(&in_burst);

@@ -1,37 +1,63 @@
 //! Finds the transactions that a coordinator aborted without an EndTxn request, because they timed out
 //! or their producer was replaced. It then raises the epoch, which shows in its WriteTxnMarkers
-//! request, and in its answer to the successor's InitProducerId request.
+//! request, and in its answer to a successor's InitProducerId request that had to wait for the abort.
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use crate::protocol::event::{Node, Scope, Value};
-use crate::protocol::schema::{ApiKey, Direction};
+use crate::protocol::schema::{ApiKey, Direction, error_codes::CONCURRENT_TRANSACTIONS};
 use crate::source::record_scan::Moment;
-use crate::source::session::{Exchange, Index, Session};
+use crate::source::session::{Endpoint, Exchange, Index, Session};
 
 /// The markers and new epochs of each cluster and producer id, in time order.
-#[derive(Default)]
 pub(super) struct Fences {
     by_producer: HashMap<(usize, i64), Vec<Fence>>,
+    /// The connections whose last InitProducerId request found a transaction in progress.
+    waiting: HashSet<u32>,
+    /// The servers of which the capture has lost requests, which may have ended a transaction.
+    incomplete: HashSet<Endpoint>,
 }
 
 #[derive(Clone, Copy)]
 struct Fence {
     sent: Moment,
-    epoch: i16,
-    is_commit: bool,
+    /// The earliest epoch whose transaction it shows as aborted, and the first that it leaves alone.
+    aborted_epochs: (i16, i16),
 }
 
 impl Fences {
+    pub(super) fn new(index: &Index) -> Fences {
+        let connections = index.numbered_connections().map(|(connection, _)| connection);
+        let incomplete =
+            connections.filter(|it| it.counts.a.lost > 0).map(|it| it.server).collect();
+        Fences { by_producer: HashMap::default(), waiting: HashSet::default(), incomplete }
+    }
+
     /// Adds a WriteTxnMarkers or InitProducerId exchange. They must be in time order.
-    pub(super) fn add(&mut self, session: &Session, cluster: usize, exchange: &Exchange) {
+    pub(super) fn add(
+        &mut self,
+        session: &Session,
+        index: &Index,
+        cluster: usize,
+        exchange: &Exchange,
+    ) {
         let is_marker = exchange.api_key() == ApiKey::WRITE_TXN_MARKERS;
-        if !is_marker && !exchange.is_accepted() {
+        if self.incomplete.contains(&exchange.server()) {
+            return;
+        }
+        if !is_marker && index.errors(exchange).contains(&CONCURRENT_TRANSACTIONS) {
+            self.waiting.insert(exchange.connection);
+            return;
+        }
+        if !is_marker && !(self.waiting.remove(&exchange.connection) && exchange.is_accepted()) {
             return;
         }
         let (mut id, mut epoch) = (-1, -1);
-        let mut add = |id, epoch, is_commit| {
-            let fence = Fence { sent: Moment::of(exchange), epoch, is_commit };
+        let mut add = |id, epoch: i16, is_commit| {
+            // The abort raises the epoch, and the answer to the successor raises it again.
+            let n_steps = if is_commit { 0 } else { 1 + i16::from(!is_marker) };
+            let aborted_epochs = (epoch.saturating_sub(n_steps), epoch);
+            let fence = Fence { sent: Moment::of(exchange), aborted_epochs };
             self.by_producer.entry((cluster, id)).or_default().push(fence);
         };
         let mut read = |node: &Node, value: Value<'_>, _| match (node.name, value) {
@@ -55,11 +81,7 @@ impl Fences {
     ) -> Option<Moment> {
         let all = self.by_producer.get(&producer)?;
         let next = all.get(all.partition_point(|fence| fence.sent < sent))?;
-        (next.epoch > epoch && !next.is_commit).then_some(next.sent)
+        let (first, end) = next.aborted_epochs;
+        (first..end).contains(&epoch).then_some(next.sent)
     }
-}
-
-/// Whether no request can be missing from a connection, so that none can have ended a transaction.
-pub(super) fn has_all_requests(index: &Index) -> bool {
-    index.numbered_connections().all(|(connection, _)| connection.counts.a.lost == 0)
 }

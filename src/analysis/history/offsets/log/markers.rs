@@ -9,7 +9,7 @@ use foldhash::HashMap;
 use super::{
     Watermarks,
     contents::{Content, Extent, PartitionLog, overlapping},
-    fences::{Fences, has_all_requests},
+    fences::Fences,
 };
 use crate::protocol::records::BatchOverview;
 use crate::protocol::schema::ApiKey;
@@ -30,7 +30,6 @@ pub(super) struct TransactionalWrite {
 pub(super) struct TransactionEnds {
     /// The EndTxn requests of each cluster, producer id and epoch, in time order.
     requests: HashMap<(usize, i64, i16), Vec<End>>,
-    /// Empty if an EndTxn request may be missing from the capture.
     fences: Fences,
 }
 
@@ -73,13 +72,11 @@ impl TransactionEnds {
     ) -> TransactionEnds {
         let mut ends: HashMap<_, Vec<End>> = HashMap::default();
         let mut gaps = RequestGaps::default();
-        let (mut fences, is_complete) = (Fences::default(), has_all_requests(index));
+        let mut fences = Fences::new(index);
         for &(cluster, n) in exchanges {
             let Some(exchange) = index.exchange(n as usize) else { continue };
             if exchange.api_key() != ApiKey::END_TXN {
-                if is_complete {
-                    fences.add(session, cluster, &exchange);
-                }
+                fences.add(session, index, cluster, &exchange);
             } else if let Some(request) = EndTxn::of(session, index, &exchange) {
                 ends.entry((cluster, request.producer_id, request.epoch)).or_default().push(End {
                     sent: Moment::of(&exchange),
@@ -106,7 +103,8 @@ impl TransactionEnds {
                 let producer = (cluster, write.producer_id);
                 write.ended = self.fences.abort_after(producer, write.epoch, write.sent);
                 content = write.ended.map_or(content, |_| Content::Aborted);
-            } else if let Some(end) = end
+            }
+            if let Some(end) = end
                 && let Some(is_commit) = end.is_commit
             {
                 write.ended = Some(end.sent);
