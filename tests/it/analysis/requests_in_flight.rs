@@ -254,13 +254,19 @@ fn beyond_the_limit_a_count_is_a_lower_bound_and_no_record_is_called_abandoned()
 }
 
 #[test]
-fn a_burst_without_acknowledgements_is_lost_if_the_broker_closes_on_it() {
-    let lost = |interval: u64| {
+fn a_burst_without_acknowledgements_is_lost_if_a_former_leader_closes_on_it() {
+    let lost = |interval: u64, next_leader: i32| {
         let mut traffic = Traffic::new();
         let partition = json!({"Records": hex(&one_record(1000).bytes())});
         let request =
             json!({"Acks": 0, "TopicData": [{"Name": "orders", "PartitionData": [partition]}]});
-        traffic.exchange(1, "shop", ("ApiVersions", 0), &json!({}), &json!({}));
+        let metadata = |leader: i32| {
+            let broker = |id, host| json!({"NodeId": id, "Host": host, "Port": 9092});
+            let partition = json!({"LeaderId": leader, "LeaderEpoch": leader});
+            json!({"Brokers": [broker(1, "10.0.1.1"), broker(2, "10.9.9.9")],
+                "Topics": [{"Name": "orders", "Partitions": [partition]}]})
+        };
+        traffic.exchange(1, "shop", ("Metadata", 9), &json!({}), &metadata(1));
         for _ in 0..6 {
             traffic.wait(interval);
             traffic.ask(1, "shop", ("Produce", 9), &request);
@@ -268,11 +274,82 @@ fn a_burst_without_acknowledgements_is_lost_if_the_broker_closes_on_it() {
         traffic.wait(5 * MS);
         traffic.close(1, Direction::Response, SegmentKind::Fin);
         traffic.wait(100 * MS);
-        traffic.exchange(2, "shop", ("ApiVersions", 0), &json!({}), &json!({}));
+        traffic.exchange(2, "shop", ("Metadata", 9), &json!({}), &metadata(next_leader));
         incident(&traffic, "lost-records")
     };
-    assert!(lost(10).unwrap()["message"].as_str().unwrap().contains("up to 6 records"));
-    assert_eq!(lost(100 * MS), None);
+    assert!(lost(10, 2).unwrap()["message"].as_str().unwrap().contains("up to 6 records"));
+    assert_eq!((lost(100 * MS, 2), lost(10, 1)), (None, None));
+}
+
+#[test]
+fn a_job_with_event_times_that_is_run_again_retries_nothing() {
+    let n_marks = |pause: u64| {
+        let mut traffic = Traffic::new();
+        for run in 0..2 {
+            for row in 0..20 {
+                let pending = ask(&mut traffic, 1, 0, &one_record(1000 + row * 60_000));
+                answer(&mut traffic, &pending, 0, 0, run * 20 + row);
+                traffic.wait(50 * MS);
+            }
+            traffic.close(1, Direction::Request, SegmentKind::Fin);
+            traffic.wait(pause);
+            traffic.reopen(1);
+        }
+        marks(&traffic).into_iter().filter(|&is_retry| is_retry).count()
+    };
+    assert_eq!((n_marks(60_000 * MS), n_marks(100 * MS)), (0, 20));
+}
+
+#[test]
+fn equal_records_with_a_rounded_timestamp_are_new_after_a_reconnect() {
+    let mut traffic = Traffic::new();
+    let click = one_record((traffic.now / MS) as i64);
+    for nth in 0..90 {
+        let pending = ask(&mut traffic, 1, 0, &click);
+        answer(&mut traffic, &pending, 0, 0, nth);
+        traffic.wait(100 * MS);
+        if nth % 30 == 29 {
+            traffic.close(1, Direction::Request, SegmentKind::Fin);
+            traffic.reopen(1);
+        }
+    }
+    assert!(!marks(&traffic).contains(&true));
+}
+
+#[test]
+fn equal_records_after_abandoned_ones_are_new() {
+    let mut traffic = Traffic::new();
+    for nth in 0..300 {
+        let ping = one_record((traffic.now / MS) as i64);
+        let pending = ask(&mut traffic, 1, 0, &ping);
+        match nth {
+            0..99 => {}
+            99 => {
+                traffic.close(1, Direction::Request, SegmentKind::Fin);
+                traffic.reopen(1);
+            }
+            _ => answer(&mut traffic, &pending, 0, 0, nth),
+        }
+        traffic.wait(100 * MS);
+    }
+    assert!(!marks(&traffic).contains(&true));
+}
+
+#[test]
+fn a_partition_that_is_far_behind_hides_no_retry_of_another() {
+    let mut traffic = Traffic::new();
+    let now = (traffic.now / MS) as i64;
+    let writes = Vec::from_iter((0..20).map(|nth| (nth % 2, now + nth - nth % 2 * 60_000)));
+    for (round, writes) in [&writes[..], &writes[16..]].into_iter().enumerate() {
+        for &(partition, timestamp) in writes {
+            let pending = ask(&mut traffic, 1, partition as usize, &one_record(timestamp));
+            answer(&mut traffic, &pending, partition as usize, 0, round as i64);
+            traffic.wait(50 * MS);
+        }
+        traffic.close(1, Direction::Request, SegmentKind::Reset);
+        traffic.reopen(1);
+    }
+    assert_eq!(marks(&traffic)[20..], [true; 4]);
 }
 
 #[test]

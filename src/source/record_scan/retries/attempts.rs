@@ -15,7 +15,7 @@ use super::{
     links::{Attempt, Certainty, Links},
     request::{MIN_TIMEOUT, Request, SentRecord, hash},
 };
-use crate::protocol::event::SECOND;
+use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::explain::{
     defaults::{MIN_RETRY_BACKOFF, REQUEST_TIMEOUT, RETRY_BACKOFF_MAX},
     is_retried,
@@ -28,6 +28,9 @@ pub(super) const MAX_RETRY_AGE: i64 = 300 * SECOND;
 
 /// How many requests with only new records for a partition show that a client has moved on.
 const N_NEW_REQUESTS: usize = 15;
+
+/// A producer that reconnects is writing again within this time. A job that is run again takes longer.
+const MAX_RECONNECT: i64 = 3 * RETRY_BACKOFF_MAX;
 
 /// How many attempts under one key are tried. If the oldest give no reason for a retry, later ones
 /// hardly do.
@@ -75,6 +78,9 @@ struct Batch {
     writer: u64,
     /// Whether redaction left nothing to tell the batch from another, not even different sizes.
     is_featureless: bool,
+    /// Whether the application chose the timestamps, so that they are the same if it writes the data
+    /// again.
+    has_event_times: bool,
 }
 
 impl Key {
@@ -104,6 +110,7 @@ impl Rank {
         time: i64::MIN,
         attempt: Attempt { exchange: 0, ordinal: 0 },
     };
+    const LAST: Rank = Rank { is_acknowledged: true, time: i64::MAX, ..Rank::FIRST };
 }
 
 impl Attempts {
@@ -134,6 +141,10 @@ impl Attempts {
                 is_featureless: records
                     .iter()
                     .all(|it| it.is_redacted && it.content == first.content),
+                has_event_times: first.timestamp.is_some_and(|millis| {
+                    let age = request.time.saturating_sub(millis.saturating_mul(MILLISECOND));
+                    age > MAX_RETRY_AGE
+                }),
             });
             for record in records {
                 let attempt = Attempt { exchange: request.n, ordinal: record.ordinal };
@@ -179,18 +190,34 @@ impl Attempts {
         links: &Links,
     ) -> Option<(Attempt, Certainty)> {
         loop {
-            let same_key = self.open.range((key, Rank::FIRST)..).take_while(|(it, _)| it.0 == key);
-            let (entry, is_over) = same_key.take(MAX_TRIED).find_map(|(&entry, batch)| {
-                let is_over = self.is_over(entry, batch, retry.time, links);
-                (is_over || batch.gives_reason_for(retry, key)).then_some((entry, is_over))
-            })?;
+            let (entry, is_over) =
+                self.under(key).take(MAX_TRIED).find_map(|(&entry, batch)| {
+                    let is_over = self.is_over(entry, batch, retry.time, links);
+                    (is_over || batch.gives_reason_for(retry, key)).then_some((entry, is_over))
+                })?;
+            if !is_over && entry.1.is_acknowledged && self.is_written_routinely(entry) {
+                return None;
+            }
             let batch = self.open.remove(&entry)?;
             if !is_over {
-                let is_renewed = matches!(key, Key::Partition(_)) && !batch.is_featureless;
+                let is_renewed = matches!(key, Key::Partition(_))
+                    && !batch.is_featureless
+                    && self.under(key).next().is_none();
                 let certainty = if is_renewed { Certainty::Renewed } else { key.certainty() };
                 return Some((entry.1.attempt, certainty));
             }
         }
+    }
+
+    fn under(&self, key: Key) -> impl DoubleEndedIterator<Item = (&(Key, Rank), &Arc<Batch>)> {
+        self.open.range((key, Rank::FIRST)..=(key, Rank::LAST))
+    }
+
+    /// Whether an equal record was acknowledged again much later, as with a timestamp that is rounded to
+    /// the minute. One more then proves nothing.
+    fn is_written_routinely(&self, (key, rank): (Key, Rank)) -> bool {
+        let latest = self.under(key).next_back();
+        latest.is_some_and(|((_, latest), _)| latest.time.saturating_sub(rank.time) > MIN_TIMEOUT)
     }
 
     /// Notes that a batch of `request`, which starts with `first`, has only new records.
@@ -208,7 +235,7 @@ impl Attempts {
     /// been sent as there are entries.
     pub(super) fn advance(&mut self, n_records: usize, now: i64, links: &Links) {
         self.n_unswept += n_records;
-        if self.n_unswept >= self.open.len() && !self.is_idle() {
+        if self.n_unswept >= self.open.len() + self.new_requests.len() && !self.is_idle() {
             self.sweep(now, links);
         }
     }
@@ -229,9 +256,10 @@ impl Attempts {
             }
             is_open
         });
-        if open.is_empty() {
-            self.new_requests.clear();
-        }
+        self.new_requests.retain(|_, times| {
+            let is_recent = |&latest: &i64| now.saturating_sub(latest) <= MAX_RETRY_AGE;
+            !open.is_empty() && times.front().is_some_and(is_recent)
+        });
         self.open = open;
     }
 
@@ -278,10 +306,11 @@ impl Batch {
 
     /// For how long after the failure a retry under `key` is expected from a client that has moved on.
     fn patience(&self, key: Key) -> i64 {
-        let is_uncaptured = self.outcome == Outcome::Unknown && !self.request.is_unanswered;
         match key {
-            // Nothing dates the failure, and the longest default timeout is twice Java's.
-            Key::Exact(..) if is_uncaptured => 3 * REQUEST_TIMEOUT,
+            // An error that the capture lacks comes soon, and a timeout ends the connection.
+            Key::Exact(..) if self.request.is_uncaptured && !self.request.is_rewound => {
+                REQUEST_TIMEOUT / 3
+            }
             Key::Exact(..) => MAX_RETRY_AGE,
             Key::Partition(_) => 2 * RETRY_BACKOFF_MAX,
             // A producer may have a long backoff.
@@ -299,8 +328,18 @@ impl Batch {
         let has_timed_out = has_reconnected && !is_answered && wait >= MIN_TIMEOUT;
         let close = first.close.filter(|close| has_reconnected && close.precedes(retry.time));
         let has_same_id = retry.correlation_id == first.correlation_id;
+        if self.has_event_times && first.seems_delivered() {
+            let pause = match close.and_then(|close| close.time) {
+                Some(closed) => retry.connection_start.saturating_sub(closed),
+                None => wait,
+            };
+            if pause > MAX_RECONNECT {
+                return false;
+            }
+        }
         if retry.host != first.host {
-            let is_relayed = has_same_id && retry.server != first.server;
+            let is_relayed = retry.server != first.server
+                && (has_same_id || retry.host == Some(first.server.addr));
             return !is_relayed
                 && match self.outcome {
                     Outcome::Failed(_) => is_answered || close.is_some(),
@@ -311,10 +350,11 @@ impl Batch {
         }
         match self.outcome {
             Outcome::Failed(_) => is_answered || has_timed_out || close.is_some(),
-            Outcome::Acknowledged => {
-                let is_exact = matches!(key, Key::Exact(..));
-                has_timed_out || is_exact && has_reconnected && wait >= MIN_RETRY_BACKOFF
+            Outcome::Acknowledged if matches!(key, Key::Exact(..)) => {
+                has_reconnected && wait >= MIN_RETRY_BACKOFF
             }
+            // While the connection is open, an equal record comes from another process on the host.
+            Outcome::Acknowledged => has_timed_out && close.is_some(),
             Outcome::Unknown | Outcome::Unacknowledged => {
                 has_reconnected && !(has_same_id && wait < MAX_RELAY_DELAY)
             }

@@ -15,7 +15,7 @@ pub(crate) struct Attempt {
 pub(super) enum Certainty {
     /// It may be a retry, and the earlier record is then not lost. It may also be a new record.
     Possible,
-    /// It would be `Renewed`, but redaction has made all records of its size equal.
+    /// It would be `Renewed`, but several earlier records are equal, as redaction makes all of one size.
     Redacted,
     /// It soon follows in the same partition, with a new timestamp.
     Renewed,

@@ -21,7 +21,7 @@ use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Index, NameId, Relays, Session};
 use attempts::{Attempts, by_partition};
 pub(crate) use links::Attempt;
-use links::{Link, Links};
+use links::{Certainty, Link, Links};
 use request::{Request, SentRecord, first_timestamp, hash, records};
 pub(super) use sequences::RepeatedSequences;
 use tails::Tails;
@@ -132,14 +132,14 @@ impl Retries {
         if !exchange.answered && exchange.response.is_none() {
             return;
         }
-        let request = Request::of(index, exchange, cluster_of(exchange));
+        let mut request = Request::of(index, exchange, cluster_of(exchange));
         self.make_room(request.time);
         let client =
             Client { id: exchange.client_id, is_relay: relays.is_upstream(exchange.connection) };
         let ClientState { attempts, tails, last_exchange } =
             self.clients.entry(client).or_default();
         *last_exchange = exchange.n;
-        tails.add(index, &request);
+        request.connection_start = tails.add(index, &request);
         self.capacity.n_entries -= attempts.len();
         let timestamp = LazyCell::new(|| first_timestamp(session, index, exchange));
         if tails.has_lost() {
@@ -147,7 +147,7 @@ impl Retries {
                 let exchange = index.exchange(n as usize)?;
                 let records = records(session, index, &exchange, false);
                 let earlier = Request::of(index, &exchange, cluster_of(&exchange));
-                self.capacity.open(attempts, &earlier, &records);
+                self.capacity.open(attempts, &Request { is_rewound: true, ..earlier }, &records);
                 records.iter().map(|record| record.timestamp).max()?.filter(|&latest| latest > 0)
             });
         }
@@ -196,7 +196,10 @@ impl Capacity {
     /// Remembers `records` among the `attempts` of a client, which `n_entries` omits meanwhile. If there
     /// is no room, the older ones stay, because a broker is more likely to have stored those.
     fn open(&mut self, attempts: &mut Attempts, request: &Request, records: &[SentRecord]) {
-        if self.n_entries + attempts.len() < MAX_ENTRIES {
+        // A healthy capture of one direction must leave room for real failures.
+        let is_guess = request.is_uncaptured && !request.is_rewound;
+        let limit = if is_guess { MAX_ENTRIES / 2 } else { MAX_ENTRIES };
+        if self.n_entries + attempts.len() < limit {
             attempts.open(request, records);
         } else if !records.is_empty() {
             self.untracked.insert(request.n);
@@ -219,7 +222,7 @@ fn link_batch(
         if let Some((earlier, certainty)) = attempts.take(request, record, links) {
             let retry = Attempt { exchange: request.n, ordinal: record.ordinal };
             links.insert(retry, Link { earlier, certainty, sender, offset: record.offset });
-            is_new = false;
+            is_new &= certainty == Certainty::Redacted;
         }
     }
     if is_new {

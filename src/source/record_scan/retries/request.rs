@@ -32,7 +32,13 @@ pub(super) struct Request {
     pub(super) is_unanswered: bool,
     /// Whether it succeeded before any client would time out.
     pub(super) is_prompt: bool,
+    /// Whether its response is missing from the capture, as in a capture of one direction.
+    pub(super) is_uncaptured: bool,
     pub(super) close: Option<Closing>,
+    /// Whether it was read back because its connection is lost.
+    pub(super) is_rewound: bool,
+    /// The time of the first Produce request on its connection.
+    pub(super) connection_start: i64,
 }
 
 /// The end of a connection.
@@ -71,8 +77,16 @@ impl Request {
             is_unanswered: exchange.status == Status::Unanswered,
             is_prompt: exchange.is_accepted()
                 && exchange.latency().is_some_and(|wait| wait < MIN_TIMEOUT),
+            is_uncaptured: exchange.response.is_none() && exchange.status != Status::Unanswered,
             close: Closing::of(index, exchange.connection),
+            is_rewound: false,
+            connection_start: exchange.time(),
         }
+    }
+
+    /// Whether only the loss of its connection would suggest that the client missed a success.
+    pub(super) fn seems_delivered(&self) -> bool {
+        self.is_prompt || self.is_uncaptured
     }
 
     /// A hash of the host that sends it and the topic of `record`.
