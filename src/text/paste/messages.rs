@@ -16,15 +16,17 @@ use super::{
         verdict::{Verdict, is_suggested, paired_response, winner},
     },
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
+    item_verdict::add_verdict,
     options::{DecodeMode, Purpose},
     pairing::{self, LookAhead, is_malformed_newcomer, may_be_unmatched_response, response_ids},
+    proposals::{frames_of_type, is_certain, unsplit},
     salvage::{is_outweighed_by_checksum, salvage_batches},
     signatures::Printable,
 };
-use crate::message::tree::{Awaited, NoRepair, TypeGuess};
+use crate::message::tree::{Awaited, NoRepair};
 use crate::protocol::decode::{
-    Confidence, DecodeAs, Endpoints, Framing, Identification, IdentifiedMessage, PasteCorrelator,
-    Premises, RequestHeader, RequestState, Requests, split_messages,
+    DecodeAs, Endpoints, Framing, Identification, IdentifiedMessage, PasteCorrelator, Premises,
+    RequestHeader, RequestState, Requests, split_messages,
 };
 use crate::protocol::event::{self, Code, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
@@ -297,7 +299,9 @@ impl MessageDecoder<'_> {
             }
         } else if !is_certain(proposal, &item)
             || request.is_some_and(|it| it.is_guess)
-            || frame.stated.is_some_and(|stated| stated.overrules(self.catalogue, &item, bytes))
+            || frame.stated.is_some_and(|stated| {
+                stated.overrules(self.catalogue, item.header().map(|it| it.api), bytes)
+            })
         {
             let surroundings = self.surroundings(frame);
             let has_secret =
@@ -481,70 +485,6 @@ impl MessageDecoder<'_> {
             item.tree.set_repair(Err(NoRepair::Valid));
         }
     }
-}
-
-/// Proposes all of `chunk` as one frame, whose type is still to be identified.
-fn unsplit(chunk: &Part, framing: Framing<'static>) -> IdentifiedMessage {
-    let (decode_as, identification) = (DecodeAs::Requests, Identification::Header);
-    IdentifiedMessage { range: 0..chunk.bytes.len(), framing, decode_as, identification }
-}
-
-/// Gives `item` the verdict on its type, and returns the notes that explain it.
-fn add_verdict(
-    identity: &mut Identity,
-    item: &mut PasteItem,
-    visitor: &impl PasteVisitor,
-) -> Vec<String> {
-    // Scoring skips the content of records, so only the tree has every error.
-    if let Some(best) = identity.ranking.first_mut() {
-        best.score.has_error |= item.tree.has_errors();
-    }
-    let ty = winner(&identity.ranking).map(|best| best.ty);
-    let mut verdict = Verdict::new(&identity.ranking);
-    if matches!(ty, Some(FrameType::Compressed(_))) {
-        verdict.recognised = item.is_decoded;
-    } else if !verdict.recognised && visitor.wants_strings() {
-        verdict.add_strings(&item.tree);
-    }
-    if identity.is_guess {
-        verdict.confidence = Confidence::Low.name();
-        let has_request = matches!(ty, Some(FrameType::Response { is_paired: true, .. }));
-        let guess = if has_request { TypeGuess::DespiteRequest } else { TypeGuess::WithoutRequest };
-        item.tree.set_type_guess(guess);
-    }
-    item.verdict = Some(verdict.clone());
-    verdict.hints(ty, &item.tree, visitor.controls())
-}
-
-/// Whether `item` is valid in a layout that its header or its request names, so that no other
-/// type could outscore it. Produce also needs a size prefix: its API key is 0, and many other bytes
-/// start with zeros.
-fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
-    let is_named = match frame.identification {
-        Identification::Paired => true,
-        Identification::Header => {
-            frame.framing != Framing::Bare || item.header().is_some_and(|found| found.api.0 != 0)
-        }
-        _ => false,
-    };
-    is_named && !item.tree.has_errors()
-}
-
-/// Splits `bytes` into frames of the type given by the caller.
-fn frames_of_type(
-    catalogue: &'static Catalogue,
-    claim: DecodeAs,
-    bytes: &[u8],
-) -> Vec<IdentifiedMessage> {
-    split_messages(catalogue, claim, bytes)
-        .into_iter()
-        .map(|piece| IdentifiedMessage {
-            range: piece.range,
-            framing: piece.framing,
-            decode_as: claim,
-            identification: Identification::Header,
-        })
-        .collect()
 }
 
 fn diagnosis_limit_problem() -> Problem {

@@ -26,6 +26,7 @@ const OTHER_NAMES: &[&str] = &[
     "RebalanceInProgress",
     // Functions of CEL.
     "endsWith",
+    "inSubnet",
     "startsWith",
 ];
 

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::protocol::decode::{Framing, Requests, SeenRequest};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::text::{hextext::Part, paste::item::PasteItem};
+use crate::text::hextext::Part;
 
 /// A response to `api`, in any version unless one is given.
 #[derive(Clone, Copy, Debug)]
@@ -44,16 +44,15 @@ impl StatedResponse {
         self.versions(catalogue).any(fits).then_some(framing)
     }
 
-    /// Whether `bytes` are this response although they are also the valid `request`. One of the stated API
+    /// Whether `bytes` are this response although they are also a valid `request` of that API. One of the stated API
     /// stays a request, because `--api` gives no direction.
     pub(crate) fn overrules(
         self,
         catalogue: &'static Catalogue,
-        request: &PasteItem,
+        request: Option<ApiKey>,
         bytes: &[u8],
     ) -> bool {
-        request.header().is_none_or(|header| header.api != self.api)
-            && self.exact_framing(catalogue, bytes).is_some()
+        request != Some(self.api) && self.exact_framing(catalogue, bytes).is_some()
     }
 
     /// The request whose correlation id `chunk` has under `framing`, unless its type is a guess.
