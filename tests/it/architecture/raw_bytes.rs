@@ -38,6 +38,7 @@ const DECODER_CALLERS: &[&str] = &[
     "src/analysis/check/messages.rs",
     "src/analysis/check/outline.rs",
     "src/analysis/history/error_fates/cut_rows.rs",
+    "src/analysis/history/offsets/log/fences.rs",
     "src/analysis/history/waits/requests.rs",
     "src/analysis/trouble/routine.rs",
     "src/source/session/retrieve/diagnosis.rs",

@@ -195,7 +195,7 @@ impl Attempts {
                     let is_over = self.is_over(entry, batch, retry.time, links);
                     (is_over || batch.gives_reason_for(retry, key)).then_some((entry, is_over))
                 })?;
-            if !is_over && entry.1.is_acknowledged && self.is_written_routinely(entry) {
+            if !is_over && self.is_written_routinely(entry) {
                 return None;
             }
             let batch = self.open.remove(&entry)?;
@@ -216,6 +216,9 @@ impl Attempts {
     /// Whether an equal record was acknowledged again much later, as with a timestamp that is rounded to
     /// the minute. One more then proves nothing.
     fn is_written_routinely(&self, (key, rank): (Key, Rank)) -> bool {
+        if !rank.is_acknowledged || !matches!(key, Key::Exact(..)) {
+            return false;
+        }
         let latest = self.under(key).next_back();
         latest.is_some_and(|((_, latest), _)| latest.time.saturating_sub(rank.time) > MIN_TIMEOUT)
     }
@@ -328,7 +331,9 @@ impl Batch {
         let has_timed_out = has_reconnected && !is_answered && wait >= MIN_TIMEOUT;
         let close = first.close.filter(|close| has_reconnected && close.precedes(retry.time));
         let has_same_id = retry.correlation_id == first.correlation_id;
-        if self.has_event_times && first.seems_delivered() {
+        // A client that was cut off may wait long for its broker, but a job that has ended was not.
+        let was_cut_off = retry.host == first.host && close.is_some_and(|it| !it.is_orderly);
+        if self.has_event_times && first.seems_delivered() && !was_cut_off {
             let pause = match close.and_then(|close| close.time) {
                 Some(closed) => retry.connection_start.saturating_sub(closed),
                 None => wait,

@@ -29,7 +29,10 @@ use tails::Tails;
 /// The most entries for records that may come again, in about 100 MB. A record has up to three.
 const MAX_ENTRIES: usize = 1_000_000;
 
-/// How often the attempts of all clients are swept while there is no room for more.
+/// The most for requests whose response was not captured, which must leave room for real failures.
+const MAX_GUESSED_ENTRIES: usize = MAX_ENTRIES / 2;
+
+/// How often the attempts of all clients are swept while room is scarce.
 const SWEEP_INTERVAL: i64 = 10 * SECOND;
 
 /// The links between the attempts to write one record.
@@ -165,10 +168,10 @@ impl Retries {
         self.capacity.n_entries += attempts.len();
     }
 
-    /// Removes the expired attempts of all clients if there is no room, since a client that has
+    /// Removes the expired attempts of all clients if room is scarce, since a client that has
     /// stopped never removes its own.
     fn make_room(&mut self, now: i64) {
-        if self.capacity.n_entries >= MAX_ENTRIES && now >= self.capacity.next_sweep {
+        if self.capacity.n_entries >= MAX_GUESSED_ENTRIES && now >= self.capacity.next_sweep {
             self.capacity.next_sweep = now.saturating_add(SWEEP_INTERVAL);
             self.clients.values_mut().for_each(|state| state.attempts.sweep(now, &self.links));
             self.count_entries();
@@ -196,9 +199,8 @@ impl Capacity {
     /// Remembers `records` among the `attempts` of a client, which `n_entries` omits meanwhile. If there
     /// is no room, the older ones stay, because a broker is more likely to have stored those.
     fn open(&mut self, attempts: &mut Attempts, request: &Request, records: &[SentRecord]) {
-        // A healthy capture of one direction must leave room for real failures.
         let is_guess = request.is_uncaptured && !request.is_rewound;
-        let limit = if is_guess { MAX_ENTRIES / 2 } else { MAX_ENTRIES };
+        let limit = if is_guess { MAX_GUESSED_ENTRIES } else { MAX_ENTRIES };
         if self.n_entries + attempts.len() < limit {
             attempts.open(request, records);
         } else if !records.is_empty() {

@@ -11,8 +11,7 @@ use crate::source::record_scan::{
     scan::Scan,
     visitor::{BatchStart, Visitor},
 };
-use crate::source::session::{Endpoint, Exchange, Index, Session, Status};
-use crate::traffic::flow::Close;
+use crate::source::session::{Close, Endpoint, Exchange, Index, Session, Status};
 
 /// The shortest request timeout that a producer is assumed to have.
 pub(super) const MIN_TIMEOUT: i64 = SECOND;

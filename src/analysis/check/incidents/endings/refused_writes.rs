@@ -14,14 +14,16 @@ use crate::analysis::history::{
     endings::{Reason, TcpConnection},
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted, times};
-use crate::source::session::Exchange;
+use crate::protocol::schema::Direction;
+use crate::source::session::{Exchange, Partition, PartitionReader, PartitionRules};
 
 /// Requests that arrive within this time of the last one are a burst. The broker may have refused any
 /// of them, and reads none after that.
 const BURST: i64 = MILLISECOND;
 
-/// How far from a write Metadata may show the leader change that made the broker refuse it.
-const MAX_MOVE_DISTANCE: i64 = 60 * SECOND;
+/// How long before a write, and how long after it, Metadata may show the leader change that made the
+/// broker refuse it. A client that was disconnected asks for Metadata at once.
+const MOVE_WINDOW: (i64, i64) = (60 * SECOND, 5 * SECOND);
 
 /// Reports one incident per client.
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -> Vec<Incident> {
@@ -43,14 +45,19 @@ fn is_unacknowledged(exchange: &Exchange) -> bool {
     !exchange.answered && exchange.records > 0
 }
 
-/// Whether the broker that got `write` lost the leadership of a partition of its topic at about that time.
+/// Whether the broker that got `write` lost the leadership of one of its partitions at about that time.
 fn is_for_former_leader(traffic: &Traffic<'_>, write: &Exchange) -> bool {
-    let (topology, time) = (&traffic.history.topology, write.time());
+    let (topology, time, (before, after)) = (&traffic.history.topology, write.time(), MOVE_WINDOW);
     let broker = topology.broker_of(write.connection, write.server(), time);
-    let moves = topology.moves_from(time.saturating_sub(MAX_MOVE_DISTANCE)).iter();
-    moves.take_while(|moved| moved.time - time < MAX_MOVE_DISTANCE).any(|moved| {
-        let (topic, _) = moved.partition.name_and_index();
-        Some(moved.from) == broker && traffic.index.topics(write).any(|name| name == topic)
+    let rules = PartitionRules::default();
+    let mut reader = PartitionReader::new(traffic.session, rules);
+    let rows = &reader.read(write, Direction::Request).rows;
+    let written = Vec::from_iter(rows.iter().map(|row| row.partition));
+    let moves = topology.moves_from(time.saturating_sub(before)).iter();
+    moves.take_while(|moved| moved.time - time < after).any(|moved| {
+        let is_moved =
+            |&it: &Partition| (reader.topic(it), it.index) == moved.partition.name_and_index();
+        Some(moved.from) == broker && written.iter().any(is_moved)
     })
 }
 

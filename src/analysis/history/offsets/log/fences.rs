@@ -21,8 +21,8 @@ pub(super) struct Fences {
 #[derive(Clone, Copy)]
 struct Fence {
     sent: Moment,
-    /// The earliest epoch whose transaction it shows as aborted, and the first that it leaves alone.
-    aborted_epochs: (i16, i16),
+    /// The epoch whose transaction it shows as aborted; `None` for a commit.
+    aborted_epoch: Option<i16>,
 }
 
 impl Fences {
@@ -53,11 +53,11 @@ impl Fences {
             return;
         }
         let (mut id, mut epoch) = (-1, -1);
-        let mut add = |id, epoch: i16, is_commit| {
+        let mut add = |id, epoch: i16, is_commit: bool| {
             // The abort raises the epoch, and the answer to the successor raises it again.
-            let n_steps = if is_commit { 0 } else { 1 + i16::from(!is_marker) };
-            let aborted_epochs = (epoch.saturating_sub(n_steps), epoch);
-            let fence = Fence { sent: Moment::of(exchange), aborted_epochs };
+            let before = epoch.saturating_sub(if is_marker { 1 } else { 2 });
+            let aborted_epoch = if is_commit { None } else { Some(before) };
+            let fence = Fence { sent: Moment::of(exchange), aborted_epoch };
             self.by_producer.entry((cluster, id)).or_default().push(fence);
         };
         let mut read = |node: &Node, value: Value<'_>, _| match (node.name, value) {
@@ -81,7 +81,6 @@ impl Fences {
     ) -> Option<Moment> {
         let all = self.by_producer.get(&producer)?;
         let next = all.get(all.partition_point(|fence| fence.sent < sent))?;
-        let (first, end) = next.aborted_epochs;
-        (first..end).contains(&epoch).then_some(next.sent)
+        (next.aborted_epoch == Some(epoch)).then_some(next.sent)
     }
 }
