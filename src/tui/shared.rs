@@ -56,7 +56,7 @@ pub(super) struct Shared {
     pub marked: Option<Operand>,
 
     // What is kept while its view is closed.
-    pub pastes: Pastes,
+    pub closed_pastes: Pastes,
     pub records: RecordLists,
     pub tables: Tables,
     pub edited_layouts: EditedLayouts,

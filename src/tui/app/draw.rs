@@ -6,7 +6,6 @@ use super::{App, status_bar};
 use crate::tui::{
     message::draw_notes,
     prompt::{PromptKind, draw_prompt},
-    views::PastesView,
 };
 
 /// Draws the state into `buffer`, without decoding or changing anything.
@@ -20,11 +19,7 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
         view.draw(shared, &frame, buffer);
     } else {
         view.draw(shared, &frame, buffer);
-        let label = if view.is::<PastesView>() {
-            Some(shared.pastes.label())
-        } else {
-            shared.list.has_batches().then_some("batch")
-        };
+        let label = view.message_label(shared);
         shared.panes.draw(ui, frame.content.side, label, frame.content.message, areas, buffer);
         if let Some(tree) = shared.noted_tree() {
             draw_notes(ui, tree, areas.notes, buffer);

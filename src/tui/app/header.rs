@@ -15,7 +15,7 @@ use crate::tui::{
     keys::Action,
     source::tables::findings::Citation,
     tab::Tab,
-    views::{PastesView, hidden, toggle_routine},
+    views::{hidden, toggle_routine},
 };
 
 /// A drag that began on the sparkline.
@@ -96,16 +96,14 @@ impl App {
     }
 
     fn summary(&self) -> Summary<'_> {
-        let is_pasted = self.views.has::<PastesView>() && self.views.tab() == Tab::Exchanges;
+        let own =
+            if self.views.tab() == Tab::Exchanges { self.views.list().summary() } else { None };
         let is_in_list =
             self.views.tab() == Tab::Exchanges && self.shared.layout.focus == Pane::Exchanges;
-        let description = if is_pasted {
-            Some(self.shared.pastes.summary())
-        } else if !self.shared.has_capture() {
-            Some("no capture: run kafscope FILE, or paste hex to decode it".to_owned())
-        } else {
-            None
-        };
+        let description = own.or_else(|| {
+            let text = "no capture: run kafscope FILE, or paste hex to decode it";
+            (!self.shared.has_capture()).then(|| text.to_owned())
+        });
         let traffic = self.shared.traffic.traffic().filter(|_| description.is_none());
         Summary {
             traffic,
@@ -132,11 +130,7 @@ impl App {
         TabBar {
             current: self.views.tab(),
             disabled: tabs.filter(|&tab| !self.has_tab(tab)).collect(),
-            list_label: self.views.has::<PastesView>().then_some("pasted").or(self
-                .shared
-                .list
-                .has_batches()
-                .then_some("batches")),
+            list_label: self.views.list().tab_label(&self.shared),
         }
     }
 }

@@ -10,10 +10,9 @@ use crate::text::paste::{has_records, is_batches};
 use crate::tui::{
     DecodedMessage, Effect, Launch, Msg, PageId, PageText, PasteRequest, TextLine,
     keys::Action,
-    message::OpenMessage,
     source::PastedInput,
     tab::Tab,
-    views::{ListView, PastesView, RecordsView, TextView},
+    views::{ListView, RecordsView, TextView},
 };
 
 /// The input that the runtime is asked to browse on top of this one.
@@ -81,7 +80,7 @@ impl App {
         self.shared.saver.input_files.auxiliary.extend_from_slice(&inherited.auxiliary);
         self.inputs.opened_on = tab;
         self.inputs.has_pastes_below =
-            below.shared.pastes.has_messages() || below.inputs.has_pastes_below;
+            below.pastes().has_messages() || below.inputs.has_pastes_below;
         if tab.is_some() {
             self.shared.title.push_str(" (Esc goes back)");
         }
@@ -125,7 +124,7 @@ impl App {
     }
 
     pub(super) fn has_pastes(&self) -> bool {
-        self.shared.pastes.has_messages() || self.inputs.conversation.is_some()
+        self.pastes().has_messages() || self.inputs.conversation.is_some()
     }
 
     /// Returns to the input below, after asking for confirmation if there are edits.
@@ -158,26 +157,22 @@ impl App {
 impl App {
     /// The request that decodes `text`, which may answer the requests of earlier pastes.
     pub(super) fn paste_request(&self, text: String) -> PasteRequest {
-        self.shared.pastes.with_requests(text, self.open_paste())
-    }
-
-    /// The open message, while pasted ones are listed.
-    pub(super) fn open_paste(&self) -> Option<&OpenMessage> {
-        if self.views.has::<PastesView>() { self.shared.panes.message() } else { None }
+        let open = if self.views.lists_input() { None } else { self.shared.panes.message() };
+        self.pastes().with_requests(text, open)
     }
 
     /// Whether pasted messages are listed, and some have records.
     pub(super) fn has_pasted_records(&self) -> bool {
         let open = if self.views.are_panes_borrowed() { None } else { self.shared.panes.message() };
-        self.views.has::<PastesView>()
-            && self.shared.pastes.items(open).any(|(tree, _)| has_records(tree))
+        let listed = self.views.list().pastes();
+        listed.is_some_and(|pastes| pastes.items(open).any(|(tree, _)| has_records(tree)))
     }
 
     /// Lists the records of the pasted messages, or of the pasted batches if one is selected.
     pub(super) fn show_pasted_records(&mut self, filter: Option<String>) {
         self.inputs.record_filter = filter;
         let open = self.shared.panes.message();
-        let mut items: Vec<_> = self.shared.pastes.items(open).collect();
+        let mut items: Vec<_> = self.pastes().items(open).collect();
         if open.is_some_and(|open| is_batches(&open.tree)) {
             items.retain(|(tree, _)| is_batches(tree));
         }
@@ -265,7 +260,7 @@ impl App {
         messages: Vec<DecodedMessage>,
     ) -> Effect {
         self.shared.saver.input_files.captures.extend(paths);
-        if self.shared.pastes.has_messages() {
+        if self.pastes().has_messages() {
             self.notify(format!("added the messages of {name}"))
         } else {
             self.set_paste_file(escape_user_input(name), messages.len())

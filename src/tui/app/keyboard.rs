@@ -159,7 +159,7 @@ impl App {
             Action::Tab(tab) => return self.show_tab(tab),
             Action::Show(shortcut) => return self.toggle_table(shortcut.into()),
             Action::Records => self.show_records(None),
-            Action::RemovePaste => return self.request_paste_removal(),
+            Action::RemovePaste => self.notify("only a pasted message can be removed"),
             Action::Pasted => return self.show_pasted(),
             Action::Notes => return self.open_page(PageId::Notes),
             Action::Segments => self.open_selected_segments(),

@@ -28,7 +28,7 @@ use super::{
     shared::Shared,
     source::tables::model::TableId,
     tab::Tab,
-    views::{Frame, ListView, PaneContent, PastesView, ViewStack},
+    views::{Frame, ListView, PaneContent, ViewStack},
 };
 use inputs::Inputs;
 pub(super) use inputs::Stacked;
@@ -116,7 +116,8 @@ impl App {
 
     /// Labels the first `n_messages` pasted messages as coming from `file`.
     pub fn set_paste_file(&mut self, file: String, n_messages: usize) {
-        self.shared.pastes.file = Some((file, n_messages));
+        let listed = self.views.pastes_mut();
+        listed.unwrap_or(&mut self.shared.closed_pastes).file = Some((file, n_messages));
     }
 
     /// Opens the table of APIs.
@@ -161,7 +162,7 @@ impl App {
             Some(filter) => *filter == list.query().filter,
             None => list.subset_label().is_some(),
         };
-        (is_unchanged && !self.views.has::<PastesView>()).then_some(excursion.tab)
+        (is_unchanged && self.views.lists_input()).then_some(excursion.tab)
     }
 
     /// Lays out the screen for the top view.

@@ -14,8 +14,8 @@ use crate::tui::{
     source::tables::model::{RowTarget, TableId},
     tab::Tab,
     views::{
-        Excursion, LayoutView, Link, LinkedView, ListView, PastesView, RecordsView, Response,
-        TableView, TextView, View,
+        Excursion, LayoutView, Link, LinkedView, ListView, RecordsView, Response, TableView,
+        TextView, View,
     },
 };
 
@@ -38,6 +38,7 @@ impl App {
             Response::Record(location) => self.open_record(location),
             Response::Records(filter) => self.show_records(Some(filter)),
             Response::Trace(id) => self.trace_record(id),
+            Response::RemovePaste => return self.remove_paste(),
             Response::CloseRecords => self.views.close_records(&mut self.shared),
             Response::ResumeTable => {
                 self.views.close_records(&mut self.shared);
@@ -75,7 +76,7 @@ impl App {
     pub(super) fn show_tab(&mut self, tab: Tab) -> Effect {
         if !self.has_tab(tab) {
             self.notify(match tab {
-                Tab::Records if self.views.has::<PastesView>() => {
+                Tab::Records if !self.views.lists_input() => {
                     "the pasted messages have no records".to_owned()
                 }
                 _ => format!("the {} tab needs a capture", tab.labels().0),
@@ -125,8 +126,8 @@ impl App {
     fn related_row(&self, tab: Tab) -> Option<String> {
         let field = match tab {
             Tab::Findings => return Some(self.citation()?.finding.row_id.clone()),
-            Tab::Reference if self.views.top().is::<PastesView>() => {
-                return Some(self.shared.panes.message()?.decoded.as_ref()?.api.to_string());
+            Tab::Reference if !self.views.lists_input() => {
+                return self.views.top().reference_row(&self.shared);
             }
             Tab::Reference => ExchangeField::Api,
             Tab::Connections => ExchangeField::Connection,
@@ -147,7 +148,7 @@ impl App {
     /// Selects an exchange and records the jump.
     pub(super) fn jump_to(&mut self, idx: usize) {
         self.views.return_panes(&mut self.shared);
-        self.views.close::<PastesView>(&mut self.shared);
+        self.views.close_pastes(&mut self.shared);
         self.shared.jump_to(idx);
     }
 
@@ -182,7 +183,7 @@ impl App {
 
     /// Shows the exchange list with a new filter or sort order.
     pub(super) fn set_query(&mut self, query: Query) -> Effect {
-        self.views.close::<PastesView>(&mut self.shared);
+        self.views.close_pastes(&mut self.shared);
         let is_all = query.is_all();
         let effect = self.shared.list.set_query(query);
         // Any other query updates the marks when its results arrive.
@@ -272,7 +273,7 @@ impl App {
                 (self.set_query(query), Some(filter))
             }
             RowTarget::Exchanges(set) => {
-                self.views.close::<PastesView>(&mut self.shared);
+                self.views.close_pastes(&mut self.shared);
                 let effect = self.shared.list.show_subset(set.label, set.members, set.selected);
                 if let (Some(idx), Some(side)) =
                     (self.shared.list.selected_exchange(), set.problem_side)
@@ -302,7 +303,7 @@ impl App {
         self.views.push(TextView::new(page.clone()));
         // The exchange list stands for the whole capture, which has notes of its own.
         let is_on_message =
-            self.views.has::<PastesView>() || self.shared.layout.focus != Pane::Exchanges;
+            !self.views.lists_input() || self.shared.layout.focus != Pane::Exchanges;
         let width = self.shared.layout.size.0;
         match self.shared.noted_tree() {
             Some(tree) if page == PageId::Notes && is_on_message => {

@@ -14,40 +14,39 @@ use crate::protocol::{explain::ErrorCode, schema::ApiKey};
 use crate::tui::{
     Effect, Msg, Pane,
     keys::{Action, Key, bindings},
+    pastes::Pastes,
     prompt::{Command, PromptKind, parse_command},
     source::tables::model::TableId,
     tab::Tab,
-    views::{PastesView, TableView},
+    views::TableView,
     widgets::text_at,
 };
 
 // Pasted messages.
 impl App {
-    pub(super) fn open_pasted(&mut self, nth: usize) -> Effect {
-        self.views.close_covers(&mut self.shared);
-        self.views.close_records(&mut self.shared);
-        if !self.views.has::<PastesView>() {
-            self.shared.panes.close();
-            self.views.push(PastesView);
-        }
-        PastesView::show(nth, &mut self.shared)
+    /// The pasted messages, whether or not they are listed.
+    pub(super) fn pastes(&self) -> &Pastes {
+        self.views.list().pastes().unwrap_or(&self.shared.closed_pastes)
     }
 
-    /// Opens pasted message `nth`, or the last one, unless it is already open.
-    pub(super) fn select_pasted(&mut self, nth: usize) -> Effect {
-        match nth.min(self.shared.pastes.len().saturating_sub(1)) {
-            nth if nth == self.shared.pastes.selected() => Effect::None,
-            nth => self.open_pasted(nth),
-        }
+    /// Lists the pasted messages, and opens the one whose index `choose` returns.
+    pub(super) fn open_pasted(&mut self, choose: impl FnOnce(&mut Pastes) -> usize) -> Effect {
+        self.views.close_covers(&mut self.shared);
+        self.views.close_records(&mut self.shared);
+        let Some(view) = self.views.open_pastes(&mut self.shared) else {
+            return Effect::None;
+        };
+        let nth = choose(&mut view.pastes);
+        view.show(nth, &mut self.shared)
     }
 
     /// Returns to the latest paste, or asks for one.
     pub(super) fn show_pasted(&mut self) -> Effect {
-        if self.inputs.conversation.is_some() && !self.views.has::<PastesView>() {
+        if self.inputs.conversation.is_some() && self.views.lists_input() {
             self.open_conversation();
             return Effect::None;
         }
-        if !self.shared.pastes.has_messages() {
+        if !self.pastes().has_messages() {
             if self.inputs.has_pastes_below {
                 self.notify("the pastes are under this input; q closes it")
             } else if self.shared.has_capture() {
@@ -57,32 +56,20 @@ impl App {
             }
             return Effect::None;
         }
-        if !self.views.has::<PastesView>() {
+        if self.views.lists_input() {
             self.shared.layout.focus = Pane::Tree;
         }
-        self.open_pasted(self.shared.pastes.selected())
-    }
-
-    /// Removes the selected message, after asking for confirmation if it has edits.
-    pub(super) fn request_paste_removal(&mut self) -> Effect {
-        if !self.views.top().is::<PastesView>() {
-            self.notify("only a pasted message can be removed");
-        } else if self.shared.panes.message().is_some_and(|it| it.is_edited()) {
-            self.shared.open_prompt(PromptKind::ConfirmRemove, "");
-        } else {
-            return self.remove_paste();
-        }
-        Effect::None
+        self.open_pasted(|pastes| pastes.selected())
     }
 
     pub(super) fn remove_paste(&mut self) -> Effect {
         // Matches refer to messages by their position in the list.
         self.shared.end_search();
-        self.views.close::<PastesView>(&mut self.shared);
-        self.shared.pastes.remove_selected();
+        self.views.close_pastes(&mut self.shared);
+        self.shared.closed_pastes.remove_selected();
         self.notify("message removed");
-        if self.shared.pastes.has_messages() {
-            return self.open_pasted(self.shared.pastes.selected());
+        if self.shared.closed_pastes.has_messages() {
+            return self.open_pasted(|pastes| pastes.selected());
         }
         self.shared.layout.focus = Pane::Exchanges;
         if self.shared.has_capture() { Effect::None } else { self.show_tab(Tab::Reference) }
@@ -93,8 +80,7 @@ impl App {
 impl App {
     /// The row of the field, which replaces the summary while there is nothing to summarise.
     pub(super) fn paste_field(&self) -> Option<Rect> {
-        self.summary_area()
-            .filter(|_| !self.shared.has_capture() && !self.views.has::<PastesView>())
+        self.summary_area().filter(|_| !self.shared.has_capture() && self.views.lists_input())
     }
 
     /// Whether keys are text for a prompt or the hex editor.

@@ -8,7 +8,7 @@ use crate::tui::{
     keys::Action,
     overlay::{Overlay, OverlayEvent},
     source::records::RowFields,
-    views::{Link, PastesView, TextView, View},
+    views::{Link, TextView},
 };
 
 impl App {
@@ -75,21 +75,10 @@ impl App {
     /// Compares two exchanges, or two pasted messages while those are listed.
     pub(super) fn compare_numbers(&mut self, indexes: [usize; 2]) -> Result<(), String> {
         self.views.return_panes(&mut self.shared);
-        indexes.iter().try_for_each(|&idx| self.check_number(idx))?;
-        let shared = &mut self.shared;
-        if !self.views.has::<PastesView>() {
-            let (noun, side) = (shared.list.unit.singular(), shared.listed_side());
-            self.compare(indexes.map(|idx| Operand::captured(noun, (idx, side))));
-            return Ok(());
-        }
-        let selected = shared.pastes.selected();
-        let operands = indexes.map(|nth| {
-            PastesView::show(nth, shared);
-            PastesView.operand(shared)
-        });
-        PastesView::show(selected, shared);
-        if let [Some(first), Some(second)] = operands {
-            self.compare([first, second]);
+        let list = self.views.list_mut();
+        indexes.iter().try_for_each(|&idx| list.check_number(idx, &self.shared))?;
+        if let Some(operands) = list.operands(indexes, &mut self.shared) {
+            self.compare(operands);
         }
         Ok(())
     }

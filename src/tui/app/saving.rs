@@ -264,7 +264,7 @@ impl App {
 
     pub(super) fn has_edits(&self) -> bool {
         self.shared.panes.has_edits()
-            || self.shared.pastes.has_edits()
+            || self.shared.closed_pastes.has_edits()
             || self.shared.edited_layouts.has_edits()
             || self.views.iter().any(|view| view.has_edits())
     }

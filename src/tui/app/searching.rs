@@ -1,12 +1,9 @@
-//! Starts searches in the capture or the pasted messages, and moves the selection to their matches.
+//! Starts searches, and moves the selection to their matches in the input.
 
 use super::App;
 use crate::tui::{
-    Effect, Hit, Pane, PastedHit, Pattern, SeekOrigin, Side, Step, Task,
-    effect::RowSearchReply,
-    search::Scope,
-    shared::Notice,
-    views::{PastesView, find_in_message},
+    Effect, Hit, Pane, PastedHit, Pattern, SeekOrigin, Side, Step, Task, effect::RowSearchReply,
+    search::Scope, shared::Notice, views::find_in_message,
 };
 
 impl App {
@@ -47,9 +44,10 @@ impl App {
             self.notify("no search pattern; / starts a search");
             return Effect::None;
         };
-        if let (Step::Back, Some(idx)) = (step, self.shared.search.round.row_before())
-            && !self.views.has::<PastesView>()
-        {
+        if let Some(effect) = self.views.list_mut().search_next(&pattern, step, &mut self.shared) {
+            return effect;
+        }
+        if let (Step::Back, Some(idx)) = (step, self.shared.search.round.row_before()) {
             let effect = self.return_to_rows(idx);
             self.shared.notice = None;
             return effect;
@@ -59,29 +57,22 @@ impl App {
             self.shared.layout.leave_list_for(Pane::Tree);
             return Effect::None;
         }
-        if !self.views.has::<PastesView>() {
-            return self.shared.search.start(pattern, self.shared.seek_origin(), step);
-        }
-        let Some(message) = self.shared.panes.message() else {
-            return Effect::None;
-        };
-        self.shared.search.set_progress(Some(0));
-        Effect::Run(Task::SearchPasted(self.shared.pastes.search(message, pattern, step)))
+        self.shared.search.start(pattern, self.shared.seek_origin(), step)
     }
 
     /// Selects the next field that matches in the open message, if there is one. A worker could not
     /// tell which is next, because it knows the cursor only as a byte.
     fn select_next_field(&mut self, pattern: &Pattern, step: Step) -> Option<()> {
-        let is_pasted = self.views.has::<PastesView>();
         // A new search of the capture covers the entire message.
-        let is_placed =
-            !self.shared.search.is_new() && self.shared.panes.loaded() == self.content().message;
-        let message = self.shared.panes.message_mut().filter(|_| is_pasted || is_placed)?;
+        if self.shared.search.is_new() || self.shared.panes.loaded() != self.content().message {
+            return None;
+        }
+        let message = self.shared.panes.message_mut()?;
         let nth = message.select_field_match(pattern, message.next_field_match(pattern, step)?)?;
         let span = message.tree.address(&message.tree, message.span());
-        match self.shared.panes.loaded().filter(|_| !is_pasted) {
+        match self.shared.panes.loaded() {
             Some((idx, side)) => self.shared.search.set_hit(Hit { idx, side, span, nth }),
-            None => self.report_pasted_match(nth),
+            None => self.notify(format!("{} of {} here", nth.0, nth.1)),
         }
         Some(())
     }
@@ -179,37 +170,9 @@ impl App {
 
     pub(super) fn on_pasted_hit(&mut self, hit: Option<PastedHit>) -> Effect {
         self.shared.search.set_progress(None);
-        if !self.views.has::<PastesView>() || self.views.are_panes_borrowed() {
+        if self.views.are_panes_borrowed() {
             return Effect::None;
         }
-        let Some(hit) = hit else {
-            if self.shared.search.retry_as_field() {
-                return self.search_next(Step::Forward);
-            }
-            self.notify("not found in the pasted messages");
-            return Effect::None;
-        };
-        self.shared.search.confirm_pattern();
-        self.shared.panes.jump_on_open(hit.matches.get(hit.at).copied());
-        let effect = self.select_pasted(hit.nth);
-        self.shared.panes.apply_pending_jump();
-        self.shared.layout.leave_list_for(Pane::Tree);
-        self.report_pasted_match((hit.at + 1, hit.matches.len()));
-        if let Some(message) = self.shared.panes.message_mut() {
-            message.select_field_match(&hit.pattern, hit.at);
-            // Search again, because the bytes may have been edited in the meantime.
-            let spans = hit.pattern.find_all(&message.tree);
-            message.set_matches(hit.pattern, spans);
-        }
-        effect
-    }
-
-    fn report_pasted_match(&mut self, (at, len): (usize, usize)) {
-        let pastes = &self.shared.pastes;
-        self.notify(if self.views.has::<PastesView>() && pastes.len() > 1 {
-            format!("{at} of {len} in message {}", pastes.selected() + 1)
-        } else {
-            format!("{at} of {len} here")
-        });
+        self.views.list_mut().on_hit(hit, &mut self.shared)
     }
 }

@@ -15,7 +15,7 @@ use crate::tui::{
     Pane,
     keys::Action,
     message::root_cause,
-    views::{Frame, PastesView, RecordsView},
+    views::{Frame, RecordsView},
     widgets::{draw_wrapped, text_at},
 };
 
@@ -121,8 +121,7 @@ fn messages(app: &App) -> Vec<Part> {
     let shared = &app.shared;
     let mut parts = Vec::new();
     if let Some(n_searched) = shared.search.progress() {
-        let unit =
-            if app.views.has::<PastesView>() { "messages" } else { shared.list.unit.plural() };
+        let (_, unit) = app.views.list().nouns(shared);
         let text = format!("searching, {n_searched} {unit} so far; Esc cancels");
         parts.push((text, shared.theme.notice()));
     }
@@ -178,12 +177,11 @@ fn draw_parts(buffer: &mut Buffer, area: Rect, parts: &[Part], more: &str) -> u1
 /// Draws the key hints and the indexing progress.
 fn draw_hints(app: &App, frame: &Frame, buffer: &mut Buffer) {
     let (shared, area) = (&app.shared, frame.areas.hints);
-    let (status, is_pasted) = (&shared.status, app.views.has::<PastesView>());
-    let count = match status.len {
-        _ if is_pasted => counted(shared.pastes.len(), "message"),
-        1 => format!("1 {}", shared.list.unit.singular()),
-        0 if !shared.has_capture() => "no capture".to_owned(),
-        n => format!("{n} {}", shared.list.unit.plural()),
+    let (status, list, is_pasted) = (&shared.status, app.views.list(), !app.views.lists_input());
+    let count = match (list.len(shared), list.nouns(shared)) {
+        (0, _) if !shared.has_capture() => "no capture".to_owned(),
+        (1, (noun, _)) => format!("1 {noun}"),
+        (n, (_, nouns)) => format!("{n} {nouns}"),
     };
     let mut state = match &status.failure {
         Some(failure) => escape_user_input(failure),

@@ -12,7 +12,7 @@ use crate::tui::{
     shared::{NO_MESSAGE, Notice},
     source::BATCH_COLUMNS,
     suggest::unknown_name,
-    views::{ListView, PastesView, RecordsView, TableView},
+    views::{ListView, RecordsView, TableView},
 };
 
 /// Why an input was rejected, as the lines to show above the prompt, and any error in a query.
@@ -195,7 +195,7 @@ impl App {
         };
         let view = self.views.top();
         let effect = match command {
-            Command::Offset(offset) if !self.views.has::<PastesView>() => {
+            Command::Offset(offset) if self.views.lists_input() => {
                 self.shared.seek(Target::Packet(offset as u64), Step::Forward)
             }
             Command::Sort(sort) if !view.is::<TableView>() && !view.is::<RecordsView>() => {
@@ -328,28 +328,10 @@ impl App {
         Ok(self.set_query(query))
     }
 
-    /// Checks that there is an exchange `idx`, or a pasted message while those are listed.
-    pub(super) fn check_number(&self, idx: usize) -> Result<(), String> {
-        let unit = self.shared.list.unit;
-        let (noun, nouns, len) = if self.views.has::<PastesView>() {
-            ("message", "messages", self.shared.pastes.len())
-        } else {
-            (unit.singular(), unit.plural(), self.shared.status.len)
-        };
-        if idx >= len {
-            let n = idx + 1;
-            return Err(format!("there is no {noun} {n}; {nouns} are numbered 1 to {len}"));
-        }
-        Ok(())
-    }
-
     fn go_to_number(&mut self, idx: usize) -> Result<Effect, String> {
-        self.check_number(idx)?;
-        if self.views.has::<PastesView>() {
-            return Ok(self.select_pasted(idx));
-        }
-        self.jump_to(idx);
-        Ok(Effect::None)
+        self.views.list().check_number(idx, &self.shared)?;
+        let response = self.views.list_mut().select(idx, &mut self.shared);
+        Ok(self.respond(response))
     }
 
     fn go_to_offset(&mut self, at: usize) -> Result<Effect, String> {

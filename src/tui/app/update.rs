@@ -16,7 +16,7 @@ use crate::tui::{
     shared::{Notice, TroubleSeek},
     source::{tables::model::SegmentScope, traffic::TrafficScan},
     tables::InputVersion,
-    views::{Link, LinkedView, PaneContent, PastesView, Response, TableView, TextView},
+    views::{Link, LinkedView, PaneContent, Response, TableView, TextView},
 };
 
 /// From this progress, the indexer is waiting for a followed file to grow.
@@ -88,8 +88,7 @@ impl App {
         if self.views.under_text().panes(&self.shared).is_some_and(|it| !it.has_list) {
             self.shared.layout.leave_list_for(Pane::Tree);
         }
-        let open = if self.views.has::<PastesView>() { self.shared.panes.message() } else { None };
-        self.shared.pastes.observe(open);
+        self.views.list_mut().observe(&self.shared);
         self.prepare_table();
         if let Some(view) = self.views.under_text_mut().downcast_mut::<LinkedView>()
             && let Err(reason) = view.synchronise(&mut self.shared)
@@ -171,11 +170,12 @@ impl App {
                 self.shared.overlay = None;
                 self.views.return_panes(&mut self.shared);
                 self.inputs.conversation = None;
-                let n_messages = messages.len();
-                let first = self.shared.pastes.append(messages);
                 self.shared.layout.focus = Pane::Tree;
-                let effect =
-                    self.open_pasted(self.shared.pastes.first_faulty(first..first + n_messages));
+                let effect = self.open_pasted(|pastes| {
+                    let n_messages = messages.len();
+                    let first = pastes.append(messages);
+                    pastes.first_faulty(first..first + n_messages)
+                });
                 if let Some(message) = self.shared.panes.message_mut() {
                     message.select_blamed_or_root();
                 }
@@ -366,7 +366,7 @@ impl App {
         // The index grew while the result was being computed, and may not change again.
         let is_outdated = result.done && result.examined < self.shared.status.len;
         let is_empty = self.shared.list.set_result(query, result);
-        if is_empty && !self.views.are_panes_borrowed() && !self.views.has::<PastesView>() {
+        if is_empty && !self.views.are_panes_borrowed() && self.views.lists_input() {
             self.shared.panes.clear();
         } else if self.shared.list.len() > 0 {
             // Later exchanges have matched.

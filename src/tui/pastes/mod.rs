@@ -24,7 +24,7 @@ pub use search::{PastedHit, PastedSearch};
 
 /// The list of pasted messages.
 #[derive(Debug, Default)]
-pub(super) struct Pastes {
+pub(crate) struct Pastes {
     messages: Vec<Arc<DecodedMessage>>,
     /// The message that is shown, or was shown last.
     selected: usize,

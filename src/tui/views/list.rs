@@ -146,7 +146,7 @@ impl View for ListView {
         let mut hints = vec![HELP];
         if !shared.has_capture() {
             hints.push((&[Action::Tab(Tab::Reference)], "APIs"));
-            if shared.pastes.has_messages() {
+            if shared.closed_pastes.has_messages() {
                 hints.push((&[Action::Pasted], "pasted"));
             }
             hints.extend([COMMAND, QUIT]);

@@ -9,6 +9,7 @@ mod linked;
 mod list;
 mod list_keys;
 mod loan;
+mod message_list;
 mod panes;
 mod pastes;
 mod records;
@@ -47,8 +48,9 @@ pub(super) use layout::LayoutView;
 pub(super) use linked::{Link, LinkedView};
 pub(super) use list::{Excursion, ListView};
 pub(super) use list_keys::{hidden, toggle_routine};
+pub(super) use message_list::MessageList;
 pub(super) use panes::{find_in_message, scroll_tree};
-pub(super) use pastes::PastesView;
+use pastes::PastesView;
 pub(super) use records::RecordsView;
 pub(super) use stack::ViewStack;
 pub(super) use table::TableView;
@@ -87,6 +89,11 @@ pub(super) trait View: Any + fmt::Debug {
     /// What the tree and the grid show; `None` if the view covers them.
     fn panes(&self, _shared: &Shared) -> Option<PaneContent> {
         None
+    }
+
+    /// What the title of the tree calls the message, in place of its side.
+    fn message_label(&self, shared: &Shared) -> Option<&str> {
+        shared.list.has_batches().then_some("batch")
     }
 
     /// Whether it has messages of its own in the tree and the grid, in place of those below.
@@ -180,6 +187,11 @@ pub(super) trait View: Any + fmt::Debug {
         None
     }
 
+    /// The id of the row in the reference that is about its own selected message.
+    fn reference_row(&self, _shared: &Shared) -> Option<String> {
+        None
+    }
+
     fn selected_layout(&self, shared: &Shared) -> Option<LayoutId> {
         self.panes(shared)?;
         MessageLayout::of(shared.panes.message()?).map(LayoutId::Message)
@@ -227,6 +239,8 @@ pub(super) enum Response {
     Records(String),
     /// List every occurrence of a record.
     Trace(RecordId),
+    /// Remove the selected paste.
+    RemovePaste,
     /// Close the records, with any trace.
     CloseRecords,
     /// Return from the exchanges of a row to that row.

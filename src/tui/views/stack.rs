@@ -1,7 +1,10 @@
 //! The open views, from the exchange list at the bottom to the one on the screen.
 
-use super::{Excursion, LinkedView, ListView, PaneContent, RecordsView, TableView, TextView, View};
-use crate::tui::{evidence::EvidenceLink, layers::Place, shared::Shared, tab::Tab};
+use super::{
+    Excursion, LinkedView, ListView, MessageList, PaneContent, PastesView, RecordsView, TableView,
+    TextView, View,
+};
+use crate::tui::{evidence::EvidenceLink, layers::Place, pastes::Pastes, shared::Shared, tab::Tab};
 
 #[derive(Debug, Default)]
 pub(crate) struct ViewStack {
@@ -45,6 +48,30 @@ impl ViewStack {
 
     pub(crate) fn has<T: View>(&self) -> bool {
         self.all::<T>().next().is_some()
+    }
+
+    /// The pasted messages while those are listed, and otherwise the exchanges.
+    pub(crate) fn list(&self) -> &dyn MessageList {
+        match self.all::<PastesView>().next() {
+            Some(pastes) => pastes,
+            None => &self.bottom,
+        }
+    }
+
+    pub(crate) fn list_mut(&mut self) -> &mut dyn MessageList {
+        match self.above.iter_mut().find_map(|view| view.downcast_mut::<PastesView>()) {
+            Some(pastes) => pastes,
+            None => &mut self.bottom,
+        }
+    }
+
+    pub(crate) fn pastes_mut(&mut self) -> Option<&mut Pastes> {
+        self.all_mut::<PastesView>().next().map(|view| &mut view.pastes)
+    }
+
+    /// Whether [`Self::list`] has the messages of the input.
+    pub(crate) fn lists_input(&self) -> bool {
+        self.list().pastes().is_none()
     }
 
     /// Whether a view lies between the top one and the exchange list.
@@ -134,6 +161,18 @@ impl ViewStack {
         while self.are_panes_borrowed() {
             self.pop(shared);
         }
+    }
+
+    /// The list of pasted messages, which is opened unless it is open already.
+    pub(crate) fn open_pastes(&mut self, shared: &mut Shared) -> Option<&mut PastesView> {
+        if !self.has::<PastesView>() {
+            self.push(PastesView::open(shared));
+        }
+        self.all_mut().next()
+    }
+
+    pub(crate) fn close_pastes(&mut self, shared: &mut Shared) {
+        self.close::<PastesView>(shared);
     }
 
     /// Closes the records, and ends a visit to one of them.
