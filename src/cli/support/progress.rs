@@ -1,5 +1,5 @@
-//! Shows on standard error, if that is a terminal, how far a slow command has come: a bar while a
-//! capture is indexed, and then a status line.
+//! Shows on standard error, if that is a terminal and the output is not piped, how far a slow command
+//! has come: a bar while a capture is indexed, and then a status line.
 //!
 //! Invariant: the status line is erased before anything else reaches the terminal or a pager.
 
@@ -39,22 +39,31 @@ struct Status {
 
 /// Lets this process show a status line once it is [`working`].
 pub(in crate::cli) fn allow_status() {
-    if !io::stderr().is_terminal() {
+    if !has_terminal_alone() {
         return;
     }
-    let stdout = platform::duplicate(io::stdout());
     *status() = Some(Status {
         started: Instant::now(),
-        is_output_hidden: stdout.is_ok_and(|file| platform::has_no_reader(&file)),
+        is_output_hidden: is_output_hidden(),
         is_working: false,
         capture: None,
         line: None,
     });
-    thread::spawn(|| {
+    // Without a thread, the line is only updated less often.
+    drop(thread::Builder::new().spawn(|| {
         while status().as_mut().map(Status::draw).is_some() {
             thread::sleep(STATUS_INTERVAL);
         }
-    });
+    }));
+}
+
+/// Whether standard error is a terminal on which no later command of a pipe may ask for a password.
+fn has_terminal_alone() -> bool {
+    io::stderr().is_terminal() && (io::stdout().is_terminal() || is_output_hidden())
+}
+
+fn is_output_hidden() -> bool {
+    platform::duplicate(io::stdout()).is_ok_and(|file| platform::has_no_reader(&file))
 }
 
 /// Says that the input has been read, and which capture it is.
@@ -146,7 +155,7 @@ impl IndexProgress<'_> {
     }
 
     pub(super) fn tick(&mut self) {
-        let is_unwanted = || !io::stderr().is_terminal() || platform::is_background_job();
+        let is_unwanted = || !has_terminal_alone() || platform::is_background_job();
         if self.bar.is_none() && (self.started.elapsed() < SHOW_AFTER || is_unwanted()) {
             return;
         }

@@ -8,7 +8,6 @@ const LATE_INPUT: &str = "(sleep 2; cat samples/malformed.pcap)";
 fn a_slow_command_shows_a_status_line_and_erases_it_before_its_result() {
     for (command, result) in [
         ("check -", "exchanges on"),
-        ("check - | cat", "exchanges on"),
         ("export - --redact --format markdown > /dev/null", "redaction removed"),
     ] {
         let line = format!("{LATE_INPUT} | kafscope {command}; echo ended");
@@ -30,8 +29,10 @@ fn a_background_job_shows_no_progress() {
 
 #[test]
 fn a_pipe_gets_no_status_line() {
-    let line = format!("{LATE_INPUT} | kafscope check - 2>&1 | cat; echo ended");
-    let terminal = Terminal::shell(&line, 200, 200);
-    terminal.wait_for("ended");
-    assert!(terminal.has_written("exchanges on") && !terminal.has_written("running for "));
+    for pipe in ["2>&1 | cat", "| cat"] {
+        let line = format!("{LATE_INPUT} | kafscope check - {pipe}; echo ended");
+        let terminal = Terminal::shell(&line, 200, 200);
+        terminal.wait_for("ended");
+        assert!(terminal.has_written("exchanges on") && !terminal.has_written("running for "));
+    }
 }
