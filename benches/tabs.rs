@@ -34,8 +34,8 @@ const RUNS: usize = 3;
 
 /// Each step's name, its key, and what the screen has once it is done.
 const STEPS: [(&str, &str, &str); 7] = [
-    ("findings", "3", "▌findings"),
-    ("tab 4", "4", "▌statistics"),
+    ("findings", "3", "━ findings"),
+    ("tab 4", "4", "━ statistics"),
     ("its clients", "\t", "client id"),
     ("its topics", "\t", "producers"),
     ("tab 5", "5", "(lag at the end"),
@@ -65,7 +65,7 @@ fn browse(file: &str) -> [Duration; STEPS.len()] {
         terminal.send(key);
         terminal.first_frame(name, |screen| {
             let contents = screen.contents();
-            let title = contents.lines().find(|line| line.starts_with('▌')).unwrap_or_default();
+            let title = contents.lines().find(|line| line.starts_with('━')).unwrap_or_default();
             let is_final = !title.contains("loading") && !title.contains("updating");
             let is_in_title = ["3", "6", "7"].contains(&key);
             is_final && if is_in_title { title } else { &contents }.contains(text)

@@ -107,13 +107,14 @@ pub(crate) fn write_in_order_on<S, B: Send>(
         // Moved into the scope because dropping it stops the workers.
         let sender = sender;
         for _ in 1..n_threads {
-            scope.spawn(|| {
+            // This thread does the work of any that cannot start.
+            drop(thread::Builder::new().spawn_scoped(scope, || {
                 let mut state = new_state();
                 let next = || queue.lock().ok()?.recv().ok();
                 while let Some(job) = next() {
                     run(&mut state, job);
                 }
-            });
+            }));
         }
         let schedule = |chunk, buffer| {
             let (done, result) = mpsc::sync_channel(1);

@@ -83,6 +83,11 @@ pub(crate) fn open_stream(path: &Path) -> io::Result<File> {
     Destination::of(path)?.open(path)
 }
 
+/// The name of a file without its folders.
+pub(crate) fn base_name(path: &str) -> &str {
+    Path::new(path).file_name().and_then(|name| name.to_str()).unwrap_or(path)
+}
+
 /// The directory that holds `path`.
 pub(crate) fn directory_of(path: &Path) -> &Path {
     let parent = path.parent().filter(|parent| *parent != Path::new(""));

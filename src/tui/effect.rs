@@ -113,8 +113,8 @@ pub enum Msg {
     Names(Names),
     /// The result of [`Task::ComputeInfo`], by exchange index.
     Info(Vec<(usize, RowInfo)>),
-    /// A worker thread panicked.
-    Failed,
+    /// Why a task has no result: its thread panicked, or could not start.
+    Failed(String),
 }
 
 #[derive(Debug)]

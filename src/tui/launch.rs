@@ -179,7 +179,7 @@ fn index_capture<T>(
     let source = SessionSource::new(session, Catalogue::current());
     let (sender, finished) = mpsc::channel::<()>();
     thread::scope(|scope| {
-        scope.spawn(|| {
+        let indexer = thread::Builder::new().spawn_scoped(scope, || {
             platform::lower_priority();
             let index = || {
                 session.run(&mut digest);
@@ -189,6 +189,9 @@ fn index_capture<T>(
                 source.fail();
             }
         });
+        if indexer.is_err() {
+            source.fail();
+        }
         let stays_open = || finished.recv_timeout(LIVE_THRESHOLD) == Err(RecvTimeoutError::Timeout);
         launch.follows = launch.exchange.is_none()
             && session.capture().is_live()
@@ -214,12 +217,15 @@ fn index_logs<T>(
 ) -> T {
     let source = SegmentSource::new(logs);
     thread::scope(|scope| {
-        scope.spawn(|| {
+        let indexer = thread::Builder::new().spawn_scoped(scope, || {
             platform::lower_priority();
             if panic::catch_unwind(AssertUnwindSafe(|| source.run())).is_err() {
                 source.fail();
             }
         });
+        if indexer.is_err() {
+            source.fail();
+        }
         let result = browse(&source, launch);
         source.stop();
         result

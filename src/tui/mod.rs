@@ -15,9 +15,10 @@
 //! | `header`, `list`, `message`, `pastes`, `records`, `reference`, `comparison`, `evidence`, `tcp_segments`, `tables`, `timeline`, `pager`, `overlay`, `prompt`, `search`, `export`, `layout` | The components of which views are made |
 //! | `source` | The capture or reference data that the components show |
 //! | `effect`, `task`, `launch` | The messages, effects and tasks exchanged with the runtime, and what it starts from |
-//! | `keys`, `tab`, `theme`, `config`, `history`, `widgets` | Settings and drawing primitives |
+//! | `keys`, `tab`, `theme`, `colour`, `config`, `history`, `widgets` | Settings and drawing primitives |
 
 mod app;
+mod colour;
 mod comparison;
 mod config;
 mod effect;
@@ -53,6 +54,7 @@ mod views;
 mod widgets;
 
 pub use app::{App, draw};
+pub use colour::TerminalColours;
 pub use config::Config;
 pub use effect::{Effect, Msg};
 #[cfg(feature = "internals")]

@@ -4,7 +4,8 @@
 use std::ops::RangeInclusive;
 
 use super::{
-    Bookmarks, Effect, Lane, Pane, Query, SeekOrigin, Side, Status, Step, Target, Task, Theme,
+    Bookmarks, Effect, Lane, Pane, Query, SeekOrigin, Side, Status, Step, Target, Task,
+    TerminalColours, Theme,
     comparison::Operand,
     export::Saver,
     header::TrafficCounter,
@@ -40,6 +41,7 @@ pub(super) struct Shared {
 
     // The settings.
     pub theme: Theme,
+    pub colours: TerminalColours,
     pub keymap: Keymap,
     pub layout: ScreenLayout,
     pub history: TrackedHistory,
@@ -120,7 +122,8 @@ impl Shared {
     }
 
     pub(super) fn draw_context(&self) -> DrawContext<'_> {
-        DrawContext::new(self.theme, &self.keymap, &self.layout, self.traffic.names())
+        let ui = DrawContext::new(self.theme, &self.keymap, &self.layout, self.traffic.names());
+        DrawContext { colours: self.colours, ..ui }
     }
 
     /// Cancels the background work that the user is waiting for, if there is any.

@@ -78,7 +78,7 @@ pub(super) enum RecordRequest {
 }
 
 /// A worker thread. A new task cancels the previous one in its lane, and none in any other.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Lane {
     /// Captured and pasted messages.
     Open,

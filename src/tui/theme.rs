@@ -1,13 +1,16 @@
 //! Colour themes. Without colour, bold and reverse video still show everything essential.
 
-use ratatui::{
-    buffer::Buffer,
-    layout::Rect,
-    style::{Color, Modifier, Style},
-};
+use ratatui::style::{Color, Modifier, Style};
 
-use super::suggest::unknown_name;
+use super::{
+    colour::{Rgb, TerminalColours, darker, lighter, mix},
+    suggest::unknown_name,
+};
 use crate::protocol::event::{Section, Severity};
+use crate::protocol::schema::ApiFamily;
+
+/// The percentages of a region's colour in the backgrounds of two neighbouring fields.
+const TINTS: (u16, u16) = (15, 30);
 
 /// A colour theme.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -149,41 +152,61 @@ impl Theme {
         self.colour(203, 160, Color::Red).add_modifier(Modifier::BOLD)
     }
 
-    /// A pane's title bar.
+    /// The name of an API. Red and yellow are reserved for trouble.
+    pub(super) fn family(self, family: ApiFamily) -> Style {
+        match family {
+            ApiFamily::Write => self.section(Section::Request),
+            ApiFamily::Read => self.section(Section::Response),
+            ApiFamily::Group => self.section(Section::Record),
+            ApiFamily::Transaction => self.section(Section::TaggedFields),
+            ApiFamily::Routine => self.dim(),
+            ApiFamily::Administration => Style::new(),
+        }
+    }
+
+    /// The colour of the selection, of the focused pane's title, and of bars.
+    pub(super) fn accent(self) -> Style {
+        self.colour(110, 25, Color::LightBlue)
+    }
+
+    /// The text of a pane's title.
     pub(super) fn title(self, focused: bool) -> Style {
-        let bold = Style::new().add_modifier(Modifier::BOLD);
-        match (focused, self) {
-            (true, _) => bold.add_modifier(Modifier::REVERSED),
-            (false, Theme::Dark) => bold.bg(Color::Indexed(236)),
-            (false, Theme::Light) => bold.bg(Color::Indexed(253)),
-            (false, Theme::Sixteen | Theme::Plain) => bold,
-        }
+        if focused { self.accent().add_modifier(Modifier::BOLD) } else { self.dim() }
     }
 
-    /// The selected row of a pane. It replaces every other style of the cells that it is applied to.
-    pub(super) fn selection(self, focused: bool) -> Style {
-        let style = Style::reset();
-        if focused {
-            let colour = self.colour(110, 25, Color::Reset);
-            return style.patch(colour).add_modifier(Modifier::REVERSED);
-        }
-        let style = style.add_modifier(Modifier::BOLD);
-        match self {
-            // Blue, because grey is the shading of the grid.
-            Theme::Dark => style.bg(Color::Indexed(24)),
-            Theme::Light => style.bg(Color::Indexed(153)),
-            Theme::Sixteen | Theme::Plain => style.add_modifier(Modifier::UNDERLINED),
-        }
+    /// The line that a pane's title interrupts.
+    pub(super) fn rule(self, focused: bool) -> Style {
+        if focused { self.accent() } else { self.faint() }
     }
 
-    /// Paints all cells of `row` as selected. Call it after drawing the row's text.
-    pub(super) fn paint_selection(self, focused: bool, row: Rect, buffer: &mut Buffer) {
-        buffer.set_style(row, self.selection(focused));
+    /// The background of a scrollbar whose content scrolls.
+    pub(super) fn track(self) -> Option<Color> {
+        self.colour(236, 253, Color::Reset).fg
+    }
+
+    /// The selected row of the focused pane. It replaces every other style of the cells that it is
+    /// applied to.
+    pub(super) fn selection(self) -> Style {
+        Style::reset().patch(self.colour(110, 25, Color::Reset)).add_modifier(Modifier::REVERSED)
+    }
+
+    /// A cell of the selected row of another pane, whose text has the colour `text`.
+    pub(super) fn muted_selection(self, text: Color, terminal: TerminalColours) -> Style {
+        let style = Style::reset().add_modifier(Modifier::BOLD);
+        let Some(Color::Indexed(accent)) = self.accent().fg else {
+            return style.add_modifier(Modifier::UNDERLINED);
+        };
+        let background = match self.ground(terminal) {
+            Some(ground) => Some(mix(accent, 22, ground)),
+            None => self.colour(237, 253, Color::Reset).fg,
+        };
+        let fg = if self.dim().fg == Some(text) { Color::Reset } else { text };
+        Style { bg: background, ..self.legible(style.fg(fg)) }
     }
 
     /// The tab that is on the screen.
     pub(super) fn current_tab(self) -> Style {
-        self.selection(true).add_modifier(Modifier::BOLD)
+        self.selection().add_modifier(Modifier::BOLD)
     }
 
     /// The name of a key in a hint.
@@ -201,9 +224,79 @@ impl Theme {
     }
 }
 
+// The bytes of the grid.
+impl Theme {
+    /// A byte with the colour `text`. Every other field is `odd`, and has the stronger tint. Without
+    /// tints, it has a grey stripe or an underline.
+    pub(super) fn field(self, text: Style, is_odd: bool, terminal: TerminalColours) -> Style {
+        if let (Some(Color::Indexed(index)), Some(ground)) = (text.fg, self.ground(terminal)) {
+            let percent = if is_odd { TINTS.1 } else { TINTS.0 };
+            // A fault keeps its full colour, and so needs the darker background.
+            if self.is_trouble(text) {
+                return text.bg(mix(index, TINTS.0, ground));
+            }
+            return self.legible(text).bg(mix(index, percent, ground));
+        }
+        if !is_odd {
+            return text;
+        }
+        match self {
+            Theme::Dark => self.legible(text).bg(Color::Indexed(237)),
+            Theme::Light => self.legible(text).bg(Color::Indexed(254)),
+            Theme::Sixteen | Theme::Plain => text.add_modifier(Modifier::UNDERLINED),
+        }
+    }
+
+    /// A selected byte, which otherwise has the style `own`. The fields of a selection alternate
+    /// between the accent and a second shade.
+    pub(super) fn selected_byte(self, own: Style, is_second_shade: bool) -> Style {
+        let style = match self {
+            Theme::Sixteen | Theme::Plain => return own.add_modifier(Modifier::REVERSED),
+            Theme::Dark | Theme::Light => self.selection().add_modifier(Modifier::BOLD),
+        };
+        if is_second_shade { style.patch(self.colour(67, 31, Color::Reset)) } else { style }
+    }
+
+    /// A selected byte with a fault, which has the colour `text`.
+    pub(super) fn selected_fault(self, text: Style) -> Style {
+        Style::reset().patch(text).add_modifier(Modifier::REVERSED)
+    }
+
+    /// A byte of a TCP segment, or one that differs from another message.
+    pub(super) fn highlighted_byte(self, text: Style) -> Style {
+        // The colour of a fault is the weakest, and takes two steps.
+        let text = if self.is_trouble(text) { self.legible(text) } else { text };
+        self.legible(text).patch(self.matching_row())
+    }
+
+    /// The colour that tints are mixed into; `None` if the theme or the terminal has no tints.
+    fn ground(self, terminal: TerminalColours) -> Option<Rgb> {
+        let usual = match self {
+            Theme::Dark => [22; 3],
+            Theme::Light => [255; 3],
+            Theme::Sixteen | Theme::Plain => return None,
+        };
+        terminal.has_24_bits.then(|| terminal.background.unwrap_or(usual))
+    }
+
+    fn is_trouble(self, text: Style) -> bool {
+        [self.error().fg, self.warning().fg].contains(&text.fg)
+    }
+
+    /// The colour of `text` for a shaded background.
+    fn legible(self, text: Style) -> Style {
+        match (self, text.fg) {
+            (Theme::Dark, Some(Color::Indexed(index))) => text.fg(Color::Indexed(lighter(index))),
+            (Theme::Light, Some(Color::Indexed(index))) => text.fg(Color::Indexed(darker(index))),
+            _ => text,
+        }
+    }
+}
+
 #[cfg(test)]
-pub(super) mod tests {
+mod tests {
     use super::*;
+    use crate::tui::colour::rgb;
 
     #[test]
     fn next_cycles_through_all_themes() {
@@ -217,41 +310,72 @@ pub(super) mod tests {
         assert_eq!(theme, Theme::Dark);
     }
 
-    /// Uses the WCAG 2 contrast ratio and the standard 256-colour cube.
     #[test]
-    fn section_colours_contrast_with_the_background() {
-        for (theme, background) in [(Theme::Dark, 16), (Theme::Light, 231)] {
-            for style in text_styles(theme) {
-                let contrast = contrast(style.bg(Color::Indexed(background)));
+    fn text_contrasts_with_the_background() {
+        for (theme, background) in [(Theme::Dark, [0; 3]), (Theme::Light, [255; 3])] {
+            let selected = [false, true].map(|shade| theme.selected_byte(Style::new(), shade));
+            let others = [theme.accent(), theme.selection(), theme.selected_fault(theme.error())];
+            for style in [&text_styles(theme)[..], &selected, &others].concat() {
+                let contrast = contrast(style, background);
                 assert!(contrast >= 4.0, "{theme:?} {style:?}: {contrast}");
             }
         }
     }
 
-    pub(crate) fn text_styles(theme: Theme) -> Vec<Style> {
+    #[test]
+    fn text_contrasts_with_every_shade_behind_it() {
+        let grounds = [
+            (Theme::Dark, [[0; 3], [22; 3], [40, 42, 54]]),
+            (Theme::Light, [[255; 3], [250; 3], [253, 246, 227]]),
+        ];
+        for (theme, ground) in grounds.into_iter().flat_map(|(it, all)| all.map(|one| (it, one))) {
+            for (text, has_24_bits) in
+                text_styles(theme).into_iter().flat_map(|it| [(it, false), (it, true)])
+            {
+                let terminal = TerminalColours { has_24_bits, background: Some(ground) };
+                let mut styles =
+                    vec![theme.field(text, true, terminal), theme.highlighted_byte(text)];
+                styles.extend(has_24_bits.then(|| theme.field(text, false, terminal)));
+                styles.push(theme.muted_selection(text.fg.unwrap(), terminal));
+                for style in styles.into_iter().filter(|style| style.fg != Some(Color::Reset)) {
+                    let contrast = contrast(style, ground);
+                    assert!(contrast >= 3.0, "{theme:?} {ground:?} {style:?}: {contrast}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn the_selection_is_stronger_than_any_shade() {
+        for (theme, ground) in [(Theme::Dark, [22; 3]), (Theme::Light, [255; 3])] {
+            let strength = |colour| contrast(Style { fg: colour, ..Style::new() }, ground);
+            let weakest = strength(theme.selected_byte(Style::new(), true).fg);
+            for (text, has_24_bits) in
+                text_styles(theme).into_iter().flat_map(|it| [(it, false), (it, true)])
+            {
+                let terminal = TerminalColours { has_24_bits, background: None };
+                assert!(weakest > 1.5 * strength(theme.field(text, true, terminal).bg), "{text:?}");
+            }
+        }
+    }
+
+    fn text_styles(theme: Theme) -> Vec<Style> {
         let sections = crate::output::render::LEGEND.map(|section| theme.section(section));
         [&sections[..], &[theme.dim(), theme.error(), theme.warning()]].concat()
     }
 
-    pub(crate) fn contrast(style: Style) -> f64 {
-        let (Some(Color::Indexed(text)), Some(Color::Indexed(ground))) = (style.fg, style.bg)
-        else {
-            panic!("{style:?}");
-        };
-        let (text, ground) = (luminance(text), luminance(ground));
+    /// The contrast ratio of WCAG 2, in a terminal with the background `ground`.
+    fn contrast(style: Style, ground: Rgb) -> f64 {
+        let [text, ground] = [style.fg, style.bg].map(|colour| match colour {
+            Some(Color::Indexed(index)) => luminance(rgb(index)),
+            Some(Color::Rgb(red, green, blue)) => luminance([red, green, blue]),
+            _ => luminance(ground),
+        });
         (text.max(ground) + 0.05) / (text.min(ground) + 0.05)
     }
 
-    fn luminance(index: u8) -> f64 {
-        let levels = match index {
-            16..=231 => {
-                let level = |n: u8| if n == 0 { 0 } else { 55 + 40 * n };
-                let n = index - 16;
-                [level(n / 36), level(n / 6 % 6), level(n % 6)]
-            }
-            _ => [8 + 10 * (index - 232); 3],
-        };
-        let [red, green, blue] = levels.map(|level| {
+    fn luminance(parts: Rgb) -> f64 {
+        let [red, green, blue] = parts.map(|level| {
             let part = f64::from(level) / 255.0;
             if part <= 0.04045 { part / 12.92 } else { ((part + 0.055) / 1.055).powf(2.4) }
         });

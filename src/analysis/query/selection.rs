@@ -123,7 +123,8 @@ fn matching(
     let n_threads = thread::available_parallelism().map_or(1, NonZero::get);
     let n_threads = n_threads.min(numbers.len().div_ceil(CHUNK_LEN));
     thread::scope(|scope| {
-        let workers: Vec<_> = (1..n_threads).map(|_| scope.spawn(work)).collect();
+        let spawn = |_| thread::Builder::new().spawn_scoped(scope, work).ok();
+        let workers: Vec<_> = (1..n_threads).map_while(spawn).collect();
         let mut found = work();
         for worker in workers {
             let part = worker.join();

@@ -25,7 +25,7 @@ pub(crate) use text::{Form, Naming, Piece, Text};
 pub use units::n_bytes;
 pub(crate) use units::{
     DAY, HOUR, MICROSECOND, MILLISECOND, MIN_ROUNDED_SIZE, MINUTE, SECOND, counted, duration,
-    listed, n_trailing_bytes, only_n_remain, rounded_size, spaced_hex, times,
+    listed, n_trailing_bytes, only_n_remain, rounded_size, size_with_prefix, spaced_hex, times,
 };
 pub use value::{Prefix, Value};
 pub(crate) use walker::record_set::{self, RecordSet};

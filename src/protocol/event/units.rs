@@ -68,8 +68,13 @@ pub(crate) const MIN_ROUNDED_SIZE: u64 = 100_000;
 
 /// Formats a byte count with its unit: exact up to five digits, then with an SI prefix.
 pub(crate) fn rounded_size(n: u64) -> String {
+    if n < MIN_ROUNDED_SIZE { format!("{n} B") } else { size_with_prefix(n) }
+}
+
+/// Formats a byte count with three digits and its unit, such as `32.9 kB`.
+pub(crate) fn size_with_prefix(n: u64) -> String {
     const UNITS: [&str; 5] = ["kB", "MB", "GB", "TB", "PB"];
-    if n < MIN_ROUNDED_SIZE {
+    if n < 1000 {
         return format!("{n} B");
     }
     let mut value = n as f64;

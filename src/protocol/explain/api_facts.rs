@@ -57,6 +57,13 @@ pub struct VersionFact {
     pub what: String,
 }
 
+impl ApiFacts {
+    /// The KIPs that changed the API or introduced one of its versions.
+    pub(crate) fn kip_numbers(&self) -> impl Iterator<Item = u16> {
+        self.kips.iter().map(|it| it.kip).chain(self.versions.iter().filter_map(|it| it.kip))
+    }
+}
+
 impl VersionFact {
     /// The release and KIP, such as `Kafka 2.8, KIP-516`; empty if neither is known.
     pub fn source(&self) -> String {

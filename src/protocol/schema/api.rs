@@ -32,10 +32,49 @@ impl ApiKey {
         self.is(ApiProperty::AnyBroker) || self == ApiKey::INIT_PRODUCER_ID
     }
 
+    pub(crate) fn family(self) -> ApiFamily {
+        use ApiProperty::{Commit, Heartbeat, LongPoll, Lookup, Rebalance};
+        match self {
+            ApiKey::PRODUCE => return ApiFamily::Write,
+            ApiKey::SHARE_ACKNOWLEDGE | ApiKey::FETCH_SNAPSHOT => return ApiFamily::Read,
+            ApiKey::LEAVE_GROUP => return ApiFamily::Group,
+            ApiKey::BROKER_HEARTBEAT => return ApiFamily::Routine,
+            ApiKey::INIT_PRODUCER_ID
+            | ApiKey::ADD_PARTITIONS_TO_TXN
+            | ApiKey::ADD_OFFSETS_TO_TXN
+            | ApiKey::TXN_OFFSET_COMMIT
+            | ApiKey::END_TXN
+            | ApiKey::WRITE_TXN_MARKERS => return ApiFamily::Transaction,
+            _ => {}
+        }
+        if self.is(LongPoll) {
+            ApiFamily::Read
+        } else if self.is(Rebalance) || self.is(Commit) {
+            ApiFamily::Group
+        } else if self.is(Lookup) || self.is(Heartbeat) || self.is_overhead() {
+            ApiFamily::Routine
+        } else {
+            ApiFamily::Administration
+        }
+    }
+
     /// The APIs that have `property`, in the order of their keys.
     pub(crate) fn having(property: ApiProperty) -> impl Iterator<Item = ApiKey> + Clone {
         (0..).map(ApiKey).take(ApiKey::NAMES.len()).filter(move |api| api.is(property))
     }
+}
+
+/// The kind of work that an API does, by which a list is easier to scan.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum ApiFamily {
+    Write,
+    Read,
+    Group,
+    Transaction,
+    /// Lookups, heartbeats and the setup of a connection.
+    Routine,
+    #[default]
+    Administration,
 }
 
 /// What an API is for, as far as two or more rules ask.

@@ -27,7 +27,7 @@ mod unknown_version;
 pub(crate) mod url_secrets;
 mod versions;
 
-pub(crate) use api::ApiProperty;
+pub(crate) use api::{ApiFamily, ApiProperty};
 pub use api::{
     ApiKey, fallback_version, produce_starts_with_transactional_id, request_header_version,
     response_header_version,

@@ -275,7 +275,8 @@ impl Session {
         thread::scope(|scope| {
             let _guard = scheduler.shutdown_guard();
             for _ in 0..Scheduler::n_worker_threads() {
-                scope.spawn(|| scheduler.run_worker());
+                // This thread does the work of any that cannot start.
+                drop(thread::Builder::new().spawn_scoped(scope, || scheduler.run_worker()));
             }
             let summaries = SummaryQueue::new(&scheduler);
             let indexer =

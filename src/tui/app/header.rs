@@ -126,10 +126,12 @@ impl App {
     }
 
     fn tab_bar(&self) -> TabBar {
-        let tabs = Tab::ALL.into_iter();
+        let current = self.views.tab();
+        let has_list = self.shared.has_capture() || !self.views.lists_input();
+        let is_useful = |tab| if tab == Tab::Exchanges { has_list } else { self.has_tab(tab) };
         TabBar {
-            current: self.views.tab(),
-            disabled: tabs.filter(|&tab| !self.has_tab(tab)).collect(),
+            current,
+            tabs: Tab::ALL.into_iter().filter(|&tab| tab == current || is_useful(tab)).collect(),
             list_label: self.views.list().tab_label(&self.shared),
         }
     }

@@ -5,6 +5,7 @@ use std::{path::PathBuf, sync::Arc};
 
 use super::App;
 use crate::analysis::model::escape_user_input;
+use crate::files::base_name;
 use crate::output::render::wrap;
 use crate::text::paste::{has_records, is_batches};
 use crate::tui::{
@@ -55,7 +56,7 @@ impl App {
     /// Applies what `launch` says about an input that was made from text.
     pub(in crate::tui) fn describe_input(&mut self, launch: &Launch) {
         if let Some(title) = &launch.title {
-            self.shared.title.clone_from(title);
+            base_name(title).clone_into(&mut self.shared.title);
         }
         self.inputs.notes.clone_from(&launch.notes);
         if !launch.notes.is_empty() {
@@ -101,6 +102,7 @@ impl App {
     fn take_settings(&mut self, other: &App) {
         (self.shared.theme, self.shared.layout.size) =
             (other.shared.theme, other.shared.layout.size);
+        self.shared.colours = other.shared.colours;
         self.set_history(other.history().clone());
     }
 

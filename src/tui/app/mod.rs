@@ -22,7 +22,7 @@ mod submit;
 mod update;
 
 use super::{
-    Bookmarks, Config, Effect, History, Theme,
+    Bookmarks, Config, Effect, History, TerminalColours, Theme,
     layout::{LayoutContent, ListShare, ScreenLayout},
     message::{cause_lines, note_lines},
     shared::Shared,
@@ -77,6 +77,11 @@ impl App {
         self.shared.list.columns = config.exchange_columns;
         self.shared.panes.tree_options.columns = config.tree_columns;
         self
+    }
+
+    /// Says whether the terminal can show tints, and on which background.
+    pub fn set_terminal_colours(&mut self, colours: TerminalColours) {
+        self.shared.colours = colours;
     }
 
     /// The current bookmarks.

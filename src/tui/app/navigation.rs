@@ -90,7 +90,7 @@ impl App {
             return Effect::None;
         }
         let was_covered = self.covers_panes() || self.views.are_panes_borrowed();
-        let related_row = self.related_row(tab);
+        let (related_row, records) = (self.related_row(tab), self.related_records());
         self.views.close_covers(&mut self.shared);
         self.views.close_records(&mut self.shared);
         let id = match tab {
@@ -101,7 +101,7 @@ impl App {
                 return Effect::None;
             }
             Tab::Records => {
-                self.show_records(None);
+                self.show_records(records);
                 return Effect::None;
             }
             Tab::Findings => TableId::Findings,
@@ -120,6 +120,16 @@ impl App {
             table.select_id(id);
         }
         effect
+    }
+
+    /// The filter for the records of a transaction that the user has selected or opened.
+    fn related_records(&self) -> Option<String> {
+        let table = self.views.top().table()?.table(&self.shared.tables)?;
+        // The table starts on its first row, which the user has not chosen.
+        if table.id == TableId::Transactions && !table.has_chosen_row {
+            return None;
+        }
+        table.selected()?.records.clone()
     }
 
     /// The id of the row in the table of `tab` that is about the message on the screen.

@@ -16,7 +16,7 @@ use crate::tui::{
     keys::{Action, Key, bindings},
     pastes::Pastes,
     prompt::{Command, PromptKind, parse_command},
-    source::tables::model::TableId,
+    source::tables::model::{TableId, kip_number},
     tab::Tab,
     views::TableView,
     widgets::text_at,
@@ -96,7 +96,12 @@ impl App {
     /// Narrows the start screen's list to the name that `typed` starts with, if it can be one.
     pub(super) fn narrow_to_typed(&mut self, typed: &str) {
         let word = typed.split([' ', ':']).next().unwrap_or_default();
-        if self.is_on_start_screen() {
+        if !self.is_on_start_screen() {
+            return;
+        }
+        if kip_number(typed).is_some() {
+            self.narrow_reference(typed);
+        } else {
             self.narrow_reference(if is_word(word) { word } else { "" });
         }
     }
@@ -104,7 +109,8 @@ impl App {
     /// Narrows the list of APIs or that of errors, whichever alone has a name with `word`.
     fn narrow_reference(&mut self, word: &str) {
         let (apis, errors) = names_with(word);
-        let (is_api, is_error) = (!apis.is_empty(), !errors.is_empty());
+        let (is_api, is_error) =
+            (!apis.is_empty() || kip_number(word).is_some(), !errors.is_empty());
         let table = if is_api { TableId::Apis } else { TableId::Errors };
         if is_api != is_error && self.first_table() != Some(&table) {
             self.open_table(table);
@@ -127,7 +133,9 @@ impl App {
     pub(super) fn submit_start_field(&mut self, text: String) -> Result<Option<Command>, String> {
         self.narrow_to_typed("");
         let is_name = |word: &str| is_word(word) && !word.chars().all(|c| c.is_ascii_hexdigit());
+        let is_kip = kip_number(&text).is_some();
         if let Some((name, version)) = text.split_once([' ', ':'])
+            && !is_kip
             && is_name(name)
             && version.trim_start_matches([' ', 'v', 'V']).parse::<u8>().is_ok()
         {
@@ -139,7 +147,7 @@ impl App {
         {
             return parse_command(&format!("layout {text}")).map(Some);
         }
-        if !is_name(&text) {
+        if !is_name(&text) && !is_kip {
             return Ok((!text.is_empty()).then_some(Command::Decode(text)));
         }
         let found = look_up(&text).or_else(|| look_up(self.only_name_with(&text)?));

@@ -258,10 +258,13 @@ impl App {
                 self.shared.end_search();
                 effect
             }
-            Command::Sort(sort) => self.apply_query(self.shared.list.with_sort(sort))?,
+            Command::Sort(sort) => {
+                let list = &self.shared.list;
+                self.apply_query(list.with_sort(list.sort_by_title(sort)))?
+            }
             Command::Search(text) => self.start_search(&text)?,
             Command::Go(idx) => self.go_to_number(idx)?,
-            Command::Time(nanos) => self.shared.seek(Target::TimeOfDay(nanos), Step::Forward),
+            Command::Time(target) => self.shared.seek(target, Step::Forward),
             Command::Packet(number) => self.shared.seek(Target::Packet(number), Step::Forward),
             Command::Offset(at) | Command::ByteOffset(at) => self.go_to_offset(at)?,
             Command::Path(path) => self.go_to_path(&path)?,

@@ -248,9 +248,9 @@ impl App {
             Msg::Traffic(scan) => self.on_traffic(scan),
             Msg::Names(names) => self.shared.traffic.set_names(names),
             Msg::Info(rows) => self.shared.list.columns.store_info(rows),
-            Msg::Failed => {
+            Msg::Failed(reason) => {
                 self.shared.saver.abort();
-                self.notify("the operation failed because of an internal error");
+                self.notify(reason);
             }
         }
         Effect::None

@@ -3,7 +3,7 @@
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
-    style::{Color, Modifier},
+    style::{Modifier, Style},
 };
 
 use super::Summary;
@@ -14,7 +14,7 @@ use crate::tui::{Theme, source::traffic::Traffic, widgets::text_at};
 const BARS: [&str; 8] = ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"];
 
 /// Draws one bar per cell of `area`. A period with errors is underlined and, unless they are
-/// harmless, red or `!`. An incident has the colour of its severity, and `!` where it begins.
+/// harmless, red or `!`. An incident begins with a `!` in the colour of its severity.
 /// `◆` marks the selection, and reverse video the time range.
 pub(super) fn draw(
     theme: Theme,
@@ -37,18 +37,17 @@ pub(super) fn draw(
         let error = if is_alarming { theme.error() } else { theme.dim() };
         let (symbol, style) = match (is_selected, has_errors) {
             (true, true) => ("◆", error),
-            (true, false) => ("◆", theme.title(false).bg(Color::Reset)),
+            (true, false) => ("◆", Style::new().add_modifier(Modifier::BOLD)),
             (false, true) if theme == Theme::Plain && is_alarming => ("!", theme.error()),
             // The underline keeps the lowest bar visible.
             (false, true) => {
                 (bar(period.n_exchanges, peak), error.add_modifier(Modifier::UNDERLINED))
             }
             (false, false) if period.n_exchanges == 0 => ("·", theme.faint()),
-            (false, false) => (bar(period.n_exchanges, peak), theme.ansi(Color::Blue)),
+            (false, false) => (bar(period.n_exchanges, peak), theme.accent()),
         };
-        let (symbol, style) = match incident.filter(|_| !is_selected) {
-            Some((severity, true)) => ("!", theme.severity(severity)),
-            Some((severity, _)) if !is_alarming => (symbol, theme.severity(severity)),
+        let (symbol, style) = match incident {
+            Some(severity) if !is_selected => ("!", theme.severity(severity)),
             _ => (symbol, style),
         };
         let style = if range.as_ref().is_some_and(|it| it.contains(&usize::from(x))) {
@@ -60,21 +59,15 @@ pub(super) fn draw(
     }
 }
 
-/// For each cell, the severity of the worst finding in it and whether any begins there.
-fn incidents(
-    summary: &Summary<'_>,
-    traffic: &Traffic,
-    width: usize,
-) -> Vec<Option<(Severity, bool)>> {
+/// For each cell, the severity of the worst finding that begins there.
+fn incidents(summary: &Summary<'_>, traffic: &Traffic, width: usize) -> Vec<Option<Severity>> {
     let mut cells = vec![None; width];
-    let spans = summary.timeline.into_iter().flat_map(Timeline::alarms);
-    for (_, span) in spans {
-        for &period in &span.periods {
-            let [first, last] =
-                [period.start, period.end].map(|time| traffic.period_of(time, width));
-            let covered = first.and_then(|first| cells.get_mut(first..=last?));
-            for (nth, cell) in covered.unwrap_or_default().iter_mut().enumerate() {
-                cell.get_or_insert((span.severity, false)).1 |= nth == 0;
+    for (_, span) in summary.timeline.into_iter().flat_map(Timeline::alarms) {
+        for period in &span.periods {
+            if let Some(cell) =
+                traffic.period_of(period.start, width).and_then(|at| cells.get_mut(at))
+            {
+                cell.get_or_insert(span.severity);
             }
         }
     }

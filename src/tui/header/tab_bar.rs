@@ -1,10 +1,6 @@
 //! The tab bar: each view with its key, abbreviated as far as the width requires.
 
-use ratatui::{
-    buffer::Buffer,
-    layout::Rect,
-    style::{Modifier, Style},
-};
+use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
 use crate::tui::{
@@ -26,8 +22,8 @@ const ABBREVIATION_ORDER: [Tab; 6] = [
 /// The state that the tab bar displays.
 pub(crate) struct TabBar {
     pub current: Tab,
-    /// The tabs that do not apply to the input.
-    pub disabled: Vec<Tab>,
+    /// The tabs that apply to the input.
+    pub tabs: Vec<Tab>,
     /// Replaces the label of the first tab when it lists something other than exchanges.
     pub list_label: Option<&'static str>,
 }
@@ -53,9 +49,6 @@ impl TabBar {
         for item in self.items(ui, area.width) {
             let (key, label) = if item.tab == self.current {
                 (ui.theme.current_tab(), ui.theme.current_tab())
-            } else if self.disabled.contains(&item.tab) {
-                let style = ui.theme.faint().add_modifier(Modifier::DIM);
-                (style, style)
             } else {
                 (ui.theme.key(), Style::new())
             };
@@ -81,12 +74,12 @@ impl TabBar {
     }
 
     /// The tabs, with labels abbreviated and then dropped from the right until they fit `width`.
-    fn items(&self, ui: DrawContext<'_>, width: u16) -> [Item; 8] {
-        let mut items = Tab::ALL.map(|tab| Item {
+    fn items(&self, ui: DrawContext<'_>, width: u16) -> Vec<Item> {
+        let mut items = Vec::from_iter(self.tabs.iter().map(|&tab| Item {
             tab,
             key: ui.keymap.name_of(Action::Tab(tab)),
             label: self.own_label(tab).unwrap_or(tab.labels().0),
-        });
+        }));
         let abbreviated = ABBREVIATION_ORDER
             .into_iter()
             .filter(|&tab| self.own_label(tab).is_none())

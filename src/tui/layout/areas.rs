@@ -72,6 +72,10 @@ const MIN_LIST_HEIGHT: u16 = LIST_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
 const MIN_TREE_HEIGHT: u16 = TREE_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
 /// The height in which a fault can be read with the fields around it.
 const USEFUL_TREE_HEIGHT: u16 = TREE_HEADER_ROWS as u16 + 10;
+/// The height of the whole tree of an ApiVersions request, with which most captures begin.
+const FIRST_TREE_HEIGHT: u16 = TREE_HEADER_ROWS as u16 + 15;
+/// The most rows that the list gives up for that.
+const MAX_YIELDED_ROWS: u16 = 2;
 const MIN_GRID_HEIGHT: u16 = GRID_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
 
 /// Below a tree that leaves it the room, the grid is this tall, for the selected field beside it.
@@ -232,7 +236,12 @@ fn exchanges_rows(layout: &ScreenLayout, content: LayoutContent, main: Rect, res
     };
     let rows = match layout.splits.exchanges {
         Some(rows) => rows.max(MIN_LIST_HEIGHT),
-        None => shares(layout, content.list_share).0.max(MIN_LIST_HEIGHT).min(needed),
+        None => {
+            let (share, grid) = shares(layout, content.list_share);
+            let above_tree = main.height.saturating_sub(grid + FIRST_TREE_HEIGHT);
+            let yields = (share.saturating_sub(MAX_YIELDED_ROWS)..share).contains(&above_tree);
+            if yields { above_tree } else { share }.max(MIN_LIST_HEIGHT).min(needed)
+        }
     };
     rows.min(main.height.saturating_sub(reserved))
 }

@@ -3,13 +3,51 @@
 
 use ratatui::layout::Rect;
 
-use super::columns::{ColumnLayout, Columns};
+use super::columns::{ColumnLayout, Columns, ListColumn};
 use super::{ExchangeList, SLOWEST_FIRST, with_indexes};
+use crate::analysis::{model::ExchangeField, query::Sort};
 use crate::tui::{Effect, History, Task, widgets::scrollbar};
 
 impl ExchangeList {
     pub(crate) fn column_layout(&self, area: Rect) -> ColumnLayout {
         self.columns.layout(width_for_columns(area), self.sort_column())
+    }
+
+    /// The title that the screen shows above `column`.
+    pub(super) fn column_title(&self, column: &ListColumn) -> String {
+        if self.shows_last_byte(column) {
+            ExchangeField::LatencyLastMs.heading().to_owned()
+        } else if column.is(ExchangeField::Time) {
+            self.time_format.title()
+        } else {
+            column.title().to_owned()
+        }
+    }
+
+    /// Whether a column shows the time to the last byte in place of the latency. It does while that is
+    /// the sort key, because the list would otherwise look unsorted.
+    pub(super) fn shows_last_byte(&self, column: &ListColumn) -> bool {
+        column.name == "latency" && self.query().sort == SLOWEST_FIRST
+    }
+
+    /// Replaces the title of a column in `sort` by its name. The end of a field's path is enough.
+    pub(crate) fn sort_by_title(&self, sort: String) -> String {
+        if sort.is_empty() || Sort::parse(&sort).is_ok() {
+            return sort;
+        }
+        let (sign, wanted) = sort.strip_prefix('-').map_or(("", sort.as_str()), |rest| ("-", rest));
+        let wanted = wanted.trim_start_matches(['…', '.']).to_lowercase();
+        let found = self.columns.all().iter().find(|column| {
+            let title = self.column_title(column).to_lowercase();
+            title == wanted || title.ends_with(&format!(".{wanted}"))
+        });
+        match found {
+            Some(column) if self.shows_last_byte(column) => {
+                format!("{sign}{}", SLOWEST_FIRST.trim_start_matches('-'))
+            }
+            Some(column) => format!("{sign}{}", column.name),
+            None => sort,
+        }
     }
 
     /// The cells that the named column has on the screen.

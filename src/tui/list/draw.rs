@@ -77,7 +77,7 @@ impl ListWidget<'_> {
             let line = Rect { y: area.y + y, height: 1, ..area };
             self.draw_row(ui, &layout, (position, row), line, buffer);
             if position == list.selected {
-                ui.theme.paint_selection(is_focused, line, buffer);
+                ui.paint_selection(is_focused, line, buffer);
             }
         }
     }
@@ -108,7 +108,7 @@ impl ListWidget<'_> {
                 continue;
             };
             let to_last =
-                if shows_last_byte(self.list, &column.name) { row.latency_to_last() } else { None };
+                if self.list.shows_last_byte(column) { row.latency_to_last() } else { None };
             let text = to_last.as_deref().or_else(|| {
                 let exchange = exchange.unwrap_or(usize::MAX);
                 self.list.columns.text(visible.idx, exchange, row)
@@ -143,6 +143,7 @@ impl ListWidget<'_> {
                 (INFO, _) if shows_errors || only_lacks_request => Style::new(),
                 ("error" | INFO, _) => trouble_style(ui, row),
                 ("n", _) if is_bookmarked => ui.theme.mark(),
+                ("api", _) => ui.theme.family(row.family),
                 ("latency", _) => Tone::of_latency(row.slow_latency.unwrap_or(0)).style(ui.theme),
                 _ => Style::new(),
             };
@@ -150,7 +151,7 @@ impl ListWidget<'_> {
                 Some(api) if column.is(ExchangeField::Api) => {
                     Some(guessed_api_cell(api, visible.width))
                 }
-                _ => info.clone(),
+                _ => info.clone().or_else(|| column.aligned_sizes(row, visible.width)),
             };
             let text = match (fitted, text) {
                 (Some(fitted), _) => fitted,
@@ -293,7 +294,7 @@ fn heading(list: &ExchangeList) -> String {
     text
 }
 
-/// Draws the column headers and their drag handles, underlines the cursor column, and adds an arrow
+/// Draws the column headers, underlines the cursor column, and adds an arrow
 /// at each edge that has more columns.
 fn draw_header(
     ui: DrawContext<'_>,
@@ -306,21 +307,15 @@ fn draw_header(
         let Some(column) = list.columns.all().get(visible.idx) else {
             continue;
         };
-        let relative = list.time_format.title().filter(|_| column.is(ExchangeField::Time));
-        let title = if shows_last_byte(list, &column.name) {
-            ExchangeField::LatencyLastMs.heading()
-        } else {
-            relative.as_deref().unwrap_or(column.title())
-        };
-        let title = truncate_start(title, visible.width);
-        let title = aligned(&title, visible.width, column.is_right_aligned() || relative.is_some());
+        let is_relative = column.is(ExchangeField::Time) && list.time_format.is_relative();
+        let title = list.column_title(column);
+        let title = truncate_start(&title, visible.width);
+        let title = aligned(&title, visible.width, column.is_right_aligned() || is_relative);
         let mut style = ui.theme.dim();
         if visible.idx == list.columns.cursor && ui.focus == Pane::Exchanges {
             style = style.add_modifier(Modifier::UNDERLINED);
         }
         text_at(buffer, area, to_u16(visible.x), 0, &title, style);
-        let end = to_u16(visible.x + visible.width);
-        text_at(buffer, area, end, 0, "│", ui.theme.faint());
     }
     let first_end = layout.columns.first().map_or(0, |first| first.x + first.width);
     if layout.has_more_left {
@@ -330,12 +325,6 @@ fn draw_header(
         let edge = area.width.saturating_sub(1);
         text_at(buffer, area, edge, 0, "▸", ui.theme.dim());
     }
-}
-
-/// Whether a column shows the time to the last byte in place of the latency. It does while that is
-/// the sort key, because the list would otherwise look unsorted.
-fn shows_last_byte(list: &ExchangeList, column: &str) -> bool {
-    column == "latency" && list.query().sort == SLOWEST_FIRST
 }
 
 fn to_u16(x: usize) -> u16 {

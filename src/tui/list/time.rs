@@ -46,13 +46,17 @@ impl TimeFormat {
         }
     }
 
-    /// The title of the column; `None` for the usual one.
-    pub(super) fn title(self) -> Option<String> {
+    pub(super) fn is_relative(self) -> bool {
+        self != TimeFormat::TimeOfDay
+    }
+
+    /// The title of the column.
+    pub(super) fn title(self) -> String {
         match self {
-            TimeFormat::TimeOfDay => None,
-            TimeFormat::SinceStart => Some("elapsed".to_owned()),
-            TimeFormat::SinceReference(n, _) => Some(format!("from {n}")),
-            TimeFormat::SincePrevious => Some("delta".to_owned()),
+            TimeFormat::TimeOfDay => "time UTC".to_owned(),
+            TimeFormat::SinceStart => "elapsed".to_owned(),
+            TimeFormat::SinceReference(n, _) => format!("from {n}"),
+            TimeFormat::SincePrevious => "delta".to_owned(),
         }
     }
 

@@ -18,7 +18,7 @@ use crate::protocol::wire::Span;
 use crate::tui::{
     Pane,
     keys::Action,
-    widgets::{DrawContext, text_at},
+    widgets::{DrawContext, draw_wrapped, json, text_at, wrapped_height},
 };
 
 /// The parts of the selected field that its row cuts or omits. The others are empty.
@@ -50,22 +50,24 @@ fn shows(cell: &str, text: &str) -> bool {
     cell == text || cell.strip_prefix(EQUALS).is_some_and(|value| value.starts_with(text))
 }
 
+/// Returns the part of `area` that is left.
 pub(super) fn draw(
     ui: DrawContext<'_>,
     message: &OpenMessage,
     FieldText { mut value, meaning }: FieldText,
     area: Rect,
     buffer: &mut Buffer,
-) {
+) -> Rect {
     let (tree, id) = (&message.tree, message.selected());
-    if tree.value(id).is_some() || message.is_payload(id) {
+    // The row and the line below the grid state a fault.
+    if (tree.value(id).is_some() || message.is_payload(id)) && tree.fault(id).is_none() {
         value = whole_value(message, area.area() as usize);
     }
     if area.is_empty() || value.is_empty() && meaning.is_empty() {
-        return;
+        return area;
     }
     let Some(text) = node_text(tree, id, message.wording(), Truncation::Short) else {
-        return;
+        return area;
     };
     let (width, height) = (usize::from(area.width), usize::from(area.height) - 1);
     let section = tree.node(id).map(|node| node.section).unwrap_or_default();
@@ -74,8 +76,13 @@ pub(super) fn draw(
     let ty = cut_to_width(&text.ty, width.saturating_sub(x.into()));
     text_at(buffer, area, x, 0, &ty, ui.theme.dim());
 
-    let [mut value, mut meaning] = [value, meaning]
-        .map(|text| if text.is_empty() { Vec::new() } else { wrap_anywhere(&text, width) });
+    let wrapped =
+        |text: &str| if text.is_empty() { Vec::new() } else { wrap_anywhere(text, width) };
+    let mut meaning = wrapped(&meaning);
+    let mut value = match json_text(message, id, area.area() as usize) {
+        Some(text) => json::fitted(&text, width, height.saturating_sub(meaning.len())),
+        None => wrapped(&value),
+    };
     // If both are long, they share the lines.
     // In the list of a capture, that key shows the row instead.
     let more = if ui.focus == Pane::Exchanges && !message.is_standalone {
@@ -91,11 +98,42 @@ pub(super) fn draw(
     } else {
         Style::new()
     };
+    let n_used = u16::try_from(value.len() + meaning.len() + 1).unwrap_or(u16::MAX);
     let value = value.iter().map(|line| (line, style));
     let meaning = meaning.iter().map(|line| (line, ui.theme.dim()));
     for (y, (line, style)) in (1..).zip(value.chain(meaning)) {
         text_at(buffer, area, 0, y, line, style);
     }
+    Rect { y: area.y.saturating_add(n_used), height: area.height.saturating_sub(n_used), ..area }
+}
+
+/// Draws the descriptions of other rows after their names, each once, as far as they fit whole.
+pub(super) fn draw_descriptions(
+    ui: DrawContext<'_>,
+    message: &OpenMessage,
+    descriptions: impl Iterator<Item = (NodeId, String)>,
+    mut area: Rect,
+    buffer: &mut Buffer,
+) {
+    let mut drawn = Vec::new();
+    for (id, text) in descriptions {
+        let Some(node) = message.tree.node(id) else { continue };
+        let parts = [(node.name, ui.theme.section(node.section)), (&text, ui.theme.dim())];
+        if drawn.contains(&text) || wrapped_height(&parts, area.width) > area.height.into() {
+            continue;
+        }
+        let n_lines = draw_wrapped(buffer, area, &parts, "");
+        area = Rect { y: area.y + n_lines, height: area.height - n_lines, ..area };
+        drawn.push(text);
+    }
+}
+
+/// The start of a key or value that is a JSON object or array, uncut for at least `n_cells` cells.
+fn json_text(message: &OpenMessage, id: NodeId, n_cells: usize) -> Option<String> {
+    let bytes = data(message, id, n_cells)?;
+    let text = std::str::from_utf8(whole_characters(&bytes)).ok()?;
+    let is_json = message.tree.value(id).is_none() && text.starts_with(['{', '[']);
+    is_json.then(|| text.to_owned())
 }
 
 /// The value of the selected field, uncut for at least `n_cells` cells.
@@ -110,8 +148,8 @@ fn whole_value(message: &OpenMessage, n_cells: usize) -> String {
     })
 }
 
-/// The text or bytes in node `id`, if it has any, of which at least `n_cells` cells are returned.
-fn content(message: &OpenMessage, id: NodeId, n_cells: usize) -> Option<String> {
+/// The masked bytes of node `id`, if it is text or bytes, of which at least `n_cells` cells are returned.
+fn data(message: &OpenMessage, id: NodeId, n_cells: usize) -> Option<Vec<u8>> {
     let tree = &message.tree;
     let span = tree.value_span(id);
     let is_data = matches!(tree.value(id), Some(Value::String(..) | Value::Bytes(..)))
@@ -125,9 +163,14 @@ fn content(message: &OpenMessage, id: NodeId, n_cells: usize) -> Option<String> 
         return None;
     }
     // A character has at most four bytes.
-    let len = span.len.min(4 * (n_cells + 1));
-    let masked = tree.masked(Span { len, ..span });
-    let text = if len < span.len { whole_characters(&masked) } else { &masked };
+    Some(tree.masked(Span { len: span.len.min(4 * (n_cells + 1)), ..span }).to_vec())
+}
+
+/// Those bytes as escaped text, or else as hex.
+fn content(message: &OpenMessage, id: NodeId, n_cells: usize) -> Option<String> {
+    let (tree, masked) = (&message.tree, data(message, id, n_cells)?);
+    let is_cut = masked.len() < tree.value_span(id).len;
+    let text = if is_cut { whole_characters(&masked) } else { &masked };
     let is_text = is_quoted(Value::Bytes(text, Prefix::Varint));
     match tree.value(id) {
         // The text of a JSON string or a number is not its bytes.

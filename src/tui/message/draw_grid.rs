@@ -11,21 +11,22 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    grid_shades::{self, byte_style},
+    grid_shades::Shades,
     hex_editor::{Digit, EditCursor},
     leaf_index::ByteOwner,
     open_message::OpenMessage,
     scroll_marks::ScrollMarks,
 };
 use crate::analysis::model::range_in;
+use crate::message::tree::NodeId;
 use crate::output::render::{BYTES_PER_ROW, GridByte, LEGEND, label_width};
-use crate::protocol::{event::Section, wire::Span};
+use crate::protocol::event::Section;
 use crate::tui::{
     Pane,
     keys::Action,
     layout::GRID_HEADER_ROWS,
     widgets::{
-        DrawContext, draw_title, scroll_to_show,
+        DrawContext, TITLE_INDENT, add_to_title, draw_title, scroll_to_show,
         scrollbar::{self, Mark},
         text_at,
     },
@@ -33,6 +34,15 @@ use crate::tui::{
 
 /// Stands between two bytes, like a proofreader's caret.
 const MISSING_BYTES: &str = "^";
+
+/// Whether the selection is still the one with which the grid first showed a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Opening {
+    Pending,
+    /// The selected node and the offset of the cursor.
+    At((NodeId, usize)),
+    Left,
+}
 
 /// The width of a full grid for a buffer of `len` bytes.
 pub(super) const fn width(len: usize) -> u16 {
@@ -61,11 +71,25 @@ pub(super) fn max_rows(message: &OpenMessage) -> usize {
 }
 
 /// Scrolls a grid that occupies `area` as little as it takes to show the marked bytes. If they do not
-/// fit, they start on its top row, unless that would hide the cursor.
+/// fit, they start on its top row, unless that would hide the cursor. A message opens at its first byte
+/// if the selection then starts in view, and otherwise at the row where that starts.
 pub(super) fn scroll_to_selection(message: &mut OpenMessage, area: Rect) {
     let per_row = bytes_per_row(message, area);
     let (cursor, n_rows) = (message.byte / per_row, message.buffer_len().div_ceil(per_row));
     let height = usize::from(area.height).saturating_sub(GRID_HEADER_ROWS);
+    let place = (message.selected(), message.byte);
+    if height > 0 && message.grid_opening == Opening::Pending {
+        message.grid_opening = Opening::At(place);
+    }
+    if message.grid_opening == Opening::At(place) {
+        let first = message.marked_span().map_or(cursor, |span| span.at / per_row);
+        let top = if first.max(cursor) < height { 0 } else { first };
+        message.grid_scroll = scroll_to_show(top, cursor, height, n_rows);
+        return;
+    }
+    if message.grid_opening != Opening::Pending {
+        message.grid_opening = Opening::Left;
+    }
     let mut top = message.grid_scroll;
     if message.is_centring {
         top = cursor.saturating_sub(height.saturating_sub(1) / 2);
@@ -186,8 +210,7 @@ pub(super) fn draw(
     let len = message.buffer_len();
     let layout = RowLayout::of(len, body.width);
     draw_scrollbar(ui, message, layout, body, buffer);
-    let selected = selected_span(message, ui.focus).unwrap_or_default();
-    let grid = Grid { ui, message, edit_cursor, selected, body, layout };
+    let grid = Grid { ui, message, edit_cursor, shades: Shades::new(ui, message), body, layout };
     grid.draw_column_numbers(buffer);
     for y in 1..body.height {
         let start = (message.grid_scroll + usize::from(y) - 1) * layout.bytes;
@@ -196,13 +219,6 @@ pub(super) fn draw(
         }
         grid.row(y, start, &message.grid_bytes(start, layout.bytes), buffer);
     }
-}
-
-/// The bytes that look selected. While a list has the focus, the tree's selection yields to the
-/// segment or difference that the list marks, and a struct that the user has not chosen is unmarked.
-fn selected_span(message: &OpenMessage, focus: Pane) -> Option<Span> {
-    let yields = message.is_at_opening_struct() || message.highlights.is_linked();
-    if focus == Pane::Exchanges && yields { message.range() } else { message.marked_span() }
 }
 
 /// Draws the scrollbar directly next to the bytes, even in a wider pane.
@@ -233,7 +249,7 @@ struct Grid<'a> {
     ui: DrawContext<'a>,
     edit_cursor: Option<EditCursor>,
     message: &'a OpenMessage,
-    selected: Span,
+    shades: Shades<'a>,
     body: Rect,
     layout: RowLayout,
 }
@@ -256,7 +272,7 @@ impl Grid<'_> {
         let owners = message.leaves.owners(&message.tree, message.buffer(), start, bytes.len());
         let mut previous = None;
         for (at, (&byte, &owner)) in (start..).zip(bytes.iter().zip(&owners)) {
-            self.byte(y, at, byte, owner, previous == Some(owner), buffer);
+            self.byte(y, at, byte, owner, previous, buffer);
             previous = Some(owner);
         }
         if let Some(text) = layout.text {
@@ -275,7 +291,7 @@ impl Grid<'_> {
     fn mark_missing(&self, y: u16, row: Range<usize>, buffer: &mut Buffer) {
         let Grid { ui, message, body, layout, .. } = *self;
         let end = row.end + usize::from(row.end == message.buffer_len());
-        let style = message.fault_style(ui.theme).add_modifier(Modifier::REVERSED);
+        let style = ui.theme.selected_fault(message.fault_style(ui.theme));
         for at in row.start..end {
             if message.faults.lacks_bytes_before(message.buffer(), at) {
                 let x = layout.hex + 3 * (at - row.start) as u16;
@@ -284,45 +300,21 @@ impl Grid<'_> {
         }
     }
 
-    /// Draws the byte at offset `at` in hex and in ASCII. It `continues` the field to its left.
+    /// Draws the byte at offset `at` in hex and in ASCII. `previous` owns the byte to its left.
     fn byte(
         &self,
         y: u16,
         at: usize,
         byte: GridByte,
         owner: ByteOwner,
-        continues: bool,
+        previous: Option<ByteOwner>,
         buffer: &mut Buffer,
     ) {
-        let Grid { ui, message, selected, body, .. } = *self;
-        let (theme, in_buffer) = (ui.theme, message.buffer());
-        let is_selected = selected.contains(in_buffer, at);
-        let is_highlighted = message.highlights.has_byte(in_buffer, at);
-        let marked = |style, is_selected| {
-            if is_selected {
-                grid_shades::selected(theme, style)
-            } else if is_highlighted {
-                grid_shades::highlighted(theme, style)
-            } else {
-                style
-            }
-        };
-        let own = byte_style(theme, message, at, owner);
-        let style = if ui.focus == Pane::Grid && at == message.byte {
-            own.add_modifier(Modifier::REVERSED | Modifier::UNDERLINED | Modifier::BOLD)
-        } else {
-            marked(own, is_selected)
-        };
+        let Grid { ui, message, body, .. } = *self;
+        let style = self.shades.byte(at, owner);
+        let gap = previous.map_or(Style::new(), |previous| self.shades.gap(at, owner, previous));
         let column = self.column(at);
         let x = self.layout.hex + 3 * column;
-        // Mark the gap between two selected bytes, so that the selection is one block.
-        let is_joined = is_selected && column > 0 && selected.contains(in_buffer, at - 1);
-        let gap = match (continues, is_joined) {
-            (true, _) => marked(own, is_joined),
-            (false, true) => marked(theme.section(owner.section), true),
-            (false, false) if column > 0 && is_highlighted => theme.matching_row(),
-            (false, false) => Style::new(),
-        };
         if message.highlights.shows_segment_starts && message.starts_packet(at) {
             text_at(buffer, body, x, y, "│", ui.theme.warning())
         } else {
@@ -408,7 +400,7 @@ fn draw_header(
         ),
     };
     let body = draw_title(ui.theme, ui.focus == Pane::Grid, &text, area, buffer);
-    let from = u16::try_from(text.width() + 3).unwrap_or(u16::MAX);
+    let from = u16::try_from(text.width() + 2).unwrap_or(u16::MAX).saturating_add(TITLE_INDENT);
     legend(ui, message, area, from, buffer);
     body
 }
@@ -422,7 +414,7 @@ fn legend(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, from: u16, buf
     let full_name = |section| message.tree.section_name(section);
     let needed: usize = sections.iter().map(|&it| full_name(it).len() + SEPARATOR.len()).sum();
     let has_room = needed <= available + SEPARATOR.len();
-    let mut x = from;
+    let mut x = from - 2;
     for section in sections {
         // A short name is one word, and needs no comma.
         let (separator, name) = if has_room {
@@ -430,10 +422,8 @@ fn legend(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, from: u16, buf
         } else {
             (" ", short_name(message, section))
         };
-        if x > from {
-            x = text_at(buffer, area, x, 0, separator, Style::new());
-        }
-        x = text_at(buffer, area, x, 0, name, ui.theme.region(section));
+        x = add_to_title(buffer, area, x, if x < from { "  " } else { separator }, ui.theme.dim());
+        x = add_to_title(buffer, area, x, name, ui.theme.region(section));
     }
 }
 

@@ -10,7 +10,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{inspector::inspect, open_message::OpenMessage};
 use crate::output::render::{GridByte, cut_to_width};
-use crate::tui::widgets::{DrawContext, text_at};
+use crate::tui::widgets::{DrawContext, add_to_title, draw_title, text_at};
 
 /// Number of bytes inspected, which is enough for any type.
 const MAX_BYTES: usize = 64;
@@ -29,13 +29,11 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
         return;
     }
     Clear.render(area, buffer);
-    let title = format!("▌at {}", message.offset_label());
-    let row = Rect { height: 1, ..area };
-    buffer.set_style(row, ui.theme.title(false));
-    text_at(buffer, area, 0, 0, &title, ui.theme.title(false));
+    draw_title(ui.theme, false, &format!("at {}", message.offset_label()), area, buffer);
+    text_at(buffer, area, 0, 0, "┌", ui.theme.faint());
     let width = usize::from(area.width);
     let swapped_x = width.saturating_sub(SWAPPED_WIDTH).clamp(MIN_SWAPPED_X, MAX_SWAPPED_X);
-    text_at(buffer, area, swapped_x as u16, 0, "swapped", ui.theme.title(false));
+    add_to_title(buffer, area, swapped_x as u16 - 1, " swapped", ui.theme.title(false));
     // Stop at a hidden secret or at uncaptured bytes, so that no value includes them.
     let bytes = message.grid_bytes(message.byte, MAX_BYTES).into_iter();
     let shown = Vec::from_iter(bytes.map_while(GridByte::shown));

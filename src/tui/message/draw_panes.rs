@@ -134,9 +134,7 @@ impl MessagePanes {
                 let height = TreeWindow::new(options, message, tree).area.height.into();
                 message.start_at_subject(height);
                 message.fold_long_key(height);
-                if focus != Pane::Exchanges || !message.is_at_opening_struct() {
-                    draw_grid::scroll_to_selection(message, grid);
-                }
+                draw_grid::scroll_to_selection(message, grid);
                 message.scroll = TreeWindow::new(options, message, tree).scroll_to_cursor();
                 message.is_centring &= tree.is_empty() && grid.is_empty();
             }
@@ -184,7 +182,10 @@ impl MessagePanes {
         draw_grid::draw(unfocused, other_pane.message, None, areas.other_grid, buffer);
         draw_grid::draw(ui, self.message(), self.edit_cursor, areas.grid, buffer);
         if let Some(message) = self.message() {
-            draw_field::draw(ui, message, self.field_text(ui, areas), areas.field, buffer);
+            let rest =
+                draw_field::draw(ui, message, self.field_text(ui, areas), areas.field, buffer);
+            let window = TreeWindow::new(&self.tree_options, message, areas.tree);
+            draw_field::draw_descriptions(ui, message, window.cut_descriptions(), rest, buffer);
         }
     }
 

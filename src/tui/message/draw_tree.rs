@@ -19,7 +19,7 @@ use crate::tui::{
     Pane, Side,
     keys::Action,
     widgets::{
-        DrawContext, draw_title,
+        DrawContext, TITLE_INDENT, add_to_title, draw_title,
         scrollbar::{self, Mark},
         scrolled_line::{self, Segment},
         text_at,
@@ -116,13 +116,13 @@ fn draw_ancestors(
     area: Rect,
     buffer: &mut Buffer,
 ) {
-    let x = u16::try_from(title_width + 1).unwrap_or(u16::MAX);
+    let x = u16::try_from(title_width).unwrap_or(u16::MAX).saturating_add(TITLE_INDENT);
     let room = usize::from(area.width.saturating_sub(x)).saturating_sub(SEPARATOR.width());
     let line = ancestors_line(message, ui.names, room);
     if !line.is_empty() && room > 1 {
         let text = format!("{SEPARATOR}{line}");
         let style = ui.theme.title(focused).remove_modifier(Modifier::BOLD);
-        text_at(buffer, area, x, 0, &text, style);
+        add_to_title(buffer, area, x, &text, style);
     }
 }
 
@@ -197,7 +197,7 @@ fn draw_rows(
         scrolled_line::draw(buffer, area, y, segments, skip, ui.theme.dim());
     }
     if let Some(line) = window.selected_line().and_then(|y| area.rows().nth(y)) {
-        ui.theme.paint_selection(focused, line, buffer);
+        ui.paint_selection(focused, line, buffer);
         if message.is_faulty(message.selected()) {
             buffer.set_style(line, message.fault_style(ui.theme));
         }

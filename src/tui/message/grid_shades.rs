@@ -1,108 +1,114 @@
-//! The styles of the bytes in the hex grid: bands that distinguish neighbouring fields, and the marks
-//! on top of them.
+//! Decides what each byte of the hex grid is: part of a field, a fault, highlighted or selected.
 
-use ratatui::style::{Color, Modifier, Style};
+use ratatui::style::{Modifier, Style};
 
 use super::{leaf_index::ByteOwner, open_message::OpenMessage};
-use crate::tui::Theme;
+use crate::protocol::wire::Span;
+use crate::tui::{Pane, Theme, widgets::DrawContext};
 
-/// The style of byte `at` of the message's current buffer.
-pub(super) fn byte_style(
-    theme: Theme,
-    message: &OpenMessage,
-    at: usize,
-    owner: ByteOwner,
-) -> Style {
-    let style = banded(theme, theme.region(owner.section), owner);
-    if message.faults.has_byte(message.buffer(), at) {
-        // Bold and underlined bytes stand out in a terminal without colours.
-        style.patch(message.fault_style(theme)).add_modifier(Modifier::UNDERLINED)
-    } else if message.is_undecoded(owner.node) {
-        // The terminal's own colours are legible in every theme, and belong to no section.
-        Style::new()
-    } else if message.is_doubtful(owner.node) {
-        banded(theme, theme.unreliable(), owner)
-    } else if owner.is_error {
-        style.patch(theme.error())
-    } else {
-        style
+/// The styles of the bytes in a message's current buffer.
+pub(super) struct Shades<'a> {
+    ui: DrawContext<'a>,
+    message: &'a OpenMessage,
+    selected: Span,
+    /// The ordinal of the first selected field, which has the accent colour.
+    first_ordinal: usize,
+}
+
+impl<'a> Shades<'a> {
+    pub(super) fn new(mut ui: DrawContext<'a>, message: &'a OpenMessage) -> Shades<'a> {
+        // The tint of a batch would pass for a highlight.
+        ui.colours.has_24_bits &= !message.highlights.is_linked();
+        let selected = selected_span(message, ui.focus).unwrap_or_default();
+        let first = message.leaves.owners(&message.tree, selected.buffer, selected.at, 1);
+        let first_ordinal = first.first().map_or(0, |owner| owner.ordinal);
+        Shades { ui, message, selected, first_ordinal }
     }
-}
 
-/// A byte of the selection, at any length. It keeps its hue, in a shade that is legible there.
-pub(super) fn selected(theme: Theme, style: Style) -> Style {
-    match theme {
-        Theme::Dark => legible(theme, style).bg(Color::Indexed(24)),
-        Theme::Light => legible(theme, style).bg(Color::Indexed(117)),
-        Theme::Sixteen | Theme::Plain => style.add_modifier(Modifier::REVERSED),
+    /// The style of byte `at`.
+    pub(super) fn byte(&self, at: usize, owner: ByteOwner) -> Style {
+        if self.ui.focus == Pane::Grid && at == self.message.byte {
+            let cursor = Modifier::REVERSED | Modifier::UNDERLINED | Modifier::BOLD;
+            return self.own(at, owner).add_modifier(cursor);
+        }
+        self.marked(at, owner, self.is_selected(at))
     }
-}
 
-/// A byte of a TCP segment, or one that differs from another message.
-pub(super) fn highlighted(theme: Theme, style: Style) -> Style {
-    legible(theme, style).patch(theme.matching_row())
-}
-
-/// The colour of `style` for a tinted background. That of a fault is the weakest, and takes two steps.
-fn legible(theme: Theme, style: Style) -> Style {
-    let shade = match theme {
-        Theme::Dark => lighter,
-        Theme::Light => darker,
-        Theme::Sixteen | Theme::Plain => return style,
-    };
-    let is_fault = [theme.error().fg, theme.warning().fg].contains(&style.fg);
-    let once = shaded(style, shade);
-    if is_fault { shaded(once, shade) } else { once }
-}
-
-/// Gives every other field a stronger shade on a band, or an underline in a theme without shades.
-fn banded(theme: Theme, colour: Style, owner: ByteOwner) -> Style {
-    match theme {
-        _ if owner.ordinal.is_multiple_of(2) => colour,
-        Theme::Dark => shaded(colour, lighter).bg(Color::Indexed(237)),
-        Theme::Light => shaded(colour, darker).bg(Color::Indexed(254)),
-        Theme::Sixteen | Theme::Plain => colour.add_modifier(Modifier::UNDERLINED),
-    }
-}
-
-fn shaded(style: Style, shade: fn(u8) -> u8) -> Style {
-    match style.fg {
-        Some(Color::Indexed(index)) => style.fg(Color::Indexed(shade(index))),
-        _ => style,
-    }
-}
-
-fn lighter(index: u8) -> u8 {
-    in_cube(index, |level| (level + 1).min(5)).unwrap_or(index.saturating_add(5))
-}
-
-fn darker(index: u8) -> u8 {
-    // No component falls to zero, which would change the hue.
-    let level = |level: u8| if level > 1 { level - 1 } else { level };
-    in_cube(index, level).unwrap_or(index.saturating_sub(5))
-}
-
-/// Changes each component of a colour in the palette's 6x6x6 cube; `None` for a grey.
-fn in_cube(index: u8, change: fn(u8) -> u8) -> Option<u8> {
-    let n = index.checked_sub(16).filter(|&n| n < 216)?;
-    Some(16 + 36 * change(n / 36) + 6 * change(n / 6 % 6) + change(n % 6))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::tui::theme::tests::{contrast, text_styles};
-
-    #[test]
-    fn the_selection_is_stronger_than_a_band_and_its_digits_are_legible() {
-        let odd = ByteOwner { ordinal: 1, ..ByteOwner::default() };
-        for (theme, ground) in [(Theme::Dark, 16), (Theme::Light, 231)] {
-            let strength = |style: Style| contrast(style.fg(Color::Indexed(ground)));
-            for plain in text_styles(theme) {
-                let band = banded(theme, plain, odd);
-                assert!(strength(selected(theme, band)) > 1.2 * strength(band));
-                assert!(contrast(selected(theme, plain)) >= 3.7, "{theme:?} {plain:?}");
-            }
+    /// The style of the gap between byte `at` and the one to its left, whose owner is `previous`.
+    pub(super) fn gap(&self, at: usize, owner: ByteOwner, previous: ByteOwner) -> Style {
+        let Shades { ui, message, .. } = self;
+        // The gap between two selected bytes is marked, so that the selection is one block.
+        let is_joined = self.is_selected(at) && self.is_selected(at - 1);
+        if previous == owner {
+            self.marked(at, owner, is_joined)
+        } else if is_joined {
+            ui.theme.selected_byte(ui.theme.section(owner.section), self.has_second_shade(owner))
+        } else if message.highlights.has_byte(message.buffer(), at) {
+            ui.theme.matching_row()
+        } else {
+            Style::new()
         }
     }
+
+    fn is_selected(&self, at: usize) -> bool {
+        self.selected.contains(self.message.buffer(), at)
+    }
+
+    fn has_second_shade(&self, owner: ByteOwner) -> bool {
+        !owner.ordinal.abs_diff(self.first_ordinal).is_multiple_of(2)
+    }
+
+    fn marked(&self, at: usize, owner: ByteOwner, is_selected: bool) -> Style {
+        let (Shades { ui, message, .. }, own) = (self, self.own(at, owner));
+        if !is_selected {
+            let is_highlighted = message.highlights.has_byte(message.buffer(), at);
+            let highlighted = || ui.theme.highlighted_byte(self.text(at, owner));
+            return if is_highlighted { highlighted() } else { own };
+        }
+        // A selected error code has the colour of its row, but one within a struct must stand out.
+        let is_trouble = self.is_faulty(at) || owner.is_error && owner.node != message.selected();
+        if is_trouble && matches!(ui.theme, Theme::Dark | Theme::Light) {
+            ui.theme.selected_fault(self.text(at, owner))
+        } else {
+            ui.theme.selected_byte(own, self.has_second_shade(owner))
+        }
+    }
+
+    fn is_faulty(&self, at: usize) -> bool {
+        self.message.faults.has_byte(self.message.buffer(), at)
+    }
+
+    /// The style of a byte that is not marked.
+    fn own(&self, at: usize, owner: ByteOwner) -> Style {
+        if self.message.is_undecoded(owner.node) && !self.is_faulty(at) {
+            // The terminal's own colours are legible in every theme, and belong to no section.
+            return Style::new();
+        }
+        self.ui.theme.field(self.text(at, owner), !owner.ordinal.is_multiple_of(2), self.ui.colours)
+    }
+
+    /// The style of a byte's digits, without a background.
+    fn text(&self, at: usize, owner: ByteOwner) -> Style {
+        let (theme, message) = (self.ui.theme, self.message);
+        let region = theme.region(owner.section);
+        if self.is_faulty(at) {
+            // Bold and underlined bytes stand out in a terminal without colours.
+            region.patch(message.fault_style(theme)).add_modifier(Modifier::UNDERLINED)
+        } else if message.is_undecoded(owner.node) {
+            Style::new()
+        } else if message.is_doubtful(owner.node) {
+            theme.unreliable()
+        } else if owner.is_error {
+            region.patch(theme.error())
+        } else {
+            region
+        }
+    }
+}
+
+/// The bytes that look selected. While a list has the focus, the tree's selection yields to the
+/// segment or difference that the list marks, and a struct that the user has not chosen is unmarked.
+fn selected_span(message: &OpenMessage, focus: Pane) -> Option<Span> {
+    let yields = message.is_at_opening_struct() || message.highlights.is_linked();
+    if focus == Pane::Exchanges && yields { message.range() } else { message.marked_span() }
 }

@@ -2,6 +2,7 @@
 //! else it could be. `decode` prints the same.
 
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
+use unicode_width::UnicodeWidthStr;
 
 use super::faults::{causes, root_cause};
 use crate::analysis::model::{Truncation, escape_str, escape_unquoted, range_in};
@@ -25,11 +26,15 @@ pub(crate) fn has_notes(tree: &Tree) -> bool {
 /// `width` columns, and carry the severity that colours them.
 pub(crate) fn cause_lines(tree: &Tree, width: u16) -> Vec<(String, Option<Severity>)> {
     let readings = reading_lines(tree, ":").into_iter();
-    let cut = |text: &str| (cut_to_width(text, width.into()), Some(Severity::Warning));
-    // The rows of a shown guess say its faults, so its readings come first.
+    let is_list = readings.as_slice().iter().any(|line| line.is_selected);
+    // The rows of a shown guess say its faults, so its readings are enough.
     let shows_faults = readings.len() == 0 || !tree.is_recovered();
     let faults = fault_lines(tree, width).filter(|_| shows_faults);
-    faults.chain(readings.map(|line| cut(&line.text))).collect()
+    let readings = readings.map(|line| {
+        let severity = (line.is_selected || !is_list).then_some(Severity::Warning);
+        (cut_to_width(&line.text, width.into()), severity)
+    });
+    faults.chain(readings).collect()
 }
 
 fn fault_lines(tree: &Tree, width: u16) -> impl Iterator<Item = (String, Option<Severity>)> {
@@ -41,35 +46,31 @@ fn fault_lines(tree: &Tree, width: u16) -> impl Iterator<Item = (String, Option<
     })
 }
 
-/// The faults of a shown guess, where a receiver fails on it, and the notes, wrapped to `width` columns.
-/// Below a sure diagnosis, the receiver's failure would state the fault again.
+/// The notes, wrapped to `width` columns.
 pub(crate) fn note_lines(tree: &Tree, width: u16) -> impl Iterator<Item = String> {
-    let has_readings = tree.is_recovered() && !reading_lines(tree, "").is_empty();
-    let faults = fault_lines(tree, width).filter(move |_| has_readings).map(|(line, _)| line);
-    let errors = tree.is_guess().then(|| failure_lines(tree, width)).into_iter().flatten();
     let width = usize::from(width).saturating_sub(LABEL.len() + 1);
-    let notes = tree.notes().iter().flat_map(move |note| {
+    tree.notes().iter().flat_map(move |note| {
         let lines = note.lines().flat_map(move |line| wrap(&escape_unquoted(line), width));
         lines.enumerate().map(|(idx, line)| {
             let label = if idx == 0 { LABEL } else { "" };
             format!("{label:0$}{line}", LABEL.len())
         })
-    });
-    faults.chain(errors).chain(notes)
+    })
 }
 
-fn failure_lines(tree: &Tree, width: u16) -> impl Iterator<Item = String> {
-    receiver_lines(tree, Truncation::Short).flat_map(move |text| wrap_anywhere(&text, width.into()))
-}
-
-/// All these lines and where a receiver fails, for the pager.
+/// All these lines, the faults of a shown guess and where a receiver fails, for the pager.
 pub(crate) fn notes_view(tree: &Tree, width: u16) -> PageText {
     // The pager has a margin and a scrollbar.
     let width = width.saturating_sub(4);
+    let readings = reading_lines(tree, ":").into_iter().map(|line| line.text);
     let consequences = tree.consequences().map(|(_, summary)| summary);
-    let lines = cause_lines(tree, width).into_iter().map(|(line, _)| line).chain(consequences);
-    let failures = (!tree.is_guess()).then(|| failure_lines(tree, width)).into_iter().flatten();
-    let lines = lines.chain(failures).chain(note_lines(tree, width));
+    let rest = readings.chain(consequences).chain(receiver_lines(tree, Truncation::Short));
+    let rest = rest.flat_map(|text| {
+        // Wrapping would collapse the spaces that align the readings.
+        if text.width() <= width.into() { vec![text] } else { wrap_anywhere(&text, width.into()) }
+    });
+    let lines =
+        fault_lines(tree, width).map(|(line, _)| line).chain(rest).chain(note_lines(tree, width));
     PageText {
         title: "notes about this message".to_owned(),
         lines: lines.map(TextLine::plain).collect(),

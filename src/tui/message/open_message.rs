@@ -3,6 +3,7 @@
 use std::sync::{Arc, OnceLock};
 
 use super::{
+    draw_grid::Opening,
     edit_buffer::EditBuffer,
     editing::detected_interpretation,
     faults::Faults,
@@ -58,6 +59,7 @@ pub(crate) struct OpenMessage {
     pub(super) follows_byte: bool,
     /// The first visible grid row.
     pub(super) grid_scroll: usize,
+    pub(super) grid_opening: Opening,
     /// Whether the cursor is to be centred the next time the panes scroll.
     pub(super) is_centring: bool,
     /// The offsets of the open batches, the most recently used first.
@@ -123,6 +125,7 @@ impl OpenMessage {
             anchor: None,
             follows_byte: false,
             grid_scroll: 0,
+            grid_opening: Opening::Pending,
             is_centring: false,
             recent_batches: Vec::new(),
             placed: NodeId::ROOT,

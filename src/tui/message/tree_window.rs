@@ -67,6 +67,19 @@ impl<'m> TreeWindow<'m> {
         .flatten()
     }
 
+    /// The visible rows of a paste or a layout whose description is too long for its column, other than
+    /// the selected one, each with that description.
+    pub(super) fn cut_descriptions(self) -> impl Iterator<Item = (NodeId, String)> {
+        let message = self.message;
+        let has_column = message.is_standalone && self.meaning_width > 0 && !self.describes_below;
+        let rows = has_column.then(|| self.lines()).into_iter().flatten();
+        let rows = rows.filter(move |&id| id != message.selected() && !self.is_described_below(id));
+        rows.filter_map(move |id| {
+            let text = full_meaning(&message.tree, id, message.wording())?;
+            (text.width() > self.meaning_width).then_some((id, text))
+        })
+    }
+
     /// The line of the selection, if it is visible.
     pub(super) fn selected_line(self) -> Option<usize> {
         let id = self.message.selected();

@@ -183,7 +183,7 @@ impl Help {
         let lines = self.lines(ui).into_iter().map(|line| {
             let style = match line.entry {
                 None => Style::new().add_modifier(Modifier::BOLD),
-                Some((idx, _)) if idx == self.selected => ui.theme.selection(true),
+                Some((idx, _)) if idx == self.selected => ui.theme.selection(),
                 Some(_) => Style::new(),
             };
             (line.text, style)
@@ -396,6 +396,7 @@ mod tests {
     fn lines(columns: u16) -> Vec<String> {
         let ui = DrawContext {
             theme: Theme::Plain,
+            colours: Default::default(),
             keymap: &Keymap::default(),
             focus: Pane::Exchanges,
             screen: ratatui::layout::Rect::new(0, 0, columns, 24),

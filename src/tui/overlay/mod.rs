@@ -20,7 +20,7 @@ use super::{
     export::{CopyFormat, copy_choices},
     keys::Action,
     message::OpenMessage,
-    widgets::{DrawContext, text_at},
+    widgets::{DrawContext, draw_title, end_title, text_at, title_width},
 };
 use crate::analysis::model::{escape_unquoted, escape_user_input};
 use crate::output::render::{cut_to_width, wrap_anywhere};
@@ -223,26 +223,22 @@ impl Overlay {
         let lines = self.lines(ui);
         let area = self.area(ui, &lines);
         Clear.render(area, buffer);
-        let title = Rect { height: area.height.min(1), ..area };
-        buffer.set_style(title, ui.theme.title(true));
         let text = match &self.content {
             Content::Help(help) => &help.title(),
             Content::Menu(menu) => menu.title,
             Content::Field { title, .. } => title,
         };
-        draw_border(ui, area, buffer);
         let shown = usize::from(area.height).saturating_sub(2);
         let first = self.first_line(shown);
-        let mark = if lines.len() > shown {
-            let last = lines.len().min(first + shown);
-            format!(" to line {last} of {} ", lines.len())
-        } else {
-            String::new()
-        };
-        let start = area.width.saturating_sub(u16::try_from(mark.len()).unwrap_or(u16::MAX));
-        text_at(buffer, area, start, 0, &mark, ui.theme.title(true));
-        let text = cut_to_width(text, usize::from(start.saturating_sub(1)));
-        text_at(buffer, area, 1, 0, &text, ui.theme.title(true));
+        let position = (lines.len() > shown)
+            .then(|| format!("to line {} of {}", lines.len().min(first + shown), lines.len()));
+        let reserved = position.as_ref().map_or(0, |text| text.len() + 2) + 2;
+        let text = cut_to_width(text, title_width(area).saturating_sub(reserved));
+        draw_title(ui.theme, true, &text, area, buffer);
+        if let Some(text) = position {
+            end_title(buffer, area, &text, ui.theme.accent());
+        }
+        draw_border(ui, area, buffer);
         for (row, (line, style)) in lines.iter().skip(first).take(shown).enumerate() {
             let row = u16::try_from(row + 1).unwrap_or(u16::MAX);
             text_at(
@@ -329,10 +325,12 @@ impl Overlay {
     }
 }
 
-/// Draws the sides and bottom, which set the overlay apart from the panes under it.
+/// Draws the corners, sides and bottom, which set the overlay apart from the panes under it.
 fn draw_border(ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {
     let (right, bottom) = (area.width.saturating_sub(1), area.height.saturating_sub(1));
-    let edge = ui.theme.dim();
+    let edge = ui.theme.accent();
+    text_at(buffer, area, 0, 0, "┍", edge);
+    text_at(buffer, area, right, 0, "┑", edge);
     for y in 1..bottom {
         text_at(buffer, area, 0, y, "│", edge);
         text_at(buffer, area, right, y, "│", edge);
@@ -346,7 +344,7 @@ fn draw_border(ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {
 fn menu_lines(ui: DrawContext<'_>, menu: &Menu) -> Vec<(String, Style)> {
     let rows = menu.rows.iter().enumerate();
     rows.map(|(row, (letter, label, _))| {
-        let style = if row == menu.selected { ui.theme.selection(true) } else { Style::new() };
+        let style = if row == menu.selected { ui.theme.selection() } else { Style::new() };
         (format!("{letter}  {label}"), style)
     })
     .collect()

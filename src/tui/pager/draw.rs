@@ -1,12 +1,12 @@
-//! Draws the pager: a title bar and lines, one of which is selected.
+//! Draws the pager: a title and lines, one of which is selected.
 
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
+use unicode_width::UnicodeWidthStr;
 
 use super::{HEADER_ROWS, Pager};
-use crate::output::render::cut_to_width;
 use crate::tui::{
     PageId,
-    widgets::{DrawContext, ansi, text_at},
+    widgets::{DrawContext, ansi, draw_title, end_title, text_at, title_width},
 };
 
 /// Width of the margin that holds the link marker.
@@ -25,11 +25,8 @@ pub(super) fn line_width(area: Rect) -> usize {
 pub(crate) fn draw_pager(ui: DrawContext<'_>, pager: &Pager, area: Rect, buffer: &mut Buffer) {
     let area = area.intersection(buffer.area);
     ratatui::widgets::Widget::render(ratatui::widgets::Clear, area, buffer);
-    let title_bar = Rect { height: area.height.min(1), ..area };
-    buffer.set_style(title_bar, ui.theme.title(true));
     let title = pager.text.as_ref().map_or("loading ...", |text| &text.title);
-    let body =
-        Rect { y: area.y + title_bar.height, height: area.height - title_bar.height, ..area };
+    let body = draw_title(ui.theme, true, title, area, buffer);
     let mut is_truncated = false;
     let shown = pager.lines().iter().enumerate().skip(pager.scroll);
     for (row, (idx, line)) in (0..body.height).zip(shown) {
@@ -43,7 +40,7 @@ pub(crate) fn draw_pager(ui: DrawContext<'_>, pager: &Pager, area: Rect, buffer:
         is_truncated |= ansi::draw(buffer, inner, row, &line.text, pager.hscroll, ui.theme);
         if idx == pager.cursor {
             let line = Rect { y: body.y + row, height: 1, ..body };
-            buffer.set_style(line, ui.theme.selection(true));
+            buffer.set_style(line, ui.theme.selection());
         }
     }
     let hint = match &pager.page {
@@ -52,11 +49,8 @@ pub(crate) fn draw_pager(ui: DrawContext<'_>, pager: &Pager, area: Rect, buffer:
         _ if is_truncated => "Esc back, Enter follows a link, → scrolls",
         _ => "Esc back, Enter follows a link",
     };
-    let available = usize::from(area.width.saturating_sub(1));
-    text_at(buffer, area, 1, 0, &cut_to_width(title, available), ui.theme.title(true));
-    let start = usize::from(area.width).saturating_sub(hint.chars().count() + 1);
-    if start > title.chars().count() + 3 {
-        text_at(buffer, area, start as u16, 0, hint, ui.theme.title(true));
+    if title.width() + hint.width() + 4 < title_width(area) {
+        end_title(buffer, area, hint, ui.theme.accent());
     }
     if pager.text.as_ref().is_some_and(|text| text.lines.is_empty()) {
         text_at(buffer, body, 2, 0, "nothing to show", Style::new());

@@ -83,8 +83,7 @@ impl PasteListWidget<'_> {
             text_at(buffer, area, x, row, &problem, self.status_style(ui.theme, nth));
             if nth == self.pastes.selected() {
                 let line = Rect { y: area.y + row, height: 1, ..area };
-                let line = line.intersection(buffer.area);
-                buffer.set_style(line, ui.theme.selection(ui.focus == Pane::Exchanges));
+                ui.paint_selection(ui.focus == Pane::Exchanges, line, buffer);
             }
         }
     }

@@ -11,6 +11,7 @@ use super::{
     message::{EditBuffer, ErrorField, MessagePanes, OpenMessage, main_error, root_cause},
     widgets::scroll_to_show,
 };
+use crate::files::base_name;
 use crate::message::annotate::Interpretation;
 use crate::message::tree::{NodeProblem, Tree};
 use crate::protocol::decode::Decoded;
@@ -279,7 +280,7 @@ impl Pastes {
     /// What the title of the tree calls the selected message. Only a list can say more.
     pub(super) fn label(&self) -> &str {
         match &self.file {
-            Some((file, _)) if self.len() == 1 => file.rsplit(['/', '\\']).next().unwrap_or(file),
+            Some((file, _)) if self.len() == 1 => base_name(file),
             _ => "pasted",
         }
     }
@@ -290,7 +291,7 @@ impl Pastes {
         let nth = self.selected + 1;
         match &self.file {
             Some((file, in_file)) if nth <= *in_file => {
-                (file.as_str(), format!(": message {nth} of {in_file}"))
+                (base_name(file), format!(": message {nth} of {in_file}"))
             }
             _ => ("pasted", format!(" message {nth} of {}", self.len())),
         }

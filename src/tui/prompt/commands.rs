@@ -1,17 +1,19 @@
 //! The `:` commands. One table drives parsing, completion and the help screen.
 
+use jiff::{Timestamp, civil::DateTime, tz::Offset};
+
 use crate::output::render::encodings::Encoding;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, nearest};
-use crate::tui::{PageId, Theme, message::parse_offset, source::tables::model::TableId};
+use crate::tui::{PageId, Target, Theme, message::parse_offset, source::tables::model::TableId};
 
 /// A parsed command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Command {
     /// Selects an exchange by zero-based index.
     Go(usize),
-    /// Selects the first exchange at or after a time of day, in nanoseconds since midnight.
-    Time(i64),
+    /// Selects the first exchange at or after a time.
+    Time(Target),
     /// Selects the message in a packet.
     Packet(u64),
     /// Moves the cursor to a byte offset or, in a list of batches, selects a record offset.
@@ -107,7 +109,7 @@ pub(crate) const COMMANDS: &[CommandSpec] = &[
     entry(
         "columns",
         "NAME,NAME:WIDTH",
-        "set columns; +NAME adds, -NAME removes, none resets",
+        "set columns; +NAME adds, -NAME removes, empty resets",
         |text| {
             let names = text.split([',', ' ']).filter(|name| !name.is_empty());
             Ok(Command::Columns(names.map(str::to_owned).collect()))
@@ -181,8 +183,8 @@ pub(crate) const COMMANDS: &[CommandSpec] = &[
     entry("theme", "NAME", "set the theme: dark, light, 16 or none", |text| {
         Theme::parse(text).map(Command::Theme)
     }),
-    entry("time", "HH:MM:SS", "go to a time of day in UTC", |text| {
-        time_of_day(text).map(Command::Time)
+    entry("time", "HH:MM:SS", "go to a time of day in UTC, or to a timestamp", |text| {
+        time(text).map(Command::Time)
     }),
 ];
 
@@ -217,7 +219,7 @@ pub(crate) fn parse_command(line: &str) -> Result<Command, String> {
         return parse_offset(line).map(Command::ByteOffset);
     }
     if line.starts_with(|c: char| c.is_ascii_digit()) && line.contains(':') {
-        return time_of_day(line).map(Command::Time);
+        return time(line).map(Command::Time);
     }
     let (name, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
     match find_command(name) {
@@ -285,8 +287,27 @@ fn diff(text: &str) -> Result<Command, String> {
     Ok(Command::Show(PageId::Diff(api, version(api, Some(from))?, version(api, Some(to))?)))
 }
 
+/// Parses a time of day, a date with a time, or milliseconds since 1970. The default zone is UTC.
+fn time(text: &str) -> Result<Target, String> {
+    const MIN_MILLIS: i64 = 100_000_000_000;
+    let text = text.trim_matches('"').trim_end_matches("UTC").trim_end();
+    let instant = match text.parse::<i64>() {
+        Ok(millis @ MIN_MILLIS..) => Timestamp::from_millisecond(millis).ok(),
+        Ok(_) => None,
+        Err(_) => {
+            let civil = || Offset::UTC.to_timestamp(text.parse::<DateTime>().ok()?).ok();
+            text.parse().ok().or_else(civil)
+        }
+    };
+    match instant.and_then(|instant| instant.as_nanosecond().try_into().ok()) {
+        Some(nanos) => Ok(Target::Time(nanos)),
+        None => time_of_day(text.trim_end_matches('Z')).map(Target::TimeOfDay),
+    }
+}
+
 fn time_of_day(text: &str) -> Result<i64, String> {
-    let invalid = || format!("{text}: invalid time of day; expected 10:00:03 or 10:00:03.25");
+    let invalid =
+        || format!("{text}: invalid time of day; expected 10:00:03.25 or 2026-11-01T10:00:03Z");
     let mut parts = text.split(':');
     let (hours, minutes) = (parts.next(), parts.next());
     let integer = |part: Option<&str>, limit: i64| {
@@ -329,7 +350,19 @@ mod tests {
         assert_eq!(parse_command("q"), Ok(Command::Quit));
         assert_eq!(parse_command("q!"), Ok(Command::ForceQuit));
         assert_eq!(parse_command("offset 0x1f"), Ok(Command::ByteOffset(31)));
-        assert_eq!(parse_command("time 00:01:02.5"), Ok(Command::Time(62_500_000_000)));
+        assert_eq!(
+            parse_command("time 00:01:02.5"),
+            Ok(Command::Time(Target::TimeOfDay(62_500_000_000)))
+        );
+        for text in [
+            "2026-11-01T10:00:03.5Z",
+            "2026-11-01 10:00:03.500 UTC",
+            "2026-11-01T12:00:03.5+02:00",
+            "1793527203500",
+        ] {
+            let expected = Command::Time(Target::Time(1_793_527_203_500_000_000));
+            assert_eq!(parse_command(&format!("time {text}")), Ok(expected));
+        }
     }
 
     #[test]

@@ -38,7 +38,7 @@ pub(crate) fn draw_prompt(ui: DrawContext<'_>, prompt: &Prompt, buffer: &mut Buf
         text.chars().skip(hidden).collect()
     };
     let after = escape_user_input(&after);
-    let x = text_at(buffer, area, 0, row, label, ui.theme.title(false));
+    let x = text_at(buffer, area, 0, row, label, ui.theme.title(true));
     let style = if prompt.is_default { ui.theme.dim() } else { Style::new() };
     let x = text_at(buffer, area, x, row, &before, style);
     let mut rest = after.chars();

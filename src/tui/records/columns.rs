@@ -29,7 +29,7 @@ const GROWTH_FROM: usize = 100;
 pub(super) fn columns(unit: Unit) -> [TableColumn; 12] {
     [
         column(unit.singular(), "n", Number, 4),
-        column("time", "time", Sizing::Text { min: 15 }, 3),
+        column("time UTC", "time", Sizing::Text { min: 15 }, 3),
         column("direction", "dir", Sizing::Text { min: 8 }, 2),
         column("client", "client", Sizing::Text { min: 9 }, 9),
         column("topic", "topic", Sizing::Text { min: 8 }, 5),

@@ -36,7 +36,7 @@ pub(super) fn by_name(name: &str, unit: Unit) -> Result<Option<RecordSort>, Stri
     let title = name.strip_prefix('-').unwrap_or(name);
     let all = columns(unit);
     let mut named = all.iter().zip(RecordColumn::ALL);
-    match named.find(|(it, _)| [it.title, it.short_title].contains(&title)) {
+    match named.find(|(it, _)| it.has_title(title)) {
         Some((_, column)) => Ok(Some(RecordSort { column, is_descending: name.starts_with('-') })),
         None => Err(unknown_name("column", title, all.iter().map(|it| it.title))),
     }

@@ -1,4 +1,4 @@
-//! Chooses a theme by asking the terminal whether its background is dark or light.
+//! Asks the terminal for its background colour, which decides the theme and is mixed into tints.
 //!
 //! The colour query (OSC 11) is followed by a device attributes query (DA1), which every terminal
 //! answers, so one that ignores the first causes no delay. The replies are read byte by byte, so
@@ -13,7 +13,10 @@ use std::{
 };
 
 use crate::platform;
-use crate::tui::Theme;
+use crate::tui::{
+    TerminalColours, Theme,
+    colour::{Rgb, is_light},
+};
 
 /// OSC 11 (background colour), then DA1 (device attributes).
 const QUERY: &[u8] = b"\x1b]11;?\x07\x1b[c";
@@ -27,19 +30,24 @@ const POLL_INTERVAL: Duration = Duration::from_millis(2);
 /// Maximum total length of the replies.
 const MAX_REPLY_LEN: usize = 256;
 
-/// The theme that suits the terminal, which must already be in raw mode.
-pub(super) fn detect_theme() -> Theme {
+/// The `chosen` theme, or else the one that suits the terminal, which must already be in raw mode.
+pub(super) fn detect(chosen: Option<Theme>) -> (Theme, TerminalColours) {
     let term = env::var("TERM").unwrap_or_default();
     let colours = env::var_os("COLORTERM").is_some_and(|value| !value.is_empty());
     if !colours && !term.contains("256color") {
-        return Theme::Sixteen;
+        return (chosen.unwrap_or(Theme::Sixteen), TerminalColours::default());
     }
-    let colorfgbg = env::var("COLORFGBG").ok();
-    let light = match colorfgbg.as_deref().and_then(is_light_colorfgbg) {
-        Some(light) => Some(light),
-        None => query_terminal().ok().and_then(|reply| is_light(&reply)),
-    };
-    match light {
+    let stated = env::var("COLORFGBG").ok().as_deref().and_then(is_light_colorfgbg);
+    let has_24_bits = anstyle_query::truecolor();
+    let is_needed = has_24_bits || chosen.is_none() && stated.is_none();
+    let reply = if is_needed { query_terminal().ok() } else { None };
+    let background = reply.and_then(|reply| reported_background(&reply));
+    let theme = chosen.unwrap_or(theme_for(stated.or(background.map(is_light))));
+    (theme, TerminalColours { has_24_bits, background })
+}
+
+fn theme_for(is_light: Option<bool>) -> Theme {
+    match is_light {
         Some(true) => Theme::Light,
         Some(false) => Theme::Dark,
         // The terminal's own palette is readable on any background.
@@ -71,18 +79,17 @@ fn is_complete(reply: &[u8]) -> bool {
     start.and_then(|start| reply.get(start..)).is_some_and(|rest| rest.contains(&b'c'))
 }
 
-/// Whether a reply such as `ESC ] 11 ; rgb:ffff/ffff/ffff` reports a light colour.
-fn is_light(reply: &[u8]) -> Option<bool> {
+/// The colour in a reply such as `ESC ] 11 ; rgb:ffff/ffff/ffff`.
+fn reported_background(reply: &[u8]) -> Option<Rgb> {
     let text = String::from_utf8_lossy(reply);
     let (_, colour) = text.split_once("]11;rgb:")?;
     let end = colour.find(['\x07', '\x1b']).unwrap_or(colour.len());
     let mut parts = colour.get(..end)?.split('/').map(|digits| {
         let max = 16_u32.checked_pow(u32::try_from(digits.len()).ok()?)?.checked_sub(1)?;
         let value = u32::from_str_radix(digits, 16).ok()?;
-        (max > 0).then(|| f64::from(value) / f64::from(max))
+        u8::try_from((u64::from(value) * 255).checked_div(max.into())?).ok()
     });
-    let [red, green, blue] = [parts.next()??, parts.next()??, parts.next()??];
-    Some(0.299 * red + 0.587 * green + 0.114 * blue > 0.5)
+    Some([parts.next()??, parts.next()??, parts.next()??])
 }
 
 /// Whether `COLORFGBG`, such as `15;0`, names a light background among the 16 ANSI colours.
@@ -99,11 +106,11 @@ mod tests {
     fn parses_the_background_colour_reply() {
         let white = b"\x1b]11;rgb:ffff/ffff/ffff\x07\x1b[?62;c";
         assert!(is_complete(white));
-        assert_eq!(is_light(white), Some(true));
+        assert_eq!(reported_background(white), Some([255; 3]));
         let dark = b"\x1b]11;rgb:1e/1e/2e\x1b\\\x1b[?1;2c";
-        assert_eq!(is_light(dark), Some(false));
-        assert_eq!(is_light(b"\x1b[?1;2c"), None);
-        assert_eq!(is_light(b"\x1b]11;rgb://\x07"), None);
+        assert_eq!(reported_background(dark), Some([0x1e, 0x1e, 0x2e]));
+        assert_eq!(reported_background(b"\x1b[?1;2c"), None);
+        assert_eq!(reported_background(b"\x1b]11;rgb://\x07"), None);
         assert!(!is_complete(b"\x1b]11;rgb:cccc/cccc/cccc\x07"));
         assert!(!is_complete(b"\x1b[?1;2"));
     }

@@ -15,7 +15,7 @@ use std::{
 use ratatui::{crossterm::event::Event, layout::Size};
 
 use super::{
-    background::detect_theme,
+    background,
     bookmark_store::BookmarkStore,
     opening::{Opening, Outcome},
     terminal::{TerminalGuard, restore},
@@ -24,8 +24,8 @@ use super::{
 use crate::platform::{self, signals};
 use crate::traffic::capture::LiveMonitor;
 use crate::tui::{
-    App, Colours, Effect, Ended, Exchanges, History, Lane, Launch, ListedInput, Msg, Task, Theme,
-    app::Stacked, draw, tab::Tab,
+    App, Colours, Effect, Ended, Exchanges, History, Lane, Launch, ListedInput, Msg, Task,
+    TerminalColours, Theme, app::Stacked, draw, tab::Tab,
 };
 
 /// How long to wait for input before checking the index again.
@@ -48,18 +48,21 @@ pub(crate) fn run(exchanges: &dyn Exchanges, launch: &Launch) -> io::Result<Ende
     let signal = Arc::new(AtomicUsize::new(0));
     // In raw mode, signals come only from other processes, never from keys.
     signals::catch_termination(&signal)?;
-    let mut screen = TerminalGuard::take()?;
     let done = Arc::new(AtomicBool::new(false));
-    spawn_signal_watchdog(Arc::clone(&signal), Arc::clone(&done));
+    spawn_signal_watchdog(Arc::clone(&signal), Arc::clone(&done))?;
+    let mut screen = TerminalGuard::take()?;
     let ended = thread::scope(|scope| {
-        let worker = Worker::start(scope, exchanges);
+        let worker = Worker::new(scope, exchanges);
         let ended = screen.terminal.size().and_then(|size| {
-            let theme = match launch.colours {
-                Colours::Wanted if !platform::enable_escape_sequences() => Theme::Sixteen,
-                Colours::Wanted => launch.config.theme.unwrap_or_else(detect_theme),
-                Colours::Unwanted => Theme::Plain,
+            let (theme, colours) = match launch.colours {
+                Colours::Wanted if platform::enable_escape_sequences() => {
+                    background::detect(launch.config.theme)
+                }
+                Colours::Wanted => (Theme::Sixteen, TerminalColours::default()),
+                Colours::Unwanted => (Theme::Plain, TerminalColours::default()),
             };
             let mut app = initial_app(exchanges, &worker, launch, size, theme);
+            app.set_terminal_colours(colours);
             event_loop(&mut app, exchanges, &worker, launch, &mut screen, &signal)
         });
         if let Ok(Ended::Quit) = ended {
@@ -95,8 +98,8 @@ fn exit(ended: Ended, launch: &Launch) -> ! {
 
 /// Exits the process if the event loop does not react to a signal in time. After the terminal has
 /// gone away, crossterm's event reader can spin for ever.
-fn spawn_signal_watchdog(signal: Arc<AtomicUsize>, done: Arc<AtomicBool>) {
-    thread::spawn(move || {
+fn spawn_signal_watchdog(signal: Arc<AtomicUsize>, done: Arc<AtomicBool>) -> io::Result<()> {
+    let watchdog = thread::Builder::new().spawn(move || {
         while !done.load(Ordering::Relaxed) {
             thread::sleep(SIGNAL_GRACE_PERIOD);
             let number = signal.load(Ordering::Relaxed);
@@ -111,12 +114,13 @@ fn spawn_signal_watchdog(signal: Arc<AtomicUsize>, done: Arc<AtomicBool>) {
             }
         }
     });
+    watchdog.map(drop).map_err(|error| io::Error::other(format!("cannot start a thread: {error}")))
 }
 
 fn event_loop(
     app: &mut App,
     exchanges: &dyn Exchanges,
-    worker: &Worker,
+    worker: &Worker<'_, '_>,
     launch: &Launch,
     screen: &mut TerminalGuard,
     signal: &AtomicUsize,
@@ -293,7 +297,7 @@ impl Below<'_> {
         };
         let size = self.screen.terminal.size()?;
         thread::scope(|scope| {
-            let worker = Worker::start(scope, exchanges);
+            let worker = Worker::new(scope, exchanges);
             let mut app = initial_app(exchanges, &worker, &launch, size, Theme::Plain);
             submit(&worker, app.update(Msg::Status(exchanges.status())));
             submit(&worker, app.stack_on(self.app, tab));
@@ -338,7 +342,7 @@ fn to_msg(event: Event, screen: &mut TerminalGuard) -> io::Result<Option<Msg>> {
 /// Builds the initial state.
 fn initial_app(
     exchanges: &dyn Exchanges,
-    worker: &Worker,
+    worker: &Worker<'_, '_>,
     launch: &Launch,
     size: Size,
     theme: Theme,
@@ -367,7 +371,7 @@ fn initial_app(
 
 /// Updates the state with `msg` and carries out the resulting effect. Returns the effect instead if it
 /// needs the terminal or the bookmark file.
-fn dispatch(app: &mut App, worker: &Worker, launch: &Launch, msg: Msg) -> Effect {
+fn dispatch(app: &mut App, worker: &Worker<'_, '_>, launch: &Launch, msg: Msg) -> Effect {
     let effect = match app.update(msg) {
         effect @ (Effect::Run(_) | Effect::Stop(_)) => {
             submit(worker, effect);
@@ -386,7 +390,7 @@ fn dispatch(app: &mut App, worker: &Worker, launch: &Launch, msg: Msg) -> Effect
 }
 
 /// Passes `effect` to the worker, unless it is one for the event loop.
-fn submit(worker: &Worker, effect: Effect) {
+fn submit(worker: &Worker<'_, '_>, effect: Effect) {
     match effect {
         Effect::Run(task) => worker.submit(task),
         Effect::Stop(lane) => worker.stop(lane),

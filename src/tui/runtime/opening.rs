@@ -31,7 +31,8 @@ impl Opening {
     /// Starts opening the paths in `text`.
     pub(super) fn start(opener: Option<Opener>, text: String) -> Opening {
         let (sender, receiver) = mpsc::channel();
-        thread::spawn(move || {
+        let reporter = sender.clone();
+        let started = thread::Builder::new().spawn(move || {
             let paths = paths_in(&text);
             let opened = match opener {
                 Some(Opener(open)) => open(&paths),
@@ -40,6 +41,9 @@ impl Opening {
             // Sending fails if the user has cancelled.
             drop(sender.send(opened.map_or_else(failure, |opened| outcome(opened, paths))));
         });
+        if let Err(error) = started {
+            drop(reporter.send(failure(format!("cannot start a thread: {error}"))));
+        }
         Opening(receiver)
     }
 

@@ -1,12 +1,13 @@
 //! Runs tasks on background threads so that input stays responsive.
 //!
-//! Each [`Lane`] has its own thread, so that none blocks another. Within a lane, a new task cancels
-//! the running one and any that are still queued.
+//! Each [`Lane`] that has work has its own thread, so that none blocks another. Within a lane, a new task
+//! cancels the running one and replaces one that is still waiting.
 
 use std::{
+    collections::HashMap,
     panic::{self, AssertUnwindSafe},
     sync::{
-        Arc,
+        Arc, Condvar, Mutex, MutexGuard, PoisonError,
         atomic::{AtomicU64, Ordering},
         mpsc::{self, Receiver, Sender},
     },
@@ -21,48 +22,69 @@ use crate::tui::{Exchanges, Lane, Msg, Task};
 /// Time between two checks for running work at shutdown.
 const SHUTDOWN_POLL_INTERVAL: Duration = Duration::from_millis(2);
 
+/// How long a thread waits for another task before it ends. A held key repeats well within this time.
+const IDLE_TIMEOUT: Duration = Duration::from_millis(200);
+
 /// The background threads and the channel that carries their results.
-pub(super) struct Worker {
-    threads: Vec<(Lane, LaneThread)>,
+pub(super) struct Worker<'scope, 'env> {
+    scope: &'scope Scope<'scope, 'env>,
+    exchanges: &'scope dyn Exchanges,
+    lanes: HashMap<Lane, Arc<Queue>>,
+    sender: Sender<Msg>,
     results: Receiver<Msg>,
 }
 
-/// The handle of one thread.
-struct LaneThread {
-    queue: Sender<(u64, Task)>,
+/// What the event loop shares with the thread of one lane.
+#[derive(Default)]
+struct Queue {
+    state: Mutex<QueueState>,
+    changed: Condvar,
     /// Generation number of the latest task. A task with another number is cancelled.
-    generation: Arc<AtomicU64>,
-    /// Number of tasks that are queued or running.
-    n_pending: Arc<AtomicU64>,
+    generation: AtomicU64,
 }
 
-impl Worker {
-    /// Starts the threads, which exit when the worker is dropped.
-    pub(super) fn start<'scope>(
-        scope: &'scope Scope<'scope, '_>,
+#[derive(Default)]
+struct QueueState {
+    waiting: Option<Task>,
+    is_running: bool,
+    has_thread: bool,
+    /// Whether no further task will come.
+    is_closed: bool,
+}
+
+impl<'scope, 'env> Worker<'scope, 'env> {
+    /// A worker whose threads start when they are needed, and exit at the latest when it is dropped.
+    pub(super) fn new(
+        scope: &'scope Scope<'scope, 'env>,
         exchanges: &'scope dyn Exchanges,
-    ) -> Worker {
+    ) -> Self {
         let (sender, results) = mpsc::channel();
-        let start = |lane| (lane, LaneThread::start(scope, lane, exchanges, sender.clone()));
-        Worker { threads: Lane::ALL.map(start).into(), results }
+        let lanes = Lane::ALL.into_iter().map(|lane| (lane, Arc::default())).collect();
+        Worker { scope, exchanges, lanes, sender, results }
     }
 
-    /// Queues a task.
+    /// Queues a task. If its thread cannot start, that is its result.
     pub(super) fn submit(&self, task: Task) {
-        if let Some(thread) = self.thread(task.lane()) {
-            thread.submit(task);
+        let lane = task.lane();
+        let Some(queue) = self.lanes.get(&lane) else { return };
+        let mut state = queue.cancel();
+        if !state.has_thread {
+            let (queue, exchanges, results) =
+                (Arc::clone(queue), self.exchanges, self.sender.clone());
+            let serve = move || queue.serve(lane, exchanges, &results);
+            if let Err(error) = thread::Builder::new().spawn_scoped(self.scope, serve) {
+                return drop(
+                    self.sender.send(Msg::Failed(format!("cannot start a thread: {error}"))),
+                );
+            }
         }
+        (state.waiting, state.has_thread) = (Some(task), true);
+        queue.changed.notify_one();
     }
 
     /// Cancels the work in one lane.
     pub(super) fn stop(&self, lane: Lane) {
-        if let Some(thread) = self.thread(lane) {
-            thread.stop();
-        }
-    }
-
-    fn thread(&self, lane: Lane) -> Option<&LaneThread> {
-        self.threads.iter().find(|(of, _)| *of == lane).map(|(_, thread)| thread)
+        drop(self.lanes.get(&lane).map(|queue| queue.cancel()));
     }
 
     /// The results that have arrived since the last call.
@@ -73,7 +95,7 @@ impl Worker {
     /// Cancels all work and returns whether it ended within `time`.
     pub(super) fn stop_all_within(&self, time: Duration) -> bool {
         let end = Instant::now() + time;
-        self.threads.iter().for_each(|(_, thread)| thread.stop());
+        self.lanes.values().for_each(|queue| drop(queue.cancel()));
         while self.is_busy() {
             if Instant::now() > end {
                 return false;
@@ -83,71 +105,69 @@ impl Worker {
         true
     }
 
-    /// Whether any task is queued or running.
+    /// Whether any task is waiting or running.
     pub(super) fn is_busy(&self) -> bool {
-        self.threads.iter().any(|(_, thread)| thread.is_busy())
+        self.lanes.values().any(|queue| queue.is_busy())
     }
 
-    /// Whether a task is queued or running in one lane.
+    /// Whether a task is waiting or running in one lane.
     pub(super) fn is_doing(&self, lane: Lane) -> bool {
-        self.thread(lane).is_some_and(LaneThread::is_busy)
+        self.lanes.get(&lane).is_some_and(|queue| queue.is_busy())
     }
 }
 
-impl Drop for Worker {
+impl Drop for Worker<'_, '_> {
     fn drop(&mut self) {
-        // Running tasks stop the next time they check their generation.
-        for (_, thread) in &self.threads {
-            thread.generation.store(u64::MAX, Ordering::SeqCst);
+        for queue in self.lanes.values() {
+            queue.cancel().is_closed = true;
+            queue.changed.notify_one();
         }
     }
 }
 
-impl LaneThread {
-    fn start<'scope>(
-        scope: &'scope Scope<'scope, '_>,
-        lane: Lane,
-        exchanges: &'scope dyn Exchanges,
-        results: Sender<Msg>,
-    ) -> LaneThread {
-        let (queue, received) = mpsc::channel::<(u64, Task)>();
-        let generation = Arc::new(AtomicU64::new(0));
-        let current = Arc::clone(&generation);
-        let n_pending = Arc::new(AtomicU64::new(0));
-        let n_left = Arc::clone(&n_pending);
-        scope.spawn(move || {
-            if lane.scans_input() {
-                lower_priority();
-            }
-            for (number, task) in received {
-                let is_stale = || current.load(Ordering::SeqCst) != number;
-                if !is_stale() {
-                    // Sending fails only if the TUI has already exited.
-                    let mut send = |msg| drop(results.send(msg));
-                    let work = AssertUnwindSafe(|| perform(exchanges, task, &is_stale, &mut send));
-                    if panic::catch_unwind(work).is_err() {
-                        send(Msg::Failed);
-                    }
-                }
-                n_left.fetch_sub(1, Ordering::SeqCst);
-            }
-        });
-        LaneThread { queue, generation, n_pending }
+impl Queue {
+    fn state(&self) -> MutexGuard<'_, QueueState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn is_busy(&self) -> bool {
-        self.n_pending.load(Ordering::SeqCst) > 0
+        let state = self.state();
+        state.is_running || state.waiting.is_some()
     }
 
-    /// Cancels the running task and the queued ones.
-    fn stop(&self) {
+    /// Drops the waiting task. The running one stops the next time that it checks its generation.
+    fn cancel(&self) -> MutexGuard<'_, QueueState> {
+        let mut state = self.state();
         self.generation.fetch_add(1, Ordering::SeqCst);
+        state.waiting = None;
+        state
     }
 
-    fn submit(&self, task: Task) {
-        self.n_pending.fetch_add(1, Ordering::SeqCst);
-        let number = self.generation.fetch_add(1, Ordering::SeqCst) + 1;
-        // Sending cannot fail: the thread lives as long as the worker.
-        drop(self.queue.send((number, task)));
+    /// Performs tasks until none has come for a while.
+    fn serve(&self, lane: Lane, exchanges: &dyn Exchanges, results: &Sender<Msg>) {
+        if lane.scans_input() {
+            lower_priority();
+        }
+        while let Some((number, task)) = self.next_task() {
+            let is_stale = || self.generation.load(Ordering::SeqCst) != number;
+            // Sending fails only if the TUI has already exited.
+            let mut send = |msg| drop(results.send(msg));
+            let work = AssertUnwindSafe(|| perform(exchanges, task, &is_stale, &mut send));
+            if panic::catch_unwind(work).is_err() {
+                send(Msg::Failed("the operation failed because of an internal error".to_owned()));
+            }
+        }
+    }
+
+    /// Waits for a task and its generation number. After `None`, the lane has no thread.
+    fn next_task(&self) -> Option<(u64, Task)> {
+        let mut state = self.state();
+        state.is_running = false;
+        let is_idle = |state: &mut QueueState| state.waiting.is_none() && !state.is_closed;
+        let waited = self.changed.wait_timeout_while(state, IDLE_TIMEOUT, is_idle);
+        let (mut state, _) = waited.unwrap_or_else(PoisonError::into_inner);
+        let task = state.waiting.take();
+        (state.is_running, state.has_thread) = (task.is_some(), task.is_some());
+        Some((self.generation.load(Ordering::SeqCst), task?))
     }
 }

@@ -169,6 +169,8 @@ pub enum Target {
     CorrelationId,
     /// Is at or after this time of day, in nanoseconds since midnight UTC.
     TimeOfDay(i64),
+    /// Is at or after this time, in nanoseconds since 1970.
+    Time(i64),
     /// Has a message in the packet with this number or, in a log, a record at or after this offset.
     Packet(u64),
 }
@@ -190,7 +192,7 @@ impl Target {
             Target::Client => "from this client",
             Target::Topic => "for this topic",
             Target::CorrelationId => "with this correlation id",
-            Target::TimeOfDay(_) => "at that time",
+            Target::TimeOfDay(_) | Target::Time(_) => "at that time",
             Target::Packet(_) => "in that packet",
         }
     }

@@ -22,6 +22,7 @@ use super::{
 };
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::QueryError;
+use crate::files::base_name;
 use crate::message::annotate::{Annotated, Interpretation};
 use crate::message::tree::{Builder, Tree, TreeBudget};
 use crate::protocol::decode::topic_log;
@@ -164,7 +165,7 @@ impl Exchanges for SegmentSource<'_> {
     }
 
     fn title(&self) -> String {
-        escape_user_input(&self.index.logs().name)
+        escape_user_input(base_name(&self.index.logs().name))
     }
 
     fn seek(
@@ -188,6 +189,9 @@ impl Exchanges for SegmentSource<'_> {
             Target::Packet(offset) => self.first_in_partition(&origin, stop, |header| {
                 u64::try_from(header.last_offset).is_ok_and(|last| last >= offset)
             }),
+            Target::Time(nanos) => self.first_in_partition(&origin, stop, |header| {
+                header.max_timestamp >= Some(nanos / MILLISECOND)
+            }),
             Target::TimeOfDay(nanos) => self.first_in_partition(&origin, stop, |header| {
                 let latest = header.max_timestamp.filter(|&ms| ms >= 0);
                 latest.is_some_and(|ms| ms % (DAY / MILLISECOND) >= nanos / MILLISECOND)
@@ -203,7 +207,9 @@ impl Exchanges for SegmentSource<'_> {
             _ if target.is_problem() => format!("no further batch with a problem{so_far}"),
             Target::Client => format!("no further batch from this producer{so_far}"),
             Target::Packet(offset) => format!("no batch at or after offset {offset}{so_far}"),
-            Target::TimeOfDay(_) => format!("no batch at or after that time{so_far}"),
+            Target::TimeOfDay(_) | Target::Time(_) => {
+                format!("no batch at or after that time{so_far}")
+            }
             _ => "this key applies only to captures".to_owned(),
         }
     }

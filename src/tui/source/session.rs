@@ -21,6 +21,7 @@ use crate::analysis::query::{
     Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
 };
 use crate::analysis::trouble::Verdicts;
+use crate::files::base_name;
 use crate::message::tree::TreeBudget;
 use crate::output::render::{ColumnCells, ExchangeRow, cut_to_width};
 use crate::protocol::event::DAY;
@@ -90,6 +91,7 @@ pub(super) fn list_row(session: &Session, index: &Index, exchange: &Exchange) ->
     let broker = session.broker_of(index, exchange.connection);
     let broker = broker.or_else(|| index.inferred_broker(exchange.server()));
     row.broker.extend(broker.map(|node| node.to_string()));
+    row.family = exchange.api_key().family();
     let troubles = index.tcp_troubles(exchange).into_iter();
     row.tcp_analysis = Vec::from_iter(troubles.map(TcpTrouble::name)).join(",");
     row.standing = Verdicts::of(session).standing(session, index, exchange);
@@ -152,6 +154,7 @@ impl<'s> SessionSource<'s> {
             }
             Target::CorrelationId => origin.correlation_id == exchange.correlation_id,
             Target::TimeOfDay(wanted) => exchange.time().rem_euclid(DAY) >= wanted,
+            Target::Time(wanted) => exchange.time() >= wanted,
             Target::Packet(_) => return None,
         };
         same.then_some(side)
@@ -282,7 +285,7 @@ impl Exchanges for SessionSource<'_> {
         }
         let others = match target {
             // A jump to a time always starts from the first listed exchange.
-            Target::TimeOfDay(_) => {
+            Target::TimeOfDay(_) | Target::Time(_) => {
                 let mut all = from.all(index.len());
                 all.sort_unstable();
                 all
@@ -470,7 +473,7 @@ impl Exchanges for SessionSource<'_> {
     }
 
     fn title(&self) -> String {
-        let names: Vec<String> = self.session.capture().names().map(escape_user_input).collect();
-        names.join(", ")
+        let names = self.session.capture().names().map(base_name);
+        Vec::from_iter(names.map(escape_user_input)).join(", ")
     }
 }

@@ -1,6 +1,7 @@
 //! One table with its selection and sort order, which both survive a refresh.
 
 use super::{order::sorted, refresh::Refresh};
+use crate::output::render::wording::cells::align_units;
 use crate::tui::{
     source::records::RowFields,
     source::tables::model::{RowValues, SortKey, SortOrder, TableData, TableId, TableRow},
@@ -38,6 +39,9 @@ pub(crate) struct OpenTable {
 
 impl OpenTable {
     pub(super) fn new(id: TableId, filter: String) -> OpenTable {
+        let mut grid = Table::new(&[]);
+        // The reference starts with a number, which says little without the name after it.
+        grid.n_pinned += usize::from(id.is_reference());
         OpenTable {
             id,
             filter,
@@ -48,7 +52,7 @@ impl OpenTable {
             refresh: Refresh::default(),
             progress: 0,
             data: None,
-            grid: Table::new(&[]),
+            grid,
             timeline: None,
             chosen_sort: None,
             order: Vec::new(),
@@ -56,7 +60,8 @@ impl OpenTable {
     }
 
     /// Replaces the content, and selects the same row in it.
-    pub(crate) fn set_data(&mut self, data: TableData) {
+    pub(crate) fn set_data(&mut self, mut data: TableData) {
+        align_units(data.rows.iter_mut().map(|row| &mut row.cells).collect());
         let mut rows = data.rows.iter();
         let selected = match self.selected() {
             Some(_) if self.id == TableId::Findings && !self.has_chosen_row => None,
@@ -209,8 +214,8 @@ impl OpenTable {
     pub(crate) fn sort_by_name(&mut self, name: &str) -> Result<(), String> {
         let title = name.strip_prefix('-').unwrap_or(name);
         let columns = self.data.iter().flat_map(|data| &data.columns);
+        let column = columns.clone().position(|column| column.has_title(title));
         let titles = columns.map(|column| column.title);
-        let column = titles.clone().position(|it| it.eq_ignore_ascii_case(title));
         if column.is_none() && !name.is_empty() {
             return Err(unknown_name("column", title, titles));
         }
@@ -224,7 +229,7 @@ impl OpenTable {
     /// a cell or, failing that, in its details. Returns false if there is none.
     pub(crate) fn find(&mut self, wanted: &str, direction: isize) -> bool {
         let has = |text: &str| text.to_lowercase().contains(wanted);
-        self.select_next(direction, |row| row.cells.iter().any(|it| has(&it.text)))
+        self.select_next(direction, |row| row.has_text(wanted))
             || self.select_next(direction, |row| row.details.iter().any(|it| has(&it.text)))
     }
 
@@ -249,10 +254,7 @@ impl OpenTable {
         let rows: &[TableRow] = self.data.as_ref().map_or(&[], |data| &data.rows);
         self.order = sorted(rows, sort);
         if !self.wanted.is_empty() {
-            self.order.retain(|&idx| {
-                let mut cells = rows.get(idx).into_iter().flat_map(|row| &row.cells);
-                cells.any(|cell| cell.text.to_lowercase().contains(&self.wanted))
-            });
+            self.order.retain(|&idx| rows.get(idx).is_some_and(|row| row.has_text(&self.wanted)));
         }
         self.grid.set_len(self.order.len());
         self.grid.sorted = sort.map(|sort| (sort.column, sort.is_descending));

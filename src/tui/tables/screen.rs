@@ -187,9 +187,7 @@ impl<'a> Screen<'a> {
         if let Some(view) = &table.timeline {
             view.draw(ui, table.selected_index(), areas.timeline, buffer);
             if view.has_focus {
-                let (title_bar, _) = split(areas.grid.intersection(buffer.area), 1);
-                Clear.render(title_bar, buffer);
-                draw_title(ui.theme, false, texts.0, title_bar, buffer);
+                draw_title(ui.theme, false, texts.0, areas.grid, buffer);
             }
         }
         let lines = self.lines(table.selected(), area.width);

@@ -5,7 +5,7 @@ use std::ops::Range;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
-    style::{Color, Modifier, Style},
+    style::{Modifier, Style},
 };
 
 use super::{FIXED_ROWS, TimelineView};
@@ -15,7 +15,7 @@ use crate::protocol::event::Text;
 use crate::tui::{
     Theme,
     source::tables::model::Tone,
-    widgets::{DrawContext, draw_title, text_at},
+    widgets::{DrawContext, draw_title, text_at, title_width},
 };
 
 impl TimelineView {
@@ -42,7 +42,7 @@ impl TimelineView {
             format!("timeline{position}; {}", chart.legend(visible)).into()
         };
         let area = area.intersection(buffer.area);
-        let title = ui.names.shorten(&title, usize::from(area.width.saturating_sub(1)));
+        let title = ui.names.shorten(&title, title_width(area));
         let body = draw_title(theme, self.has_focus, &title, area, buffer);
         let rows = [chart.axis_row(), chart.findings_row(finding)].into_iter();
         let rows = rows.chain(visible.iter().map(|lane| chart.lane_row(lane)));
@@ -70,7 +70,7 @@ impl TimelineView {
         let lane_row = |lane_idx: usize| 2 + lane_idx.saturating_sub(self.scroll);
         let row = self.lane_idx.map_or(1, lane_row);
         paint(0, cells.clone(), highlight);
-        paint(row, cells, theme.selection(true));
+        paint(row, cells, theme.selection());
         self.underline_label(&chart, row, body, buffer);
     }
 
@@ -107,7 +107,7 @@ fn draw_row(theme: Theme, row: &ChartRow, line: Rect, buffer: &mut Buffer) {
     let mut x = text_at(buffer, line, 0, 0, &row.label, row.label_tone.style(theme));
     for run in row.cells.chunk_by(|left, right| left.1 == right.1) {
         let style = match run.first() {
-            Some((_, Tone::Normal)) | None => theme.ansi(Color::Blue),
+            Some((_, Tone::Normal)) | None => theme.accent(),
             Some((_, tone)) => tone.style(theme),
         };
         let text = String::from_iter(run.iter().map(|&(symbol, _)| symbol));

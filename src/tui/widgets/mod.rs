@@ -2,6 +2,7 @@
 //! tables.
 
 pub(crate) mod ansi;
+pub(crate) mod json;
 pub(crate) mod scrollbar;
 pub(crate) mod scrolled_line;
 pub(crate) mod table;
@@ -13,17 +14,21 @@ use textwrap::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{Pane, Theme, keys::Keymap, layout::ScreenLayout};
+use super::{Pane, TerminalColours, Theme, keys::Keymap, layout::ScreenLayout};
 pub(crate) use crate::output::render::truncate_start;
 use crate::output::render::{Names, cut_between_facts};
 
 /// A file name in a title is never truncated to fewer cells than this.
 const MIN_NAME_WIDTH: usize = 12;
 
+/// The cells of a title's rule before its text.
+pub(crate) const TITLE_INDENT: u16 = 2;
+
 /// The global state that every component needs for drawing.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct DrawContext<'a> {
     pub theme: Theme,
+    pub colours: TerminalColours,
     pub keymap: &'a Keymap,
     pub focus: Pane,
     pub screen: Rect,
@@ -37,7 +42,20 @@ impl<'a> DrawContext<'a> {
         layout: &ScreenLayout,
         names: &'a Names,
     ) -> DrawContext<'a> {
-        DrawContext { theme, keymap, focus: layout.focus, screen: layout.screen(), names }
+        let colours = TerminalColours::default();
+        DrawContext { theme, colours, keymap, focus: layout.focus, screen: layout.screen(), names }
+    }
+
+    /// Paints all cells of `row` as selected. Call it after drawing the row's text.
+    pub(crate) fn paint_selection(self, focused: bool, row: Rect, buffer: &mut Buffer) {
+        if focused {
+            return buffer.set_style(row, self.theme.selection());
+        }
+        for at in row.positions() {
+            if let Some(cell) = buffer.cell_mut(at) {
+                cell.set_style(self.theme.muted_selection(cell.fg, self.colours));
+            }
+        }
     }
 }
 
@@ -50,11 +68,16 @@ pub(crate) fn scroll_to_show(first: usize, row: usize, height: usize, len: usize
 
 /// Joins a file name and a suffix, truncating the start of the name to fit the title of `area`.
 pub(crate) fn title_text(name: &str, suffix: &str, area: Rect) -> String {
-    let available = usize::from(area.width.saturating_sub(1)).saturating_sub(suffix.width());
+    let available = title_width(area).saturating_sub(suffix.width());
     format!("{}{suffix}", truncate_start(name, available.max(MIN_NAME_WIDTH)))
 }
 
-/// Draws a pane's title bar in the first row of `area` and returns the area below it.
+/// The cells that the text of a title may have.
+pub(crate) fn title_width(area: Rect) -> usize {
+    area.width.saturating_sub(TITLE_INDENT).into()
+}
+
+/// Draws a pane's title into a rule in the first row of `area`, and returns the area below it.
 pub(crate) fn draw_title(
     theme: Theme,
     focused: bool,
@@ -62,12 +85,30 @@ pub(crate) fn draw_title(
     area: Rect,
     buffer: &mut Buffer,
 ) -> Rect {
-    let marker = if focused { "▌" } else { " " };
-    let text = cut_between_facts(text, usize::from(area.width.saturating_sub(1)));
-    let line = format!("{marker}{text}");
-    buffer.set_style(Rect { height: area.height.min(1), ..area }, theme.title(focused));
-    text_at(buffer, area, 0, 0, &line, theme.title(focused));
+    let rule = if focused { "━" } else { "─" }.repeat(area.width.into());
+    text_at(buffer, area, 0, 0, &rule, Style::reset().patch(theme.rule(focused)));
+    let text = cut_between_facts(text, title_width(area));
+    add_to_title(buffer, area, TITLE_INDENT - 1, &format!(" {text}"), theme.title(focused));
     Rect { y: area.y.saturating_add(1), height: area.height.saturating_sub(1), ..area }
+}
+
+/// Draws `text` and a space over the rule of a title, and returns the column of that space.
+pub(crate) fn add_to_title(
+    buffer: &mut Buffer,
+    area: Rect,
+    column: u16,
+    text: &str,
+    style: Style,
+) -> u16 {
+    let end = text_at(buffer, area, column, 0, text, Style::reset().patch(style));
+    text_at(buffer, area, end, 0, " ", Style::reset());
+    end
+}
+
+/// Draws `text` near the right end of a title's rule.
+pub(crate) fn end_title(buffer: &mut Buffer, area: Rect, text: &str, style: Style) {
+    let width = u16::try_from(text.width()).unwrap_or(u16::MAX).saturating_add(3);
+    add_to_title(buffer, area, area.width.saturating_sub(width), &format!(" {text}"), style);
 }
 
 /// Draws `text` at a column and row of `area`, clipped to it. Returns the column after the text.
@@ -183,7 +224,7 @@ mod tests {
             title_text("/a/long/way/to/x.pcap", ": exchange 1 of 9", Rect::new(0, 0, columns, 1))
         };
         assert_eq!(title(80), "/a/long/way/to/x.pcap: exchange 1 of 9");
-        assert_eq!(title(34), "…g/way/to/x.pcap: exchange 1 of 9");
+        assert_eq!(title(35), "…g/way/to/x.pcap: exchange 1 of 9");
         assert_eq!(truncate_start("Topics[0].Name", 8), "…0].Name");
         assert_eq!(truncate_start("Name", 4), "Name");
         assert_eq!(truncate_start("日本語", 4), "…語");

@@ -63,7 +63,7 @@ pub(crate) fn draw(theme: Theme, scrolled: &Scrolled<'_>, area: Rect, buffer: &m
             (None, true) => ("┃", theme.dim()),
             (None, false) => ("│", theme.faint()),
         };
-        let style = Style { bg: theme.title(false).bg.filter(|_| scrolls), ..style };
+        let style = Style { bg: if scrolls { theme.track() } else { None }, ..style };
         text_at(buffer, area, x, u16::try_from(y).unwrap_or(u16::MAX), symbol, style);
     }
 }

@@ -13,7 +13,9 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at};
+use super::{
+    DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at, title_width,
+};
 use crate::output::render::{
     ColumnWidth, Growth, cut_to_width,
     wording::{Slot, TextTable},
@@ -37,6 +39,7 @@ impl Tone {
     pub(crate) fn style(self, theme: Theme) -> Style {
         match self {
             Tone::Normal => Style::new(),
+            Tone::Accent => theme.accent(),
             Tone::Dim => theme.dim(),
             Tone::Warning => theme.warning(),
             Tone::Error => theme.error(),
@@ -54,7 +57,9 @@ pub(crate) struct Table {
     cursor: usize,
     /// The first visible row.
     scroll: usize,
-    /// Number of columns scrolled out behind the first, which stays.
+    /// Number of columns that stay when the table scrolls sideways.
+    pub n_pinned: usize,
+    /// Number of columns scrolled out behind those.
     n_skipped: usize,
     /// The column that the rows are sorted by, which is never hidden, and whether they descend.
     pub sorted: Option<(usize, bool)>,
@@ -93,6 +98,7 @@ impl Table {
             len: 0,
             cursor: 0,
             scroll: 0,
+            n_pinned: 1,
             n_skipped: 0,
             sorted: None,
         }
@@ -110,7 +116,7 @@ impl Table {
     }
 
     fn is_scrolled_out(&self, idx: usize) -> bool {
-        self.filled_columns().skip(1).take(self.n_skipped).any(|skipped| skipped == idx)
+        self.filled_columns().skip(self.n_pinned).take(self.n_skipped).any(|skipped| skipped == idx)
     }
 
     /// Whether scrolling right would reveal a column.
@@ -175,7 +181,7 @@ impl Table {
             Action::Bottom => self.select(usize::MAX),
             Action::Left | Action::ScrollLeft => self.n_skipped = self.n_skipped.saturating_sub(1),
             Action::Right | Action::ScrollRight => {
-                let max_skipped = self.filled_columns().count().saturating_sub(2);
+                let max_skipped = self.filled_columns().count().saturating_sub(self.n_pinned + 1);
                 self.n_skipped = (self.n_skipped + 1).min(max_skipped);
             }
             _ => return false,
@@ -214,7 +220,7 @@ impl Table {
         let visible = self.visible(area);
         let area = area.intersection(buffer.area);
         Clear.render(area, buffer);
-        let title = ui.names.shorten(title, usize::from(area.width.saturating_sub(1)));
+        let title = ui.names.shorten(title, title_width(area));
         let mut body = draw_title(ui.theme, true, &title, area, buffer);
         if self.len == 0 {
             draw_wrapped(buffer, body, &[(placeholder, Style::new())], "");
@@ -242,7 +248,7 @@ impl Table {
             }
             if row == self.cursor {
                 let line = Rect::new(body.x, body.y + y, body.width, 1);
-                ui.theme.paint_selection(true, line, buffer);
+                ui.paint_selection(true, line, buffer);
             }
         }
     }

@@ -118,13 +118,13 @@ fn the_cli_and_the_tui_show_the_same_statistics() {
 fn the_narrow_list_says_who_is_talking() {
     let mut tui = tui(REBALANCES, 80);
     tui.enter("f", r#"api == "JoinGroup""#);
-    let [header, row] = header_and_row(&tui.screen(80, 24), "latency│");
-    assert_eq!(header, "n time API v client id latency info");
+    let [header, row] = header_and_row(&tui.screen(80, 24), "latency info");
+    assert_eq!(header, "n time UTC API v client id latency info");
     // The column has ten cells, and the label keeps the end in which the clients differ.
     assert!(row.contains(" billi…a-3 "), "{row}");
     tui.enter(":", "columns client_id,api,n,time");
     let [header, _] = header_and_row(&tui.screen(80, 24), "API");
-    assert_eq!(header, "client id API n time");
+    assert_eq!(header, "client id API n time UTC");
 }
 
 #[test]

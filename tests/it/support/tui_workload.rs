@@ -30,7 +30,7 @@ pub(crate) fn workload_tui() -> Session<SessionSource<'static>> {
 impl Session<SessionSource<'static>> {
     pub(crate) fn heading(&self) -> String {
         let screen = self.screen(140, 40).replace(['⟦', '⟧'], "");
-        screen.lines().nth(2).unwrap().trim().to_owned()
+        screen.lines().nth(2).unwrap().trim_end_matches(['━', '─', ' ']).to_owned()
     }
 
     pub(crate) fn shows(&self, text: &str) -> bool {

@@ -44,7 +44,7 @@ fn two_enters_select_what_check_names_as_most_telling() {
             (Some(field), _) => {
                 let side = piece["side"].as_str().unwrap();
                 let status = Vec::from_iter(screen.lines().skip(34)).concat();
-                let is_shown = screen.contains(&format!("▌{side}")) && status.contains(field);
+                let is_shown = screen.contains(&format!("━ {side}")) && status.contains(field);
                 assert!(is_shown, "{path}: {side} {field}\n{screen}");
             }
             (None, Some(packet)) => tui.assert_selected(&format!("{packet}  {}", hour(piece))),
@@ -76,7 +76,7 @@ fn only_the_cited_connections_are_listed_and_going_back_retraces_the_way() {
 fn a_field_stays_selected_among_all_exchanges() {
     let mut tui = open(&recording("librdkafka-3.9.2-hanging-transaction"), 120, 40);
     tui.press("3 <enter> <enter>").assert_selected("+-- LastStableOffset");
-    tui.press("r").find("▌request");
+    tui.press("r").find("━ request");
     tui.press("r").assert_selected("+-- LastStableOffset");
     tui.press("1").assert_selected("+-- LastStableOffset");
     tui.lacks(" shows");

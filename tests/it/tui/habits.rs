@@ -43,7 +43,7 @@ fn one_key_cycles_the_time_column() {
     tui.press("z j j");
     assert_eq!(times(tui.press("@")), "0.000000 1.000000 1.250000 3.250000");
     assert_eq!(times(tui.press("@ j")), "-1.250000 -0.250000 0.000000 2.000000");
-    tui.find("from 3│");
+    tui.find("from 3  ");
     assert_eq!(times(tui.press("@")), "0.000000 1.000000 0.250000 2.000000");
     tui.session.enter("f", "n != 3");
     assert_eq!(times(&tui), "0.000000 1.000000 2.250000");

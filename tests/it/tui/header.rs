@@ -84,11 +84,9 @@ fn tabs_fit_and_switch_by_key_and_click() {
 }
 
 #[test]
-fn tabs_that_need_a_capture_are_dimmed_without_one() {
+fn tabs_that_need_a_capture_are_not_shown_without_one() {
     let mut tui = Session::on(EmptySource, 80, 24);
-    let (bar, buffer) = (row(&tui, 0), tui.buffer(80, 24));
-    let is_dim = |tab| buffer[(column_of(&bar, tab), 0)].modifier.contains(Modifier::DIM);
-    assert!(is_dim("groups") && !is_dim("ref"));
+    assert_eq!(row(&tui, 0), " 1 exchanges  8 reference");
     assert_has(&row(&tui, 1), "no capture");
     tui.press("5");
     assert_has(&row(&tui, 21), "the groups tab needs a capture");
@@ -264,7 +262,7 @@ fn the_slowest_produce_is_four_keys_away() {
     assert_has(&row(&tui, 2), &format!("exchange {}, 1 of {}", slowest.n, produces.len()));
     assert_has(&row(&tui, 23), "Enter open");
     tui.press("<enter>");
-    assert_has(&tui.screen(80, 24), "▌request: ProduceRequest");
+    assert_has(&tui.screen(80, 24), "━ request: ProduceRequest");
 }
 
 #[test]

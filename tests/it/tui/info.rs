@@ -20,7 +20,9 @@ fn production(width: u16, height: u16) -> Tui {
 }
 
 fn headings(tui: &Tui) -> Vec<String> {
-    Vec::from_iter(tui.line("API").split('│').map(|it| it.trim_matches([' ', '▸']).to_owned()))
+    let line = tui.line("API").replace("time UTC", "time").replace("client id", "client_id");
+    let titles = line.trim_end_matches([' ', '▸']).split_whitespace();
+    titles.map(|title| title.replace("client_id", "client id")).collect()
 }
 
 /// A write, a commit and an abort, a heartbeat, a harmless error and a real one.
@@ -91,9 +93,9 @@ fn an_added_column_stays_visible() {
 fn a_match_in_the_row_keeps_the_focus_in_the_list() {
     let mut tui = Tui::open(&mixed(), 80, 24);
     tui.session.enter("/", "abort tx");
-    assert!(tui.line("exchange 3 of 6").starts_with('▌'));
+    assert!(tui.line("exchange 3 of 6").starts_with('━'));
     tui.press("<esc>").session.enter("/", "orders");
-    assert!(tui.line("exchange 1 of 6").starts_with('▌'));
+    assert!(tui.line("exchange 1 of 6").starts_with('━'));
 }
 
 #[test]

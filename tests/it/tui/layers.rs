@@ -83,10 +83,10 @@ fn esc_removes_the_latest_layer() {
     tui.press("<esc>").find("filter api == ");
     tui.press("<esc>").lacks(", filter ");
     for tab in ["2", "4", "8"] {
-        let unfiltered = tui.press(tab).press("g").line("▌");
+        let unfiltered = tui.press(tab).press("g").line("━ ");
         tui.session.enter("f", "Fetch");
-        assert_ne!(tui.line("▌"), unfiltered);
-        assert_eq!(tui.press("<esc> g").line("▌"), unfiltered);
+        assert_ne!(tui.line("━ "), unfiltered);
+        assert_eq!(tui.press("<esc> g").line("━ "), unfiltered);
     }
 }
 
@@ -203,12 +203,12 @@ fn esc_removes_a_sort_and_a_filter_in_reverse_order() {
             let mut tui = Tui::open(&shop(), 160, 50);
             tui.press(tab);
             let first_rows = commands.map(|command| {
-                let row = tui.press("g").line("▌");
+                let row = tui.press("g").line("━ ");
                 tui.run(command);
                 row
             });
             for row in first_rows.iter().rev() {
-                let restored = tui.press("<esc> g").line("▌");
+                let restored = tui.press("<esc> g").line("━ ");
                 assert!(
                     restored.split_whitespace().take(4).eq(row.split_whitespace().take(4)),
                     "{commands:?}\n{row}\n{restored}"

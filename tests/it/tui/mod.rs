@@ -17,6 +17,7 @@ mod layers;
 mod linked;
 #[cfg(unix)]
 mod live;
+mod look;
 mod navigation;
 #[cfg(unix)]
 mod opening;

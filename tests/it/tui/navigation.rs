@@ -193,7 +193,7 @@ fn statistics_rows_apply_a_filter() {
     assert!(heading.contains(filter), "{heading}");
     // Go back and pick another row of the same statistics.
     tui.press("<esc>");
-    assert!(tui.shows("▌statistics of "));
+    assert!(tui.shows("━ statistics of "));
     tui.press("<tab> <tab> <tab> <tab> <tab>");
     tui.enter("/", "MEMBER_ID_REQUIRED");
     tui.press("<enter>");
@@ -288,9 +288,9 @@ fn escape_closes_the_inspector_and_returns_to_the_previous_view() {
     assert!(!tui.shows("swapped"));
     tui.press("P j <enter>");
     tui.press("n <esc>");
-    assert!(tui.shows("▌findings"));
+    assert!(tui.shows("━ findings"));
     tui.press("4 <enter> <esc>");
-    assert!(tui.shows("▌statistics"));
+    assert!(tui.shows("━ statistics"));
     // Once the list shows something else, Escape no longer returns to the view.
     tui.press("<enter> F <esc>");
     assert!(tui.heading().ends_with(" of 132"), "{}", tui.heading());
@@ -373,7 +373,7 @@ fn paste_is_labelled_and_diagnosed() {
     let mut tui = workload_tui();
     let text = std::fs::read_to_string("samples/wrong-size.txt").unwrap();
     tui.send(Msg::Paste(text));
-    assert!(tui.heading().starts_with("▌pasted: DeleteGroups"), "{}", tui.heading());
+    assert!(tui.heading().starts_with("━ pasted: DeleteGroups"), "{}", tui.heading());
     assert!(tui.shows("the last field ends at the last byte"), "{}", tui.screen(140, 40));
 }
 
@@ -455,10 +455,10 @@ fn pasted_packets_open_as_their_messages() {
     let mut tui = workload_tui();
     let text = std::fs::read_to_string("samples/tcpdump.txt").unwrap();
     tui.send(Msg::Paste(text));
-    assert!(tui.heading().starts_with("pasted message 1 of 2"), "{}", tui.heading());
+    assert!(tui.heading().starts_with("─ pasted message 1 of 2"), "{}", tui.heading());
     assert!(tui.shows("MetadataRequest"));
     tui.press("r");
-    assert!(tui.heading().starts_with("pasted message 2 of 2"), "{}", tui.heading());
+    assert!(tui.heading().starts_with("─ pasted message 2 of 2"), "{}", tui.heading());
     assert!(tui.shows("MetadataResponse"));
 }
 
@@ -490,7 +490,7 @@ fn all_occurrences_of_a_problem_are_reachable() {
     tui.press("G");
     assert!(tui.heading().ends_with("row 20 of 20"));
     tui.press("<esc>");
-    assert!(tui.shows("▌findings: "));
+    assert!(tui.shows("━ findings: "));
 }
 
 /// A truncated cell is repeated in full below the table, and a prefix key lists its continuations.

@@ -65,7 +65,7 @@ fn every_kind_of_input_opens() {
         ("samples/wrong-size.txt", "DeleteGroupsRequest"),
         ("~/orders-0/00000000000000000000.index", "added the messages of"),
         ("samples/broker-log.txt", "a TLS handshake starts like this"),
-        ("samples/tcpdump.txt", "samples/tcpdump.txt (Esc goes back)"),
+        ("samples/tcpdump.txt", "━ tcpdump.txt (Esc goes back)"),
         ("~/orders-0", "batch 1 of 1"),
         ("samples/clus*.zst", "exchange 1 of 74"),
         ("samples/topics.pcap samples/cluster.pcap.zst", "exchange 1 of 98"),

@@ -5,7 +5,7 @@ use kafscope::internals::{
     schema::Catalogue,
     tui::{Exchanges, Msg, SessionSource},
 };
-use ratatui::style::{Color, Modifier};
+use ratatui::style::Modifier;
 use serde_json::json;
 
 use crate::support::{
@@ -33,17 +33,16 @@ fn footer(tui: &Tui) -> String {
     tui.line("? help")
 }
 
-/// The numbers of digits in the grid that are reversed, and that are tinted.
+/// The numbers of digits in the grid under the cursor, and of the others that are selected.
 fn marked_digits(tui: &Tui) -> (usize, usize) {
     let (buffer, top) = (tui.buffer(), tui.find(" 0  1  2  3 ").1);
     let rows = (top + 1..buffer.area.height).take_while(|&y| buffer[(0, y)].symbol() == "0");
     let cells = rows.flat_map(|y| (6..54).map(move |x| (x, y))).map(|at| &buffer[at]);
     let digits = cells.filter(|cell| cell.symbol().chars().all(|it| it.is_ascii_hexdigit()));
-    digits.fold((0, 0), |(n_reversed, n_tinted), cell| {
-        let is_reversed = cell.modifier.contains(Modifier::REVERSED);
-        let is_tinted = cell.bg == Color::Indexed(24);
-        (n_reversed + usize::from(is_reversed), n_tinted + usize::from(is_tinted))
-    })
+    let marked = digits.filter(|cell| cell.modifier.contains(Modifier::REVERSED));
+    let (cursor, others): (Vec<_>, Vec<_>) =
+        marked.partition(|cell| cell.modifier.contains(Modifier::UNDERLINED));
+    (cursor.len(), others.len())
 }
 
 #[test]
@@ -85,7 +84,6 @@ fn a_struct_that_opens_selected_leaves_the_grid_alone() {
         assert!(matches!(marked_digits(tui.run("1").press("<tab>")), (0, 54..)));
         assert_eq!(marked_digits(tui.press("j k")), (0, 60));
         assert_eq!(marked_digits(tui.press("j j")), (0, 12));
-        // Only the cursor is reversed.
         assert_eq!(marked_digits(tui.press("<tab>")), (2, 10));
         assert!(matches!(marked_digits(tui.press("<esc> g")), (0, 96..)));
     }
@@ -97,7 +95,7 @@ fn the_footer_names_the_way_back() {
         let mut tui = Tui::open(&shop(), width, height);
         assert!(!footer(&tui).contains("Esc"));
         assert!(footer(tui.press("<enter>")).contains("Esc back"));
-        assert!(tui.press("<esc>").line("exchange 1 of 5").starts_with('▌'));
+        assert!(tui.press("<esc>").line("exchange 1 of 5").starts_with('━'));
         assert!(footer(tui.paste(&hex(&delete_topics()))).contains("Esc back"));
         assert!(!footer(&tui).contains("e problem"));
         tui.press("<esc>").find("exchange 1 of 5");
@@ -130,7 +128,7 @@ fn a_clicked_field_keeps_its_line() {
             // This key has no effect on the selection.
             let buffer = tui.press("u").buffer();
             assert!(buffer[(20, y)].modifier.contains(Modifier::REVERSED), "{y}\n{}", tui.text());
-            assert_ne!(buffer[(0, y)].symbol(), "▌");
+            assert_ne!(buffer[(0, y)].symbol(), "━ ");
             tui.press("<esc>");
         }
     }
@@ -143,7 +141,7 @@ fn a_search_goes_on_from_the_rows_into_the_messages() {
     tui.find("1 of 1 matching row");
     tui.press("n").find("no further row matches");
     tui.assert_selected("= 1005");
-    assert!(tui.press("N").line("exchange 15 of 74").starts_with('▌'), "{}", tui.text());
+    assert!(tui.press("N").line("exchange 15 of 74").starts_with('━'), "{}", tui.text());
     assert!((0..5).any(|_| tui.press("n").text().contains("order-1005")));
 }
 
@@ -154,8 +152,8 @@ fn a_search_that_only_rows_match_stays_among_them() {
         tui.session.enter("/", text);
         let mut visited = Vec::new();
         for _ in 0..20 {
-            let title = tui.line("▌samples/cluster.pcap.zst: exchange ");
-            visited.push(title.split_whitespace().nth(2).unwrap().to_owned());
+            let title = tui.line("━ cluster.pcap.zst: exchange ");
+            visited.push(title.split_whitespace().nth(3).unwrap().to_owned());
             tui.press("n");
         }
         assert_eq!(visited[0], first);

@@ -7,10 +7,7 @@ use kafscope::internals::{
     schema::Catalogue,
     tui::{Effect, Msg, SessionSource, Task},
 };
-use ratatui::{
-    crossterm::event::KeyCode,
-    style::{Color, Modifier},
-};
+use ratatui::{crossterm::event::KeyCode, style::Modifier};
 use regex::Regex;
 use serde_json::json;
 
@@ -57,8 +54,7 @@ fn grid(tui: &Tui) -> BTreeMap<usize, bool> {
         for column in 0..found[2].len() / 3 {
             let x = (found[1].len() + 2 + 3 * column) as u16;
             let cell = &buffer[(x, y)];
-            let is_marked = cell.modifier.contains(Modifier::REVERSED)
-                || [Color::Indexed(24), Color::Indexed(117)].contains(&cell.bg);
+            let is_marked = cell.modifier.contains(Modifier::REVERSED);
             bytes.insert(start + column, is_marked);
         }
     }
@@ -75,13 +71,13 @@ fn walk(name: &str, size: (u16, u16), random: &mut Random, n_keys: usize) {
     let mut opening = Some(selected_span(&tui));
     for _ in 0..n_keys {
         let key = KEYS[random.below(KEYS.len())];
-        let is_in_list = tui.line("▌").contains(": exchange ");
+        let is_in_list = tui.line("━ ").contains(": exchange ");
         let text = tui.press(key).text();
         if text.contains(" in the capture; r shows") {
             continue;
         }
         let (span, bytes) = (selected_span(&tui), grid(&tui));
-        let stays_in_list = tui.line("▌").contains(": exchange ");
+        let stays_in_list = tui.line("━ ").contains(": exchange ");
         // From the list, a message may open on a struct, which is not marked.
         if stays_in_list && !bytes.values().any(|&is_marked| is_marked) {
             continue;
@@ -93,7 +89,7 @@ fn walk(name: &str, size: (u16, u16), random: &mut Random, n_keys: usize) {
         for (at, &is_marked) in &bytes {
             assert_eq!(is_marked, span.contains(at), "{key}, byte {at:x}\n{text}");
         }
-        let follows_cursor = text.contains("▌bytes") || text.contains("▌decompressed");
+        let follows_cursor = text.contains("━ bytes") || text.contains("━ decompressed");
         let is_whole = span.clone().all(|at| bytes.contains_key(&at));
         let starts_on_top = bytes.keys().next() == Some(&(span.start & !15));
         // The grid keeps the header in view for a struct on which the message has opened.
@@ -229,7 +225,7 @@ fn a_search_from_the_list_finds_rows_and_keeps_the_focus() {
         [("Fetch", 3), ("audit", 4), ("not_leader", 5), ("5 records", 3), ("Produce", 5)]
     {
         tui.session.enter("/", text);
-        assert!(tui.line(&format!("exchange {n} of 5")).starts_with('▌'), "{}", tui.text());
+        assert!(tui.line(&format!("exchange {n} of 5")).starts_with('━'), "{}", tui.text());
     }
     tui.press("n").find("1 of 3 matching rows");
     tui.find("search wrapped");
@@ -304,8 +300,8 @@ fn the_name_of_an_api_does_not_match_part_of_a_word() {
 #[test]
 fn the_focus_stays_on_its_side_of_a_pair() {
     let mut tui = Tui::open(&shop(), 200, 50);
-    tui.press("| <enter> r n").find("▌response: Produce");
-    tui.press("| p").find("▌request: Produce");
+    tui.press("| <enter> r n").find("━ response: Produce");
+    tui.press("| p").find("━ request: Produce");
 }
 
 #[test]

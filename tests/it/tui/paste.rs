@@ -29,7 +29,7 @@ fn lines<E: Exchanges>(session: &Session<E>) -> Vec<String> {
 }
 
 fn heading<E: Exchanges>(session: &Session<E>) -> String {
-    lines(session)[0].trim_start_matches(['▌', ' ']).to_owned()
+    lines(session)[0].trim_matches(['━', '─', ' ']).to_owned()
 }
 
 #[test]
@@ -46,7 +46,7 @@ fn pasted_messages_are_listed_and_navigable() {
     // `n` and `p` do not move the focus.
     session.press("n");
     assert_eq!(heading(&session), "pasted message 2 of 2");
-    assert!(lines(&session).iter().any(|line| line.starts_with("▌pasted: Heartbeat")));
+    assert!(lines(&session).iter().any(|line| line.starts_with("━ pasted: Heartbeat")));
     session.press("n");
     assert_eq!(heading(&session), "pasted message 2 of 2");
     session.press("p");

@@ -46,7 +46,7 @@ fn quit(mut terminal: Terminal) {
 fn a_dump_file_opens_as_a_capture() {
     let mut terminal = Terminal::start(&["samples/tcpdump.txt"], 160, 40);
     let screen = terminal.wait_for("0.163 ms");
-    assert!(screen.contains("samples/tcpdump.txt"), "{screen}");
+    assert!(screen.contains("━ tcpdump.txt"), "{screen}");
     terminal.send("7");
     terminal.wait_for("127.0.0.1:54628");
     terminal.send("N");

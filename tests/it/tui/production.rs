@@ -43,7 +43,7 @@ fn screens(width: u16, height: u16) -> Vec<String> {
         ("3", &["findings: 1 warning, ", "loses that record", "group …ledger-writer"]),
         // An OffsetCommit for 20 partitions.
         ("1:643\r", &["exchange 643 of 863", "request: OffsetCommit", "packet 3713", "v2?: 5 rec"]),
-        ("\tz", &["▌request", "39 at 4170451924"]),
+        ("\tz", &["━ request", "39 at 4170451924"]),
         ("z2", &["record 1392 of 1910", "key: merchant", "644 23:11:17.600", "…authorizati…v2?"]),
     ];
     let grid_row = Regex::new(r"(?m)^[0-9a-f]{4}  [0-9a-f]{2} ").unwrap();

@@ -34,7 +34,7 @@ fn the_exchange_of_the_command_line_opens_with_its_row_and_on_its_final_side() {
         assert!(!frames.is_empty());
         for frame in frames {
             assert!(frame.contains("99/1058"), "the row is missing:\n{frame}");
-            assert!(frame.contains("▌response") && !frame.contains("FetchRequest"), "{frame}");
+            assert!(frame.contains("━ response") && !frame.contains("FetchRequest"), "{frame}");
         }
         terminal.send("q");
         assert!(terminal.end().success());

@@ -29,7 +29,7 @@ fn open(traffic: &Traffic) -> Tui {
 #[track_caller]
 fn selected(tui: &Tui) -> String {
     let screen = tui.screen(140, 40);
-    let mut rows = screen.lines().skip(2).filter(|line| line.contains('⟦') && !line.contains('▌'));
+    let mut rows = screen.lines().skip(2).filter(|line| line.contains('⟦') && !line.contains('━'));
     let row = rows.next().unwrap_or_else(|| panic!("{screen}"));
     let row = row.replace(['⟦', '⟧'], "");
     row.split_whitespace().collect::<Vec<_>>().join(" ")
@@ -74,7 +74,7 @@ fn key_and_command_open_the_view_at_the_selected_exchange() {
     assert!(tui.screen(140, 40).contains("2 records"));
     tui.press("j j");
     tui.press("2");
-    assert_eq!(position(&tui), "▌records: record 6 of 15");
+    assert_eq!(position(&tui), "━ records: record 6 of 15");
     assert_selected(&tui, "fetched billing 100 order-15");
     tui.press("j q");
     assert!(tui.heading().ends_with("exchange 3 of 5"));
@@ -124,7 +124,7 @@ fn enter_opens_the_other_side_of_a_pair() {
 fn trace_visits_the_produce_and_each_fetch() {
     let mut tui = open(&shop());
     tui.press("R j j j J");
-    assert_eq!(position(&tui), "▌record trace: occurrence 2 of 3");
+    assert_eq!(position(&tui), "━ record trace: occurrence 2 of 3");
     for client in ["later billing", "later audit", "produced shop"] {
         assert_selected(&tui, &format!("{client} 103 order-18"));
         tui.press("J");
@@ -133,7 +133,7 @@ fn trace_visits_the_produce_and_each_fetch() {
     tui.press("<enter> j j J");
     assert_selected(&tui, "later audit 103 order-18");
     tui.press("<esc>");
-    assert_eq!(position(&tui), "▌records: record 4 of 15");
+    assert_eq!(position(&tui), "━ records: record 4 of 15");
 }
 
 #[test]
@@ -144,7 +144,7 @@ fn trace_starts_from_a_record_in_the_tree() {
     tui.press("G k");
     tui.enter(":", "path records[2].value");
     tui.press("J");
-    assert_eq!(position(&tui), "▌record trace: occurrence 1 of 3");
+    assert_eq!(position(&tui), "━ record trace: occurrence 1 of 3");
     assert_selected(&tui, "produced shop 104 order-19");
     tui.press("<esc>");
     assert_shows(&tui, "records[2].value  [1:0x");
@@ -154,7 +154,7 @@ fn trace_starts_from_a_record_in_the_tree() {
 fn rejected_record_is_traced_only_to_itself() {
     let mut tui = open(&shop());
     tui.press("R G J");
-    assert_eq!(position(&tui), "▌record trace: occurrence 1 of 1");
+    assert_eq!(position(&tui), "━ record trace: occurrence 1 of 1");
     assert_selected(&tui, "NOT_LEADER");
 }
 
@@ -174,18 +174,18 @@ fn search_finds_keys_and_values_and_wraps() {
     tui.press(",");
     assert_selected(&tui, "fetched audit 104");
     tui.enter("/", "0xff00");
-    assert_eq!(position(&tui), "▌records: record 14 of 15");
+    assert_eq!(position(&tui), "━ records: record 14 of 15");
 }
 
 #[test]
 fn filter_selects_records() {
     let mut tui = open(&shop());
-    let heading = r#"▌records: record 1 of 3, filter key == "order-17""#;
+    let heading = r#"━ records: record 1 of 3, filter key == "order-17""#;
     // The prompt of the exchange list passes a record filter on.
     tui.enter("f", r#"key == "order-17""#);
     assert_eq!(position(&tui), heading);
     tui.press("j F");
-    assert_eq!(position(&tui), "▌records: record 8 of 15");
+    assert_eq!(position(&tui), "━ records: record 8 of 15");
     tui.press("= <enter>");
     assert_eq!(position(&tui), heading);
     tui.press("f <ctrl-u> t o p <tab> = = <tab>");
@@ -254,7 +254,7 @@ fn keys_do_not_wait_for_the_scan() {
     let mut tui = open(&shop());
     let key = |code| Msg::Key(KeyEvent::new(code, KeyModifiers::NONE));
     assert_eq!(tui.app.update(key(KeyCode::Char('R'))), Effect::None);
-    assert_eq!(position(&tui), "▌records, scanning 0%");
+    assert_eq!(position(&tui), "━ records, scanning 0%");
     let scan = tui.app.next_task().unwrap();
     assert!(tui.app.next_task().is_none());
     // The output of a superseded scan is ignored.
@@ -279,7 +279,7 @@ fn rows_far_apart_load_on_demand() {
     tui.press("R G");
     assert_selected(&tui, "4999 order-4999");
     tui.enter("/", "order-2750");
-    assert_eq!(position(&tui), "▌records: record 2751 of 5000");
+    assert_eq!(position(&tui), "━ records: record 2751 of 5000");
     tui.press("k");
     assert_selected(&tui, "2749 order-2749");
 }
@@ -448,11 +448,11 @@ fn routine_records_start_hidden_unless_there_are_no_others() {
         tui
     };
     let mut tui = with_metadata_log(shop());
-    assert_eq!(position(&tui), "▌records: record 1 of 15, routine hidden");
+    assert_eq!(position(&tui), "━ records: record 1 of 15, routine hidden");
     tui.press("H");
-    assert_eq!(position(&tui), "▌records: record 1 of 17");
+    assert_eq!(position(&tui), "━ records: record 1 of 17");
     let tui = with_metadata_log(Traffic::new());
-    assert_eq!(position(&tui), "▌records: record 1 of 2");
+    assert_eq!(position(&tui), "━ records: record 1 of 2");
 }
 
 #[test]

@@ -121,7 +121,7 @@ fn shows_request_and_response_side_by_side() {
     session.send(wheel(MouseEventKind::ScrollDown));
     assert_eq!(session.status(), request);
     session.send(wheel(MouseEventKind::Down(MouseButton::Left)));
-    assert!(session.screen(200, 50).contains("▌response: MetadataResponse"));
+    assert!(session.screen(200, 50).contains("━ response: MetadataResponse"));
     session.press("r");
     assert_eq!(session.status(), request);
     // Both sides follow a move to the previous exchange.

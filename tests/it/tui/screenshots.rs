@@ -6,7 +6,7 @@ use std::fmt::Write;
 use kafscope::internals::{
     schema::Catalogue,
     session::{Input, Options, SchemaSummariser},
-    tui::{EmptySource, Msg, SessionSource},
+    tui::{EmptySource, Exchanges, Msg, SessionSource, TerminalColours},
 };
 use ratatui::{
     buffer::{Buffer, Cell},
@@ -38,7 +38,7 @@ fn compare_all(path: &str, screenshots: &[Screenshot<'_>]) {
     for &(name, (width, height), commands, keys) in screenshots {
         let live = SessionSource::new(&capture, Catalogue::current());
         let mut session = Session::on(live, width, height);
-        session.enter(":", "theme dark");
+        set_colours(&mut session);
         for command in commands {
             session.enter(":", command);
         }
@@ -51,7 +51,7 @@ fn compare_all(path: &str, screenshots: &[Screenshot<'_>]) {
 fn the_screenshot_of_a_layout_is_current() {
     let (width, height) = (120, 40);
     let mut session = Session::on(EmptySource, width, height);
-    session.enter(":", "theme dark");
+    set_colours(&mut session);
     session.enter(":", "layout DeleteTopics:6");
     compare("layout", &session.buffer(width, height));
 }
@@ -60,10 +60,16 @@ fn the_screenshot_of_a_layout_is_current() {
 fn the_screenshot_of_a_paste_is_current() {
     let (width, height) = (120, 48);
     let mut session = Session::on(EmptySource, width, height);
-    session.enter(":", "theme dark");
+    set_colours(&mut session);
     let hex = std::fs::read_to_string("samples/two-faults.txt").unwrap();
     session.send(Msg::Paste(hex));
     compare("paste", &session.buffer(width, height));
+}
+
+fn set_colours(session: &mut Session<impl Exchanges>) {
+    session.enter(":", "theme dark");
+    let background = Some([0x16, 0x18, 0x1d]);
+    session.app.set_terminal_colours(TerminalColours { has_24_bits: true, background });
 }
 
 fn compare(name: &str, screen: &Buffer) {
@@ -148,13 +154,14 @@ fn run(svg: &mut String, (x, y): (u16, u16), columns: u16, text: &str, style: &C
 const FOREGROUND: &str = "#d8dbe0";
 const BACKGROUND: &str = "#16181d";
 
-/// Converts an entry of the 256-colour cube or grey ramp, which is all that the dark theme uses.
+/// Converts a 24-bit colour or an entry of the 256-colour cube or grey ramp, which is all that the dark theme uses.
 fn colour(colour: Color, reset: &str) -> String {
     let level = |n: u8| if n == 0 { 0 } else { 55 + 40 * n };
     let [red, green, blue] = match colour {
         Color::Reset => return reset.to_owned(),
         Color::Indexed(n @ 16..=231) => [(n - 16) / 36, (n - 16) / 6 % 6, (n - 16) % 6].map(level),
         Color::Indexed(n @ 232..) => [8 + 10 * (n - 232); 3],
+        Color::Rgb(red, green, blue) => [red, green, blue],
         other => panic!("{other} depends on the terminal's palette"),
     };
     format!("#{red:02x}{green:02x}{blue:02x}")

@@ -48,7 +48,8 @@ fn header(tui: &Tui, width: u16) -> String {
 }
 
 fn titles(tui: &Tui, width: u16) -> Vec<String> {
-    let header = header(tui, width).replace("client id", "client_id").replace(['│', '▸'], " ");
+    let header =
+        header(tui, width).replace("client id", "client_id").replace(" UTC", "").replace('▸', " ");
     let titles = header.split_whitespace().map(|title| match title {
         "exchange" => "n",
         "partition" => "p",
@@ -127,7 +128,7 @@ fn records_are_in_time_order_and_show_the_time() {
     for width in [80, 120] {
         tui.send(Msg::Resize(width, HEIGHT));
         let lines = lines(&tui, width);
-        assert!(lines[0].contains("time↑"), "{lines:#?}");
+        assert!(lines[0].contains("time UTC↑"), "{lines:#?}");
         let times = lines[1..16].iter().map(|line| line.split_whitespace().nth(1).unwrap());
         assert!(times.is_sorted(), "{lines:#?}");
         assert!(lines[1].contains("produced"), "{lines:#?}");

@@ -44,11 +44,11 @@ fn assert_shows(tui: &Tui, text: &str) {
 /// The screen row of the title bar.
 fn title_row(tui: &Tui) -> usize {
     let screen = tui.screen(80, 24);
-    screen.lines().position(|line| line.contains('▌')).unwrap()
+    screen.lines().position(|line| line.contains('━')).unwrap()
 }
 
 fn title(tui: &Tui) -> String {
-    squeeze(tui.screen(80, 24).lines().nth(title_row(tui)).unwrap())
+    squeeze(tui.screen(80, 24).lines().nth(title_row(tui)).unwrap().trim_end_matches('━'))
 }
 
 fn selected(tui: &Tui) -> String {
@@ -107,7 +107,7 @@ fn two_keys_show_why_a_group_rebalanced() {
     let exchange = format!("exchange {},", row.split(' ').nth(1).unwrap());
     assert!(title(&tui).contains(&exchange), "{row}\n{}", title(&tui));
     tui.press("<esc> <esc>");
-    assert!(title(&tui).starts_with("▌1 group"), "{}", title(&tui));
+    assert!(title(&tui).starts_with("━ 1 group"), "{}", title(&tui));
 }
 
 #[test]
@@ -198,7 +198,7 @@ fn enter_waits_for_a_table_that_is_loading() {
     for code in [KeyCode::Char('7'), KeyCode::Enter] {
         let key = KeyEvent::new(code, KeyModifiers::NONE);
         tui.app.update(Msg::Key(key));
-        assert_eq!(title(&tui), "▌loading ...");
+        assert_eq!(title(&tui), "━ loading ...");
     }
     tui.carry(Effect::None);
     assert_shows(&tui, "Esc connections");

@@ -85,8 +85,13 @@ fn find_record(keys: &str) -> Terminal {
 }
 
 fn open_slowest(keys: &str) -> Terminal {
-    let shown =
-        ["filter", "Produce", "of 9 (74 total)", "exchange 51, 1 of 9", "▌request: ProduceRequest"];
+    let shown = [
+        "filter",
+        "Produce",
+        "of 9 (74 total)",
+        "exchange 51, 1 of 9",
+        "━ request: ProduceRequest",
+    ];
     follow(cluster(), keys, &shown)
 }
 

@@ -37,7 +37,7 @@ fn rows(tui: &Session<SessionSource<'_>>) -> Vec<String> {
 
 /// The title that has the focus.
 fn focused(tui: &Session<SessionSource<'_>>) -> String {
-    let mut titles = rows(tui).into_iter().filter(|row| row.starts_with('▌'));
+    let mut titles = rows(tui).into_iter().filter(|row| row.starts_with('━'));
     let title = titles.next().unwrap();
     assert_eq!(titles.next(), None);
     title
@@ -52,7 +52,7 @@ fn the_troubled_broker_of_many_is_first_and_the_findings_keep_the_focus() {
     assert!(shown[4].contains("long-wait"), "{shown:#?}");
     assert!(shown[5].starts_with("! broker 137") && shown[5].contains("████"));
     assert!(shown[6].starts_with("  199 more, quiet ") && !shown[6].contains('█'));
-    assert!(focused(&tui).starts_with("▌findings"));
+    assert!(focused(&tui).starts_with("━ findings"));
     tui.press("<tab>");
     assert!(focused(&tui).contains("broker 137: ApiVersions waited 8.00 s"));
     tui.press("z <down> <down>");
@@ -60,7 +60,7 @@ fn the_troubled_broker_of_many_is_first_and_the_findings_keep_the_focus() {
     tui.press("z");
     assert!(focused(&tui).contains("199 more, quiet: "));
     tui.press("1 3");
-    assert!(focused(&tui).starts_with("▌findings"));
+    assert!(focused(&tui).starts_with("━ findings"));
 }
 
 #[test]

@@ -183,14 +183,14 @@ fn a_failed_exchange_shows_its_error_unless_the_user_chose_otherwise() {
 fn a_search_hit_is_centred_even_in_the_request_of_a_failed_exchange() {
     let mut tui = Tui::open(&shop(), 120, 40);
     tui.session.enter("/", "order-18");
-    let (title, grid) = (tui.find("▌request").1, tui.find(" decompressed (").1);
+    let (title, grid) = (tui.find("━ request").1, tui.find(" decompressed (").1);
     let screen = tui.session.screen(120, 40);
     let is_hit = |line: &str| line.starts_with('⟦') && line.contains(r#""order-18""#);
     let row = screen.lines().position(is_hit).unwrap() as u16;
     assert!(row.abs_diff((title + grid) / 2) <= 1, "{screen}");
     tui.session.enter("/", "0x04 ff 00");
     tui.find("exchange 5 of 5");
-    tui.find("▌request: Produce");
+    tui.find("━ request: Produce");
 }
 
 #[test]
@@ -202,7 +202,7 @@ fn a_wide_screen_has_a_grid_for_each_side() {
     // A click in the other grid selects its byte, which can be inspected and edited.
     tui.session.click(100 + 6 + 3 * 7, right.1 + 2);
     tui.find("correlation_id  [0x0004");
-    assert!(tui.press("i").find("▌at 0x0007").0 < 100);
+    assert!(tui.press("i").find("┌ at 0x0007").0 < 100);
     tui.press("i c 7 f <esc>").find(", edited");
     // The edit survives leaving the exchange, whichever side is active.
     tui.press("r n").lacks(", edited");
@@ -222,7 +222,7 @@ fn the_sides_of_a_pair_stay_in_place_around_a_failed_exchange() {
     tui.press("<enter>").assert_selected(ERROR);
     // A hit on the inactive side activates it.
     tui.session.enter("/", "0x04 ff 00");
-    tui.find("▌request: Produce");
+    tui.find("━ request: Produce");
 }
 
 #[test]
@@ -241,8 +241,8 @@ fn neighbouring_fields_differ_in_every_theme() {
 
 /// The focused tree without its title and scrollbar.
 fn tree_pane(tui: &Tui) -> Vec<String> {
-    let (text, top) = (tui.text(), tui.find("▌").1 + 1);
-    let is_grid = |line: &str| line.starts_with(" bytes (") || line.starts_with(" decompressed ");
+    let (text, top) = (tui.text(), tui.find("━ ").1 + 1);
+    let is_grid = |line: &str| line.starts_with("─ bytes (") || line.starts_with("─ decompressed ");
     let lines = text.lines().skip(top.into());
     let lines = lines.take_while(|line| !is_grid(line));
     let trimmed = |line: &str| line.trim_end_matches(['│', '┃', '!', '╬', ' ']).to_owned();
@@ -280,7 +280,7 @@ fn for_any_selection(seed: u64, mut check: impl FnMut(&mut Tui, &mut Random)) {
             tui.resize(60 + random.below(180) as u16, 20 + random.below(40) as u16);
             tui.run(&(1 + random.below(n_exchanges)).to_string());
             for _ in 0..2 {
-                if !tui.line("▌").starts_with("▌re") {
+                if !tui.line("━ ").starts_with("━ re") {
                     tui.press("<tab>");
                 }
             }
@@ -327,7 +327,7 @@ fn the_title_names_the_ancestors_of_the_selection() {
         let field = ["key", "value.item", "headers[0].value"][random.below(3)];
         tui.run(&format!("path Records[{batch}].records[{record}].{field}"));
         let ancestors = format!("› offset {}, {} of {n_records}", base_offset + record, record + 1);
-        assert!(tui.line("▌response").contains(&ancestors), "{ancestors}\n{}", tui.text());
+        assert!(tui.line("━ response").contains(&ancestors), "{ancestors}\n{}", tui.text());
     }
 }
 
@@ -338,7 +338,7 @@ fn a_click_selects_the_row_under_the_pointer_and_moves_nothing() {
     for_any_selection(4, |tui, random| {
         n_screens += 1;
         // The focused pane grows, which can leave the tree without a row to click.
-        let title = tui.line("▌").replace('▌', "");
+        let title = tui.line("━ ").replace('━', "");
         for _ in 0..random.below(3) {
             tui.press("<tab>");
         }

@@ -87,11 +87,11 @@ fn the_reference_trees_equal_their_files_up_to_the_descriptions_at_120x40() {
         let (documented, tui) = reference(name, 120, 40);
         let (text, top) = (tui.text(), tui.find("message v").1.into());
         // A layout has its descriptions on lines of their own.
-        let tree = text.lines().skip(top).take_while(|line| !line.starts_with(" bytes ("));
+        let tree = text.lines().skip(top).take_while(|line| !line.starts_with("─ bytes ("));
         let shown = tree.filter_map(|line| Some(line.split_once("B]")?.0));
         let documented = documented.iter().map(|row| row.split_once("B]").unwrap().0);
         assert_eq!(Vec::from_iter(shown), Vec::from_iter(documented), "{text}");
-        let grid = text.lines().position(|line| line.starts_with(" bytes (")).unwrap();
+        let grid = text.lines().position(|line| line.starts_with("─ bytes (")).unwrap();
         let above = text.lines().nth(grid - 1).unwrap();
         assert!(above.contains("B]"), "the grid is not under the tree\n{text}");
     }

@@ -32,7 +32,7 @@ fn tui(capture: &Capture, width: u16) -> Tui<'_> {
 
 fn row(tui: &Tui<'_>, width: u16, y: usize) -> String {
     let screen = tui.screen(width, 24).replace(['⟦', '⟧'], "");
-    screen.lines().nth(y).unwrap().to_owned()
+    screen.lines().nth(y).unwrap().trim_end_matches('━').trim_end().to_owned()
 }
 
 fn matching(capture: &Capture, filter: &str) -> Vec<u32> {

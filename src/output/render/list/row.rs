@@ -8,7 +8,7 @@ use crate::analysis::stats::Stalls;
 use crate::analysis::trouble::Standing;
 use crate::output::render::text::latency_text;
 use crate::protocol::event::Text;
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiFamily, ApiKey};
 use crate::source::session::{Exchange, Index, Precision, Status};
 
 use ExchangeField as F;
@@ -47,6 +47,7 @@ pub struct ExchangeRow {
     pub(crate) has_problems: bool,
     /// The node id of the server. Only the TUI's list sets this and the fields below.
     pub(crate) broker: String,
+    pub(crate) family: ApiFamily,
     /// The names of what TCP did to the messages.
     pub(crate) tcp_analysis: String,
     /// The latency, if it is long and not an intended wait.
@@ -119,6 +120,11 @@ impl ExchangeRow {
     pub fn text(&self, field: ExchangeField) -> &str {
         let idx = DEFAULT_COLUMNS.iter().position(|column| *column == field);
         idx.and_then(|idx| self.cells.get(idx)).map_or("", String::as_str)
+    }
+
+    /// The two halves of the cell of sizes.
+    pub(crate) fn sizes(&self) -> Option<(&str, &str)> {
+        self.text(F::Bytes).split_once('/')
     }
 
     /// Replaces the cell of a default column.

@@ -103,6 +103,8 @@ pub(crate) struct ListColumn {
     pub has_empty_cell: bool,
     /// The width of the longest name of a topic in the rows that have been measured.
     pub longest_topic: usize,
+    /// In the column of sizes, the most digits before and after the slash.
+    size_digits: (usize, usize),
     /// A floor for the user's width, because a truncated exchange number would be misleading.
     width_floor: usize,
 }
@@ -117,6 +119,7 @@ impl ListColumn {
             content: ColumnContent::default(),
             has_empty_cell: false,
             longest_topic: 0,
+            size_digits: (0, 0),
             width_floor: 0,
         }
     }
@@ -299,6 +302,26 @@ impl ListColumn {
             self.width_floor = max.to_string().len();
             self.content.widest = self.width_floor;
         }
+    }
+
+    /// Makes the column of sizes wide enough to line up the slash of `row` with the others.
+    pub(crate) fn observe_sizes(&mut self, row: &Row) {
+        if let Some((request, response)) = self.sizes(row) {
+            let (before, after) = self.size_digits;
+            self.size_digits = (before.max(request.len()), after.max(response.len()));
+            self.content.widest = self.size_digits.0 + 1 + self.size_digits.1;
+        }
+    }
+
+    /// The sizes in `row`, padded so that the slashes line up if `width` has room for that.
+    pub(crate) fn aligned_sizes(&self, row: &Row, width: usize) -> Option<String> {
+        let (request, response) = self.sizes(row)?;
+        let n_digits = self.size_digits.1.min(width.saturating_sub(request.len() + 1));
+        Some(format!("{request}/{response:n_digits$}"))
+    }
+
+    fn sizes<'r>(&self, row: &'r Row) -> Option<(&'r str, &'r str)> {
+        if self.is(ExchangeField::Bytes) { row.sizes() } else { None }
     }
 
     pub(crate) fn observe_cell(&mut self, text: &Text) {

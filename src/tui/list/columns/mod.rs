@@ -16,7 +16,8 @@ use crate::protocol::schema::ApiKey;
 use crate::tui::source::RowInfo;
 use crate::tui::{Row, source::BATCH_COLUMNS};
 
-use column::{ListColumn, MAX_WIDTH, MIN_WIDTH};
+pub(super) use column::ListColumn;
+use column::{MAX_WIDTH, MIN_WIDTH};
 use info::InfoCache;
 pub(crate) use layout::ColumnLayout;
 
@@ -237,6 +238,7 @@ impl Columns {
         for column in &mut self.all {
             for row in rows {
                 column.observe_cell(&column.typed(column.text(row).unwrap_or_default(), row));
+                column.observe_sizes(row);
                 column.longest_topic = column.longest_topic.max(row.longest_topic);
                 if column.is(F::Errors) {
                     column.observe_cell(&row.tcp_analysis.as_str().into());

@@ -180,6 +180,28 @@ pub(crate) struct TableRow {
     pub carried: Vec<CarriedBytes>,
     /// For a connection or a TCP segment, the one-based number of the connection.
     pub connection: Option<u32>,
+    /// For a transaction, the filter that selects its records.
+    pub records: Option<String>,
+    /// For an API, the numbers of the KIPs that changed it.
+    pub kips: Vec<u16>,
+}
+
+impl TableRow {
+    /// Whether a cell has the lower-case text `wanted`, or that names one of its KIPs.
+    pub(crate) fn has_text(&self, wanted: &str) -> bool {
+        kip_number(wanted).is_some_and(|kip| self.kips.contains(&kip))
+            || self.cells.iter().any(|cell| cell.text.to_lowercase().contains(wanted))
+    }
+}
+
+/// The number in `KIP-320`, `kip 320` or `KIP320`.
+pub(crate) fn kip_number(text: &str) -> Option<u16> {
+    let (name, number) = text.split_at_checked("KIP".len())?;
+    if name.eq_ignore_ascii_case("KIP") {
+        number.trim_start_matches(['-', ' ']).parse().ok()
+    } else {
+        None
+    }
 }
 
 /// The part of a message that a TCP segment carries.

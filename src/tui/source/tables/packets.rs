@@ -194,5 +194,6 @@ fn row(session: &Session, segment: TcpSegment) -> TableRow {
         connection: Some(segment.connection),
         cells: cells.map(|cell| cell.toned(tone)).into(),
         values: RowValues::new(move || segments::json_in_file(file.as_deref(), &segment)),
+        ..TableRow::default()
     }
 }

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::output::render::{api_json, encodings::Encoding, error_json};
 use crate::protocol::event::counted;
-use crate::protocol::explain::{ErrorCode, api_facts};
+use crate::protocol::explain::{ApiFacts, ErrorCode, api_facts};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::tui::source::page::PageId;
 
@@ -62,6 +62,7 @@ fn api_row(api: ApiKey) -> Option<TableRow> {
             ("purpose", purpose.to_owned()),
             ("versions", versions),
         ]),
+        kips: api_facts(api).into_iter().flat_map(ApiFacts::kip_numbers).collect(),
         target: Some(RowTarget::Page(PageId::Layout(api, definition.newest()))),
         ..TableRow::default()
     })

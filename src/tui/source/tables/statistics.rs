@@ -234,8 +234,8 @@ fn caveats(input: TableInput<'_>, stats: &Stats) -> Vec<String> {
 fn subject_cells(row: &Row, busiest: u64) -> Vec<TableCell> {
     if let Key::Time(start) = row.key {
         let n = row.tally.exchanges;
-        let bar = "▇".repeat((n * BAR_WIDTH).div_ceil(busiest.max(1)) as usize);
-        return vec![cells::time(start), TableCell::number(bar, n)];
+        let bar = "━".repeat((n * BAR_WIDTH).div_ceil(busiest.max(1)) as usize);
+        return vec![cells::time(start), TableCell::number(bar, n).toned(Tone::Accent)];
     }
     wording::key_cells(row)
 }

@@ -24,7 +24,7 @@ use crate::analysis::history::{
     },
     usable::timeline_caveat,
 };
-use crate::analysis::model::escape_str;
+use crate::analysis::{model::escape_str, query::text_literal};
 use crate::output::render::wording::{self, Known};
 use crate::protocol::event::{Text, counted};
 use crate::protocol::schema::error_codes::CONCURRENT_TRANSACTIONS;
@@ -142,7 +142,19 @@ pub(super) fn events(
         Some(nth) => Text::named(&format!("transaction {} of", nth + 1), &escape_str(id)),
         None => Text::named("transactional id", &escape_str(id)),
     };
-    event_table(input, &entries, Some(id), label, numbers)
+    let mut table = event_table(input, &entries, Some(id), label, numbers);
+    let filter = record_filter(id, transaction);
+    table.rows.iter_mut().for_each(|row| row.records = Some(filter.clone()));
+    table
+}
+
+/// The filter for the records that a transactional id wrote, in one transaction if that is given.
+fn record_filter(id: &str, transaction: Option<&Transaction>) -> String {
+    let mut filter = format!("transactional_id == {}", text_literal(id));
+    if let Some(Transaction { first, last, .. }) = transaction {
+        filter += &format!(" && exchange >= {first} && exchange <= {last}");
+    }
+    filter
 }
 
 /// The sequence faults of the idempotent producer that has one in exchange `n`.
@@ -290,6 +302,7 @@ fn transaction_row(
             cell(&|it| text(wording::partitions(&it.partitions, known.index))),
         ],
         details: about,
+        records: Some(record_filter(&id.id, transaction)),
         target: Some(RowTarget::Table(TableId::Transaction {
             cluster: id.cluster,
             id: id.id.to_string(),

@@ -1,7 +1,9 @@
 //! The columns and cells of a table, which the CLI prints and the TUI draws and sorts.
 
 use crate::analysis::model::escape_str;
-use crate::protocol::event::{MILLISECOND, SECOND, Text, counted};
+use crate::protocol::event::{
+    MILLISECOND, MIN_ROUNDED_SIZE, SECOND, Text, counted, size_with_prefix,
+};
 use crate::source::session::Precision;
 
 /// The CLI, which cannot scroll, hides columns of at least this rank before it shortens any text.
@@ -16,6 +18,13 @@ pub(crate) struct TableColumn {
     pub sizing: Sizing,
     /// Columns that do not fit are hidden, highest rank first. Text of rank 0 identifies the row.
     pub hide_rank: u8,
+}
+
+impl TableColumn {
+    /// Whether `text` is its long or its short title, in any case.
+    pub(crate) fn has_title(&self, text: &str) -> bool {
+        [self.title, self.short_title].iter().any(|title| title.eq_ignore_ascii_case(text))
+    }
 }
 
 /// How a column is aligned and how far it can shrink.
@@ -37,6 +46,8 @@ pub(crate) struct TableCell {
     pub key: SortKey,
     /// Whether it is a marked zero, which says too little to add a column for it.
     pub is_unknown: bool,
+    /// The number of bytes, if it is a size.
+    pub size: Option<u64>,
     /// The mark with which `text` starts, if any.
     pub mark: &'static str,
     /// For a list of names, what replaces it in ever narrower columns.
@@ -48,6 +59,8 @@ pub(crate) struct TableCell {
 pub(crate) enum Tone {
     #[default]
     Normal,
+    /// A bar.
+    Accent,
     Dim,
     Warning,
     Error,
@@ -186,5 +199,40 @@ pub(crate) fn errors(n: u64) -> TableCell {
 }
 
 pub(crate) fn bytes(n: u64) -> TableCell {
-    TableCell::number(super::bytes(n), n)
+    TableCell { size: Some(n), ..TableCell::number(super::bytes(n), n) }
+}
+
+/// Gives every size a unit in the columns in which one is large enough to have it.
+pub(crate) fn align_units(mut rows: Vec<&mut Vec<TableCell>>) {
+    for column in 0..rows.first().map_or(0, |row| row.len()) {
+        if rows
+            .iter()
+            .all(|row| row.get(column).and_then(|cell| cell.size) < Some(MIN_ROUNDED_SIZE))
+        {
+            continue;
+        }
+        for cell in rows.iter_mut().filter_map(|row| row.get_mut(column)) {
+            if let Some(n) = cell.size {
+                cell.text = format!("{}{}", cell.mark, size_with_prefix(n)).into();
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn all_sizes_of_a_column_have_a_unit_or_none() {
+        let partial = bytes(32_871).marked(Precision::Approximate);
+        let mut rows = [
+            vec![partial, bytes(32_871)],
+            vec![bytes(419_000), bytes(7)],
+            vec![bytes(7), bytes(0)],
+        ];
+        align_units(rows.iter_mut().collect());
+        let texts = Vec::from_iter(rows.iter().flatten().map(|cell| cell.text.as_str()));
+        assert_eq!(texts, ["~32.9 kB", "32871", "419 kB", "7", "7 B", "0"]);
+    }
 }

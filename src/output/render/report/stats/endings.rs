@@ -27,7 +27,7 @@ pub(crate) fn endings_table(
     connections.sort_by_key(|connection| match ending_cells(connection).map(|cell| cell.tone) {
         [_, Tone::Error] => 0,
         [Tone::Error | Tone::Warning, _] => 1,
-        [Tone::Normal, _] => 2,
+        [Tone::Normal | Tone::Accent, _] => 2,
         [Tone::Dim, _] => 3,
     });
     AccountTable {

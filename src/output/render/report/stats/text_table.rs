@@ -4,7 +4,7 @@ use std::fmt::{self, Write};
 
 use unicode_width::UnicodeWidthStr;
 
-use super::cells::{FIRST_OPTIONAL_RANK, Sizing, TableCell, TableColumn};
+use super::cells::{FIRST_OPTIONAL_RANK, Sizing, TableCell, TableColumn, align_units};
 use crate::analysis::stats::Sort;
 use crate::output::render::{
     names::{CellRoom, ColumnContent, Names},
@@ -62,7 +62,11 @@ pub(super) fn write_table(
     fit: Fit<'_>,
     palette: Palette,
 ) -> fmt::Result {
-    let rows = Vec::from_iter(rows);
+    let mut rows = Vec::from_iter(rows);
+    // A pipe keeps the exact figures.
+    if let LineWidth::Bound(_) = fit.width {
+        align_units(rows.iter_mut().collect());
+    }
     let table = TextTable::measured(columns, &rows);
     let available = match fit.width {
         LineWidth::Free(_) => None,

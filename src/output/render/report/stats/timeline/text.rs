@@ -80,7 +80,7 @@ fn write_row(out: &mut impl Write, row: &ChartRow, palette: Palette) -> fmt::Res
             Tone::Dim => palette.dim(),
             Tone::Warning => palette.severity(Severity::Warning),
             Tone::Error => palette.severity(Severity::Error),
-            Tone::Normal => return text.to_owned(),
+            Tone::Normal | Tone::Accent => return text.to_owned(),
         };
         format!("{style}{text}{style:#}")
     };
