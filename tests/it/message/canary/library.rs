@@ -36,7 +36,7 @@ fn push_message(output: &mut Vec<u8>, it: &Message) {
 fn push_field(output: &mut Vec<u8>, field: &Field<'_>) {
     output.extend(format!("{field:?} {:?}", field.value()).bytes());
     if let Some(Value::Bytes(bytes)) = field.value() {
-        output.extend_from_slice(&bytes);
+        output.extend_from_slice(bytes);
     }
     field.children().for_each(|child| push_field(output, &child));
 }

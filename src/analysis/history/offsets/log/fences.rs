@@ -49,7 +49,9 @@ impl Fences {
             self.waiting.insert(exchange.connection);
             return;
         }
-        if !is_marker && !(self.waiting.remove(&exchange.connection) && exchange.is_accepted()) {
+        let is_fence =
+            is_marker || (self.waiting.remove(&exchange.connection) && exchange.is_accepted());
+        if !is_fence {
             return;
         }
         let (mut id, mut epoch) = (-1, -1);
