@@ -4,8 +4,9 @@ use std::{
     collections::VecDeque,
     io,
     num::NonZero,
+    panic::resume_unwind,
     sync::{Mutex, mpsc},
-    thread,
+    thread::{self, Scope},
 };
 
 /// Chunks in flight per thread. This bounds memory use.
@@ -25,6 +26,24 @@ const ITEM_BYTES: usize = 1 << 10;
 
 /// Chunks whose items are held at once.
 const WINDOW_CHUNKS: usize = 128;
+
+/// Runs `work` on a thread of `scope` or, if no thread can start, at once on this one. The returned
+/// function waits for the result.
+pub(crate) fn spawn<'s, T: Send + 's>(
+    scope: &'s Scope<'s, '_>,
+    work: impl FnOnce() -> T + Copy + Send + 's,
+) -> impl FnOnce() -> T {
+    let started = thread::Builder::new().spawn_scoped(scope, work).map_err(|_| work());
+    move || match started {
+        Ok(thread) => thread.join().unwrap_or_else(|panic| resume_unwind(panic)),
+        Err(result) => result,
+    }
+}
+
+/// The error for a thread that is needed and did not start.
+pub(crate) fn start_error(error: io::Error) -> io::Error {
+    io::Error::other(format!("cannot start a thread: {error}"))
+}
 
 /// Calls `map` for each item in parallel, and `consume` with the item and its result in order. The
 /// work is divided by `size`, an item's bytes of input. Only `map` runs on other threads.

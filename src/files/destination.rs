@@ -88,6 +88,13 @@ pub(crate) fn base_name(path: &str) -> &str {
     Path::new(path).file_name().and_then(|name| name.to_str()).unwrap_or(path)
 }
 
+/// The name of a file with only its own folder.
+pub(crate) fn name_in_folder(path: &str) -> String {
+    let mut last = Vec::from_iter(Path::new(path).components().rev().take(2));
+    last.reverse();
+    PathBuf::from_iter(last).display().to_string()
+}
+
 /// The directory that holds `path`.
 pub(crate) fn directory_of(path: &Path) -> &Path {
     let parent = path.parent().filter(|parent| *parent != Path::new(""));

@@ -9,7 +9,7 @@ mod temporary;
 mod text;
 
 pub(crate) use comments::without_comments;
-pub(crate) use destination::{base_name, directory_of, is_replaced, open_stream};
+pub(crate) use destination::{base_name, directory_of, is_replaced, name_in_folder, open_stream};
 pub(crate) use output::{Access, OutputFile, write};
 pub(crate) use pattern::{is_pattern, matching_paths};
 pub(crate) use temporary::{ensure_temporary_directory, in_temporary_directory, temporary_file};

@@ -60,11 +60,12 @@ pub(crate) use who::Who;
 
 pub(crate) use crate::protocol::event::Severity;
 
-use std::{panic::resume_unwind, thread};
+use std::{sync::Mutex, thread};
 
 use crate::analysis::history::{
     ExchangeFilter, History, endings::Endings, focus::Focus, periods::Period,
 };
+use crate::parallel;
 use crate::source::session::{Exchange, Index, Session};
 
 /// Options for [`check`].
@@ -121,12 +122,19 @@ pub(crate) fn check_beside<'a>(
     beside: impl FnOnce(&History<'a>) + Send,
 ) -> (Vec<Entry>, History<'a>) {
     let mut findings = collector::Findings::new(options.extent);
+    let beside = Mutex::new(Some(beside));
+    let beside = |history: &History<'a>| {
+        if let Some(beside) = beside.lock().ok().and_then(|mut beside| beside.take()) {
+            beside(history);
+        }
+    };
     // The detectors and the check for malformed messages run in parallel: each decodes most of the
     // capture, and neither needs the other's result.
     let (detected, history) = thread::scope(|scope| {
-        let detection = scope.spawn(|| incidents::detect(session, index, endings, beside));
+        let detection =
+            parallel::spawn(scope, || incidents::detect(session, index, endings, beside));
         messages::check(session, index, &without_copies(session, index, keep), &mut findings);
-        detection.join().unwrap_or_else(|panic| resume_unwind(panic))
+        detection()
     });
     let incidents = incidents::rank(detected, &history, keep, focus);
     findings.set_incidents(incidents::Causes::of(&incidents));

@@ -9,7 +9,7 @@ use std::{
     sync::Arc,
 };
 
-use anyhow::{Context, anyhow};
+use anyhow::anyhow;
 use clap::Parser;
 
 use super::{decode, list, segment, show};
@@ -281,7 +281,7 @@ fn browse(
         crossterm::style::force_color_output(true);
     }
     let ended = platform::with_terminal_restore(|| tui::run(exchanges, &launch));
-    ended.map(outcome).context(NEEDS_TERMINAL)
+    Ok(outcome(ended?))
 }
 
 /// Gives a TUI that exits by itself the messages and the status that it would get by returning.
@@ -293,8 +293,6 @@ fn conclusion(output: &Output) -> Conclusion {
         conclude(Ok(outcome(ended)), &mut output)
     }))
 }
-
-const NEEDS_TERMINAL: &str = "the TUI requires a terminal";
 
 fn outcome(ended: Ended) -> Outcome {
     match ended {

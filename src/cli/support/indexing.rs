@@ -17,6 +17,7 @@ use super::{
 };
 use crate::analysis::query::Filter;
 use crate::cli::args::InputArgs;
+use crate::parallel;
 use crate::source::session::{
     Capture, Exchange, Finder, Index, KeyLogError, KeyLogFile, Options, Session, read_topic_ids,
 };
@@ -254,7 +255,7 @@ fn awaits_name(session: &Session, index: &Index, exchange: &Exchange) -> bool {
 fn run_until<W: FnMut(&Index) -> bool>(session: &Session, new_condition: impl Fn() -> W) {
     run_in_background(session, |done| {
         thread::scope(|scope| {
-            let mut prescan = Some(scope.spawn(|| session.prescan()));
+            let mut prescan = Some(parallel::spawn(scope, || session.prescan()));
             let mut condition = new_condition();
             let mut was_settled = false;
             let mut bar = IndexProgress::new(session);
@@ -273,7 +274,7 @@ fn run_until<W: FnMut(&Index) -> bool>(session: &Session, new_condition: impl Fn
                 }
                 if is_satisfied && let Some(prescan) = prescan.take() {
                     // Holding the index lock pauses indexing, so only the timestamp scan runs.
-                    let _ = prescan.join();
+                    prescan();
                 }
                 drop(index);
                 bar.tick();
@@ -315,12 +316,13 @@ pub(in crate::cli) fn run_in_background<T>(
 pub(in crate::cli) fn run_to_end(session: &Session) {
     let (sender, receiver) = mpsc::channel();
     thread::scope(|scope| {
-        scope.spawn(|| {
+        // Without its thread, there is only no progress bar.
+        drop(thread::Builder::new().spawn_scoped(scope, || {
             let (done, mut bar) = (IndexingDone(receiver), IndexProgress::new(session));
             while !done.wait(TICK_INTERVAL) {
                 bar.tick();
             }
-        });
+        }));
         session.run(&mut session.summariser());
         drop(sender);
     });

@@ -29,6 +29,7 @@ use std::{
     thread,
 };
 
+use crate::parallel;
 use crate::protocol::schema::Catalogue;
 use map::{ApiEntry, SiteMap, StructureEntry};
 use output_dir::OutputDir;
@@ -78,12 +79,10 @@ pub(crate) fn write_site(dir: &Path) -> Result<Written, SiteError> {
     };
     let n_threads = thread::available_parallelism().map_or(1, NonZero::get);
     let parts: Vec<Result<Written, SiteError>> = thread::scope(|scope| {
-        let others: Vec<_> = (1..n_threads.min(MAX_THREADS)).map(|_| scope.spawn(work)).collect();
+        let others: Vec<_> =
+            (1..n_threads.min(MAX_THREADS)).map(|_| parallel::spawn(scope, work)).collect();
         let mut parts = vec![work()];
-        parts.extend(others.into_iter().map(|other| match other.join() {
-            Ok(part) => part,
-            Err(panic) => std::panic::resume_unwind(panic),
-        }));
+        parts.extend(others.into_iter().map(|join| join()));
         parts
     });
     let mut total = Written::default();

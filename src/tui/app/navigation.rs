@@ -91,6 +91,7 @@ impl App {
         }
         let was_covered = self.covers_panes() || self.views.are_panes_borrowed();
         let (related_row, records) = (self.related_row(tab), self.related_records());
+        let was_in_records = self.views.shows_records() || self.can_resume_records();
         self.views.close_covers(&mut self.shared);
         self.views.close_records(&mut self.shared);
         let id = match tab {
@@ -101,7 +102,10 @@ impl App {
                 return Effect::None;
             }
             Tab::Records => {
-                self.show_records(records);
+                if records.is_some() || !was_in_records {
+                    self.shared.records.follow_row(records);
+                }
+                self.show_records(None);
                 return Effect::None;
             }
             Tab::Findings => TableId::Findings,
@@ -122,7 +126,7 @@ impl App {
         effect
     }
 
-    /// The filter for the records of a transaction that the user has selected or opened.
+    /// The filter for the records of a transaction or producer that the user has selected or opened.
     fn related_records(&self) -> Option<String> {
         let table = self.views.top().table()?.table(&self.shared.tables)?;
         // The table starts on its first row, which the user has not chosen.

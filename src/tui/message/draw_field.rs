@@ -98,7 +98,9 @@ pub(super) fn draw(
     } else {
         Style::new()
     };
-    let n_used = u16::try_from(value.len() + meaning.len() + 1).unwrap_or(u16::MAX);
+    let n_text = value.len() + meaning.len();
+    // The heading precedes the text, and a blank line follows it.
+    let n_used = u16::try_from(1 + n_text + n_text.min(1)).unwrap_or(u16::MAX);
     let value = value.iter().map(|line| (line, style));
     let meaning = meaning.iter().map(|line| (line, ui.theme.dim()));
     for (y, (line, style)) in (1..).zip(value.chain(meaning)) {

@@ -42,6 +42,8 @@ pub(super) struct RecordLists {
     pub shorthand: Shorthand,
     /// `None` until the list is first shown.
     list: Option<RecordList>,
+    /// The user's filter, while the list shows the records of a table's row instead.
+    own_filter: Option<String>,
     trace: Option<RecordList>,
     search: RecordSearch,
     /// An action on the selected record that is waiting for its row to load.
@@ -94,6 +96,7 @@ impl RecordLists {
 
     /// Shows the records that match a valid filter, or all if it is empty.
     pub(super) fn set_filter(&mut self, filter: String) {
+        self.own_filter = None;
         let selected = self.top().and_then(RecordList::selected_id);
         let selection =
             if filter.is_empty() { RecordSelection::All } else { RecordSelection::Filter(filter) };
@@ -107,6 +110,18 @@ impl RecordLists {
         self.end_trace();
         let sort = self.list.as_ref().and_then(|list| list.sort);
         self.start_list(selection, sort, anchor);
+    }
+
+    /// Shows the records that the `filter` of a table's row selects, or else returns to the user's filter.
+    pub(super) fn follow_row(&mut self, filter: Option<String>) {
+        let own_filter = self.own_filter.take();
+        if let Some(filter) = filter {
+            let own_filter = own_filter.unwrap_or_else(|| self.filter().to_owned());
+            self.set_filter(filter);
+            self.own_filter = Some(own_filter);
+        } else if let Some(filter) = own_filter {
+            self.set_filter(filter);
+        }
     }
 
     /// Lists every occurrence of a record in time order, and selects the one after it.

@@ -57,6 +57,8 @@ fn theme_for(is_light: Option<bool>) -> Theme {
 
 /// Sends the queries and returns the bytes received before the timeout.
 fn query_terminal() -> io::Result<Vec<u8>> {
+    // Keys that were typed ahead move to the event queue, so that they are not read as a reply.
+    crossterm::event::poll(POLL_INTERVAL)?;
     let mut terminal = platform::open_terminal()?;
     terminal.write_all(QUERY)?;
     let deadline = Instant::now() + TIMEOUT;

@@ -50,7 +50,8 @@ pub(crate) fn run(exchanges: &dyn Exchanges, launch: &Launch) -> io::Result<Ende
     signals::catch_termination(&signal)?;
     let done = Arc::new(AtomicBool::new(false));
     spawn_signal_watchdog(Arc::clone(&signal), Arc::clone(&done))?;
-    let mut screen = TerminalGuard::take()?;
+    let mut screen = TerminalGuard::take()
+        .map_err(|error| io::Error::other(format!("the TUI requires a terminal: {error}")))?;
     let ended = thread::scope(|scope| {
         let worker = Worker::new(scope, exchanges);
         let ended = screen.terminal.size().and_then(|size| {
@@ -114,7 +115,7 @@ fn spawn_signal_watchdog(signal: Arc<AtomicUsize>, done: Arc<AtomicBool>) -> io:
             }
         }
     });
-    watchdog.map(drop).map_err(|error| io::Error::other(format!("cannot start a thread: {error}")))
+    watchdog.map(drop).map_err(crate::parallel::start_error)
 }
 
 fn event_loop(

@@ -42,7 +42,7 @@ impl Opening {
             drop(sender.send(opened.map_or_else(failure, |opened| outcome(opened, paths))));
         });
         if let Err(error) = started {
-            drop(reporter.send(failure(format!("cannot start a thread: {error}"))));
+            drop(reporter.send(failure(crate::parallel::start_error(error).to_string())));
         }
         Opening(receiver)
     }

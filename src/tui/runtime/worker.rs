@@ -74,7 +74,7 @@ impl<'scope, 'env> Worker<'scope, 'env> {
             let serve = move || queue.serve(lane, exchanges, &results);
             if let Err(error) = thread::Builder::new().spawn_scoped(self.scope, serve) {
                 return drop(
-                    self.sender.send(Msg::Failed(format!("cannot start a thread: {error}"))),
+                    self.sender.send(Msg::Failed(crate::parallel::start_error(error).to_string())),
                 );
             }
         }

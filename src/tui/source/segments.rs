@@ -22,7 +22,7 @@ use super::{
 };
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::QueryError;
-use crate::files::base_name;
+use crate::files::{base_name, name_in_folder};
 use crate::message::annotate::{Annotated, Interpretation};
 use crate::message::tree::{Builder, Tree, TreeBudget};
 use crate::protocol::decode::topic_log;
@@ -165,7 +165,12 @@ impl Exchanges for SegmentSource<'_> {
     }
 
     fn title(&self) -> String {
-        escape_user_input(base_name(&self.index.logs().name))
+        let path = &self.index.logs().name;
+        // A segment is named after an offset, and only its folder names the partition.
+        if base_name(path).starts_with(|c: char| c.is_ascii_digit()) {
+            return escape_user_input(&name_in_folder(path));
+        }
+        escape_user_input(base_name(path))
     }
 
     fn seek(

@@ -21,7 +21,7 @@ use crate::analysis::query::{
     Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
 };
 use crate::analysis::trouble::Verdicts;
-use crate::files::base_name;
+use crate::files::{base_name, name_in_folder};
 use crate::message::tree::TreeBudget;
 use crate::output::render::{ColumnCells, ExchangeRow, cut_to_width};
 use crate::protocol::event::DAY;
@@ -473,7 +473,11 @@ impl Exchanges for SessionSource<'_> {
     }
 
     fn title(&self) -> String {
-        let names = self.session.capture().names().map(base_name);
-        Vec::from_iter(names.map(escape_user_input)).join(", ")
+        let paths = Vec::from_iter(self.session.capture().names());
+        let mut names = Vec::from_iter(paths.iter().map(|path| base_name(path).to_owned()));
+        if std::collections::BTreeSet::from_iter(&names).len() < names.len() {
+            names = paths.into_iter().map(name_in_folder).collect();
+        }
+        escape_user_input(&names.join(", "))
     }
 }

@@ -2,7 +2,6 @@
 //! its names, resuming as the index grows.
 
 use std::{
-    cmp,
     collections::{BTreeMap, HashMap, HashSet},
     net::IpAddr,
     ops::RangeInclusive,
@@ -17,7 +16,7 @@ use super::{
     session::list_row,
 };
 use crate::analysis::history::SharedIds;
-use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeField, ExchangeFields};
+use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeFields};
 use crate::analysis::trouble::{Counts, Interest, Standing, is_follower_fetch};
 use crate::output::render::{NameScan, NameSets};
 use crate::protocol::schema::ApiKey;
@@ -162,7 +161,7 @@ pub(crate) struct TrafficScan {
     /// Whether the fetches of a connection come from a replica.
     followers: HashMap<u32, bool>,
     was_numbering_final: bool,
-    sampler: Sampler<7>,
+    sampler: Sampler<8>,
     /// Number of exchanges seen with an error or without one of their messages.
     n_unusual: usize,
 }
@@ -284,6 +283,7 @@ impl TrafficScan {
             api.map_or(0, str::len),
             request_digits,
             response_digits,
+            request_digits + response_digits,
             exchange.latency().map_or(0, |nanos| digits(nanos.unsigned_abs())),
             self.n_unusual.min(MEASURED_ROWS),
             self.names.sets.len().min(MEASURED_ROWS),
@@ -292,12 +292,8 @@ impl TrafficScan {
             return;
         }
         let (row, widest) = (list_row(session, index, exchange), &mut self.traffic.widest);
-        // The slashes of the sizes line up, so each half has its own width.
-        if let Some((new, old)) = row.sizes().zip(widest.sizes()) {
-            let longer = |one, other| cmp::max_by_key::<&str, _, _>(one, other, |it| it.len());
-            let sizes = format!("{}/{}", longer(new.0, old.0), longer(new.1, old.1));
-            *widest = std::mem::take(widest).with(ExchangeField::Bytes, &sizes);
-        }
+        let (new, old) = (row.size_digits(), widest.size_digits());
+        widest.longest_sizes = (new.0.max(old.0), new.1.max(old.1));
         for field in DEFAULT_COLUMNS {
             if row.text(field).width() > widest.text(field).width() {
                 *widest = std::mem::take(widest).with(field, row.text(field));

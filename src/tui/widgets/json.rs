@@ -18,7 +18,9 @@ pub(crate) fn fitted(json: &str, width: usize, height: usize) -> Vec<String> {
         return lines;
     }
     let mut lines: Vec<String> = Vec::new();
-    for member in members(json).map(escape_user_input) {
+    // No string has a line break, so those of pretty-printed JSON are mere white space.
+    let json = String::from_iter(json.lines().map(str::trim_ascii));
+    for member in members(&json).map(escape_user_input) {
         match lines.last_mut() {
             Some(last) if last.width() + member.width() <= width => last.push_str(&member),
             _ => lines.extend(wrap_anywhere(member.trim_start(), width)),
@@ -79,5 +81,6 @@ mod tests {
             fitted(r#"{"id":1234567,"count":12"#, 16, 9),
             [r#"{"id":1234567,"#, r#""count":12"#]
         );
+        assert_eq!(fitted("{\n  \"a\": 1,\n  \"b\": 2\n}", 8, 2), [r#"{"a": 1,"#, r#""b": 2}"#]);
     }
 }

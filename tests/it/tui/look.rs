@@ -16,7 +16,12 @@ const UNCERTAIN: &str = "00000047000800080000000700046d696e65000862696c6c696e670
     6f7264657273030000000000000000000003e801000000000100000000000003e901000000";
 
 fn sample(width: u16, height: u16) -> Tui {
-    let session = Session::open(&[Input::named("samples/cluster.pcap.zst")], Options::default());
+    open(&["samples/cluster.pcap.zst"], width, height)
+}
+
+fn open(paths: &[&str], width: u16, height: u16) -> Tui {
+    let inputs = Vec::from_iter(paths.iter().map(|path| Input::named(*path)));
+    let session = Session::open(&inputs, Options::default());
     let session = Box::leak(Box::new(session.unwrap()));
     session.run(&mut SchemaSummariser::new(Catalogue::current()));
     let mut tui = Tui::on(SessionSource::new(session, Catalogue::current()), width, height);
@@ -121,7 +126,31 @@ fn the_records_tab_follows_a_chosen_transaction() {
     let mut tui = sample(120, 40);
     tui.press("6 j <enter> 2").find("record 1 of 4");
     tui.find("order-1005");
+    tui.press("1 2").lacks("filter transactional_id");
+    tui.press("6 G 2").find("filter producer_id == ");
+    let mut tui = sample(120, 40);
+    tui.press("2").run("filter partition == 1").press("6 j 2").find("filter transactional_id");
+    tui.press("1 2").find("filter partition == 1");
     sample(120, 40).press("6 2").lacks("filter transactional_id");
+}
+
+#[test]
+fn aligned_sizes_hide_no_column() {
+    let tui = open(&["samples/slow-consumer.pcap.zst"], 120, 40);
+    assert!(tui.line("client id").contains("broker"));
+}
+
+#[test]
+fn files_of_one_name_keep_their_folders_in_the_title() {
+    let directory = tempfile::tempdir().unwrap();
+    let paths = ["a", "b"].map(|folder| {
+        let path = directory.path().join(folder).join("k.pcap");
+        std::fs::create_dir(path.parent().unwrap()).unwrap();
+        std::fs::copy("samples/topics.pcap", &path).unwrap();
+        path.display().to_string()
+    });
+    let title = format!(" a{0}k.pcap, b{0}k.pcap", std::path::MAIN_SEPARATOR);
+    open(&[&paths[0], &paths[1]], 120, 40).find(&title);
 }
 
 #[test]

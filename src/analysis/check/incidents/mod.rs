@@ -40,9 +40,10 @@ pub(crate) use phrases::list;
 pub(super) use requests::wording::quoted;
 pub(super) use selection::errors_of_others;
 
-use std::{panic::resume_unwind, thread};
+use std::thread;
 
 use crate::analysis::history::{ExchangeFilter, History, endings::Endings, focus::Focus};
+use crate::parallel;
 use crate::source::session::{Index, Session};
 use kind::Property;
 use traffic::Traffic;
@@ -71,13 +72,10 @@ pub(super) fn detect<'a>(
     let mut incidents: Vec<Incident> = thread::scope(|scope| {
         let threads = families.map(|detectors| {
             let run = |detect: &Detector| detect(&traffic);
-            scope.spawn(move || detectors.iter().flat_map(run).collect::<Vec<_>>())
+            parallel::spawn(scope, move || detectors.iter().flat_map(run).collect::<Vec<_>>())
         });
         beside(&traffic.history);
-        threads
-            .into_iter()
-            .flat_map(|thread| thread.join().unwrap_or_else(|panic| resume_unwind(panic)))
-            .collect()
+        threads.into_iter().flat_map(|join| join()).collect()
     });
     incidents.retain(|incident| !rests_on_capture_gap(incident, &traffic));
     context::explain_copies(&mut incidents, &traffic);

@@ -22,6 +22,8 @@ pub struct ExchangeRow {
     pub(crate) topics: Text,
     /// In the row that stands for the widest cells, the width of the longest name of a topic.
     pub(crate) longest_topic: usize,
+    /// In that row, the widths of the longest size of a request and of a response.
+    pub(crate) longest_sizes: (usize, usize),
     /// The address of the client.
     pub(crate) host: Option<IpAddr>,
     /// The cells of a row that stands for a stored batch instead.
@@ -125,6 +127,12 @@ impl ExchangeRow {
     /// The two halves of the cell of sizes.
     pub(crate) fn sizes(&self) -> Option<(&str, &str)> {
         self.text(F::Bytes).split_once('/')
+    }
+
+    /// The widths that the two halves of the cell of sizes need.
+    pub(crate) fn size_digits(&self) -> (usize, usize) {
+        let (request, response) = self.sizes().unwrap_or_default();
+        (request.len().max(self.longest_sizes.0), response.len().max(self.longest_sizes.1))
     }
 
     /// Replaces the cell of a default column.

@@ -173,7 +173,7 @@ impl SpoolProgress {
             scheduler: Arc::clone(scheduler),
             mode,
         };
-        thread::spawn(move || {
+        let copy = move || {
             let end = match codec {
                 None => writer.copy(from, SpoolFailure::Read),
                 Some(codec) => match codec.decoder(from) {
@@ -185,7 +185,8 @@ impl SpoolProgress {
             *progress.end() = Some(end);
             progress.complete.store(true, Ordering::Release);
             progress.grown.notify_all();
-        });
+        };
+        thread::Builder::new().spawn(copy).map_err(crate::parallel::start_error)?;
         Ok((map, progress))
     }
 

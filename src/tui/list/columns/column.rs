@@ -283,7 +283,9 @@ impl ListColumn {
         };
         let natural = self.natural_width();
         let widest = if self.name == INFO { INFO_WIDTHS.2 } else { self.content.widest };
-        let full = widest.max(self.title().width());
+        // Aligned slashes use spare room, and hide no column.
+        let aligned = self.size_digits.0 + "/".len() + self.size_digits.1;
+        let full = widest.max(self.title().width()).max(aligned);
         let unless_set = |width: usize| self.width.map_or(width, |_| natural);
         let is_optional = hide_rank > EMPTY_PRIORITY || self.content.widest == 0;
         ColumnWidth {
@@ -304,12 +306,11 @@ impl ListColumn {
         }
     }
 
-    /// Makes the column of sizes wide enough to line up the slash of `row` with the others.
+    /// Notes the room that the column of sizes needs to line up the slash of `row` with the others.
     pub(crate) fn observe_sizes(&mut self, row: &Row) {
-        if let Some((request, response)) = self.sizes(row) {
-            let (before, after) = self.size_digits;
-            self.size_digits = (before.max(request.len()), after.max(response.len()));
-            self.content.widest = self.size_digits.0 + 1 + self.size_digits.1;
+        if self.sizes(row).is_some() {
+            let (new, old) = (row.size_digits(), self.size_digits);
+            self.size_digits = (new.0.max(old.0), new.1.max(old.1));
         }
     }
 

@@ -180,7 +180,7 @@ pub(crate) struct TableRow {
     pub carried: Vec<CarriedBytes>,
     /// For a connection or a TCP segment, the one-based number of the connection.
     pub connection: Option<u32>,
-    /// For a transaction, the filter that selects its records.
+    /// For a transaction or a producer, the filter that selects its records.
     pub records: Option<String>,
     /// For an API, the numbers of the KIPs that changed it.
     pub kips: Vec<u16>,

@@ -356,6 +356,7 @@ fn producer_row(known: Known<'_>, idx: usize, producer: &Producer) -> (u64, Tabl
             text(partitions),
         ],
         details: about,
+        records: Some(format!("producer_id == {}", producer.producer_id)),
         target: Some(target),
         ..TableRow::default()
     };
