@@ -15,6 +15,7 @@ pub(crate) mod fields;
 pub(crate) mod focus;
 pub(crate) mod groups;
 mod inferred_names;
+pub(crate) mod libraries;
 pub(crate) mod offsets;
 mod partition_owners;
 pub(crate) mod periods;

@@ -32,7 +32,7 @@ const OTHER_NAMES: &[&str] = &[
 
 /// The files that name the settings of clients, and the functions of CEL.
 const OTHER_FILES: [&str; 2] =
-    ["src/analysis/check/incidents/settings.rs", "src/analysis/query/filter/functions.rs"];
+    ["src/analysis/history/libraries/settings.rs", "src/analysis/query/filter/functions.rs"];
 
 fn defined_names() -> BTreeSet<&'static str> {
     let name = Regex::new(r#""(?:name|type)":\s*"(?:\[\])?(\w+)""#).unwrap();

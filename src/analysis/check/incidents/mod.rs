@@ -16,7 +16,6 @@ mod groups;
 mod headline;
 mod incident;
 mod kind;
-mod libraries;
 mod mechanism;
 mod namesakes;
 mod nearby_errors;
@@ -28,7 +27,6 @@ mod producer_leak;
 mod ranking;
 mod requests;
 mod selection;
-mod settings;
 mod traffic;
 mod writes;
 
@@ -42,7 +40,12 @@ pub(super) use selection::errors_of_others;
 
 use std::thread;
 
-use crate::analysis::history::{ExchangeFilter, History, endings::Endings, focus::Focus};
+use crate::analysis::history::{
+    ExchangeFilter, History,
+    endings::Endings,
+    focus::Focus,
+    libraries::{self, settings},
+};
 use crate::parallel;
 use crate::source::session::{Index, Session};
 use kind::Property;

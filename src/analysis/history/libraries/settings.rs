@@ -3,12 +3,12 @@
 //! Invariant: advice takes the name of every client setting from here, so it never names one that
 //! the library lacks.
 
-use super::libraries::Library;
+use super::Library;
 use Setting::*;
 
 /// A client setting.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Setting {
+pub(crate) enum Setting {
     /// Whether to use TLS and SASL.
     Security,
     SaslMechanism,
@@ -52,7 +52,7 @@ pub(super) enum Setting {
 impl Library {
     /// The text `lead` followed by this library's name for a setting; empty if the library lacks
     /// the setting. For an unrecognised library, gives the labelled names in Java and librdkafka.
-    pub(super) fn mention(self, lead: &str, setting: Setting) -> String {
+    pub(crate) fn mention(self, lead: &str, setting: Setting) -> String {
         let names = match self {
             Library::Other | Library::Unknown => {
                 [Library::Java, Library::Librdkafka].map(|library| library.name(setting))
@@ -72,7 +72,7 @@ impl Library {
     }
 
     /// The library's own name for a setting.
-    pub(super) fn name(self, setting: Setting) -> Option<&'static str> {
+    pub(crate) fn name(self, setting: Setting) -> Option<&'static str> {
         let table = match self {
             Library::Java => JAVA,
             Library::Librdkafka => LIBRDKAFKA,
@@ -89,7 +89,7 @@ impl Library {
     }
 
     /// How to commit less often without committing records that are still to be processed.
-    pub(super) fn periodic_commits(self) -> &'static str {
+    pub(crate) fn periodic_commits(self) -> &'static str {
         match self {
             Library::Java => {
                 "or set enable.auto.commit=true, which loses records in a crash unless each poll's \

@@ -1,12 +1,14 @@
 //! Recognises client libraries, which differ in their retries and the names of their settings.
 
+pub(crate) mod settings;
+
 use foldhash::HashMap;
 
 use crate::source::session::{ClientSoftware, Index, Session, Software};
 
 /// A client library.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Library {
+pub(crate) enum Library {
     Java,
     /// librdkafka or one of its bindings.
     Librdkafka,
@@ -23,7 +25,7 @@ pub(super) enum Library {
 }
 
 /// The library of each connection, by its ApiVersions request or else a default client id.
-pub(super) fn by_connection(session: &Session, index: &Index) -> HashMap<u32, Library> {
+pub(crate) fn by_connection(session: &Session, index: &Index) -> HashMap<u32, Library> {
     let software = ClientSoftware::of(session, index);
     let mut libraries: HashMap<u32, Library> = software
         .iter()
