@@ -34,7 +34,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("message/redact", "wire event schema records payload decode encode tree"),
     ("message/compare", "wire event schema value_format tree"),
     ("message/annotate", "wire event schema decode tree"),
-    ("traffic/capture", "platform files wire"),
+    ("traffic/capture", "platform files parallel wire"),
     ("traffic/net", "capture"),
     ("traffic/flow", "wire capture net"),
     ("traffic/tls", "wire"),
@@ -52,9 +52,9 @@ const LAYERS: &[(&str, &str)] = &[
     ("analysis/model", "protocol tree source text"),
     ("analysis/query", "wire event schema records value_format explain tree session record_scan history trouble stats model"),
     ("output/render", "parallel protocol tree compare source text analysis"),
-    ("output/site", "files event schema decode explain encode tree compare model render"),
+    ("output/site", "files parallel event schema decode explain encode tree compare model render"),
     ("api", "wire event schema value_format decode explain tree capture source text model query render"),
-    ("tui", "platform files protocol tree compare annotate capture source text analysis render"),
+    ("tui", "platform files parallel protocol tree compare annotate capture source text analysis render"),
     ("cli", "proxy platform files parallel protocol message capture source text analysis output tui"),
 ];
 
