@@ -18,7 +18,7 @@ pub use list::{
     ColumnCells, ColumnCsv, ColumnLine, ColumnTable, ExchangeJson, ExchangeRow, ExchangeTable,
     ParquetColumns, ParquetFile, ParquetRows, batch_head, batch_row,
 };
-pub(crate) use list::{RecordParquet, RecordTable, RecordText};
+pub(crate) use list::{ExchangeWait, RecordParquet, RecordTable, RecordText};
 pub(crate) use list::{batch_cells, index_json, index_table, info_forms, typed_cell};
 pub(crate) use list::{partition_json, stored_batch_json, write_objects_csv};
 pub(crate) use message::GridByte;

@@ -139,10 +139,15 @@ impl<'s, 'a> Indexer<'s, 'a> {
             let flows = self.flows.open_flows_of(senders);
             flows.for_each(|flow| self.connections.publish(flow, index));
         } else {
-            self.flows.open_flows().for_each(|flow| self.connections.publish(flow, index));
-            index.add_timelines(self.flows.open_timelines());
+            self.publish_all_open(index);
             self.published = (self.packets_read, start + start.elapsed() * PAUSE_FACTOR);
         }
+    }
+
+    /// Gives the index the counts and TCP events of all open connections so far.
+    pub(super) fn publish_all_open(&mut self, index: &mut Index) {
+        self.flows.open_flows().for_each(|flow| self.connections.publish(flow, index));
+        index.add_timelines(self.flows.open_timelines());
     }
 
     /// Treats this point as the end of the capture and finishes all open connections.

@@ -74,7 +74,7 @@ pub use crate::traffic::capture::{
 };
 pub(crate) use crate::traffic::capture::{FailureKind, ResetCause};
 pub(crate) use crate::traffic::flow::{
-    Close, End, Handshake, MAX_STALLS, Stall, StallCause, Timeline,
+    Acks, Close, End, Handshake, MAX_STALLS, Stall, StallCause, Timeline,
 };
 pub use crate::traffic::flow::{Endpoint, GapCause};
 pub use crate::traffic::kafka::{Protocol, Side};
@@ -324,6 +324,7 @@ impl Session {
         if !self.was_abandoned() {
             indexer.finish(&mut index)
         } else {
+            indexer.publish_all_open(&mut index);
             indexer.flush(&mut index)
         }
         PacketOrder::File

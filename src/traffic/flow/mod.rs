@@ -36,6 +36,7 @@ mod tests;
 
 pub use crate::traffic::net::Endpoint;
 pub(crate) use crate::traffic::net::{FileOffset, Piece};
+pub(crate) use acks::Acks;
 pub(crate) use analysis::{AnalysisFlag, SegmentAnalysis, TcpAnalyser, Window};
 pub(crate) use half_stream::StreamStats;
 pub(crate) use joiner::{Joiner, Redirect};

@@ -7,7 +7,7 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::analysis::model::{ErrorExplanation, ExchangeField, Truncation, escape_str, node_text};
 use crate::analysis::query::INFO;
-use crate::output::render::problem_label;
+use crate::output::render::{ExchangeWait, problem_label};
 use crate::protocol::event::{Problem, Text};
 use crate::tui::{
     layout::Areas,
@@ -120,8 +120,14 @@ pub(super) fn row_problems(shared: &Shared, areas: &Areas) -> Vec<Part> {
     shared.panes.message().map(|message| problems(shared, message, areas)).unwrap_or_default()
 }
 
-/// What to draw in `area` about the selected row of the list: its `problems`, what the row cuts of its
-/// `info` and client id, and its packet. What TCP did follows if there is room.
+/// Where the time of the selected row went, if its latency does not tell.
+pub(super) fn row_wait(shared: &Shared) -> Option<Part> {
+    let wait = shared.list.selected_wait().filter(ExchangeWait::has_main_parts)?;
+    Some((wait.to_string(), shared.theme.accent()))
+}
+
+/// What to draw in `area` about the selected row of the list: its `problems`, its wait, what the row
+/// cuts of its `info` and client id, and its packet. What TCP did follows if there is room.
 pub(super) fn row_parts(
     shared: &Shared,
     forms: &[Text],
@@ -137,8 +143,10 @@ pub(super) fn row_parts(
     let packet = shared.panes.message().and_then(OpenMessage::first_packet);
     let mut facts = Vec::from_iter(client.map(|text| (text.into(), dim)));
     facts.extend(packet.map(|number| (format!("packet {number}"), dim)));
-    let with_info =
-        |info: String, facts: &[Part]| [problems, &[(info, Style::new())], facts].concat();
+    let wait = row_wait(shared);
+    let with_info = |info: String, facts: &[Part]| {
+        [problems, wait.as_slice(), &[(info, Style::new())], facts].concat()
+    };
     let full = forms.first().filter(|full| is_cut(INFO, full)).cloned().unwrap_or_default();
     // Rather than shorten a name twice, say it once.
     let names_once = |form: &&Text| form.names().count() == BTreeSet::from_iter(form.names()).len();
@@ -159,8 +167,8 @@ pub(super) fn row_parts(
     parts
 }
 
-/// What follows [`row_parts`] if there is room: the meaning of an error and, on a wide screen, the
-/// addresses that the row lacks.
+/// What follows [`row_parts`] if there is room: the meaning of an error, an ordinary wait and, on a
+/// wide screen, the addresses that the row lacks.
 pub(super) fn row_extras(shared: &Shared, areas: &Areas) -> Vec<Part> {
     let mut extras = Vec::new();
     if let Some(message) = shared.panes.message()
@@ -169,6 +177,8 @@ pub(super) fn row_extras(shared: &Shared, areas: &Areas) -> Vec<Part> {
         extras.extend(error.quotation().map(|text| (text, Style::new())));
         extras.extend(error_texts(&error));
     }
+    let wait = shared.list.selected_wait().filter(|wait| !wait.has_main_parts());
+    extras.extend(wait.map(|wait| (wait.to_string(), shared.theme.dim())));
     let width_of = |name| shared.list.width_of(name, areas.exchanges);
     if let Some(row) = shared.list.selected_row()
         && width_of("broker") > 0

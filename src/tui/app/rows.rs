@@ -51,7 +51,7 @@ impl App {
 
     fn row_overlay(&self, action: Action, noun: &str, row: RowFields) -> Overlay {
         if action == Action::Whole {
-            return Overlay::row(format!("{noun}: Esc closes"), &row.fields);
+            return Overlay::row(format!("{noun}: Esc closes"), &row);
         }
         let whole = match self.views.top().downcast::<TextView>() {
             Some(view) => ("text".to_owned(), view.pager.plain_text()),

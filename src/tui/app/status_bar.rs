@@ -5,7 +5,9 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     App,
-    field_status::{FieldStatus, Part, add_fitting, fits, row_extras, row_parts, row_problems},
+    field_status::{
+        FieldStatus, Part, add_fitting, fits, row_extras, row_parts, row_problems, row_wait,
+    },
     hints,
 };
 use crate::analysis::check::Kind;
@@ -89,7 +91,8 @@ pub(super) fn draw(app: &App, frame: &Frame, buffer: &mut Buffer) {
         add_fitting(&mut parts, &row_extras(shared, areas), area);
         parts
     } else if let Some(field) = field_status() {
-        field.parts(make_room(&|area| field.fits(area)))
+        let wait = if is_in_list { row_wait(shared) } else { None };
+        wait.into_iter().chain(field.parts(make_room(&|area| field.fits(area)))).collect()
     } else {
         details.unwrap_or_default()
     };
@@ -155,12 +158,6 @@ fn messages(app: &App) -> Vec<Part> {
     if let Some(note) = note.filter(|note| !note.is_empty() && !app.views.top().is::<RecordsView>())
     {
         parts.push((format!("note: {}", escape_user_input(note)), shared.theme.mark()));
-    }
-    let is_in_list = shared.layout.enlarged() == Pane::Exchanges && app.shows_exchanges();
-    let stalled = shared.list.selected_row().filter(|row| is_in_list && row.is_stalled);
-    if let Some(latency) = stalled.and_then(|row| row.latency_to_last()) {
-        let text = format!("+ response stalled: last byte after {latency}");
-        parts.push((text, shared.theme.warning()));
     }
     if let Some(link) = app.views.evidence_below() {
         let headline = shared.traffic.names().fit(&link.list.headline, shared.layout.size.0.into());

@@ -148,11 +148,14 @@ impl ExchangeList {
         Some(Effect::Run(Task::ComputeCells { names, exchanges }))
     }
 
-    /// The loaded rows whose `info` or guessed API must be computed.
+    /// The loaded rows whose `info`, guessed API or wait must be computed.
     pub(crate) fn request_info(&mut self) -> Option<Vec<usize>> {
-        let has_info = self.columns.info_position().is_some();
+        let (has_info, selected) =
+            (self.columns.info_position().is_some(), self.selected_exchange());
         let rows = with_indexes(&self.query, self.first_row, &self.rows);
-        self.columns.info.missing(rows.filter(|(_, row)| has_info || !row.has_request))
+        self.columns.info.missing(
+            rows.filter(|&(idx, row)| has_info || !row.has_request || Some(idx) == selected),
+        )
     }
 
     fn resize_column(&mut self, idx: usize, width: usize) -> Option<String> {

@@ -17,6 +17,7 @@ mod window;
 
 use crate::analysis::history::{SharedIds, offsets::ClientKey};
 use crate::analysis::model::ExchangeField;
+use crate::output::render::ExchangeWait;
 use crate::protocol::event::Text;
 use std::{slice, sync::Arc};
 
@@ -114,6 +115,11 @@ impl ExchangeList {
     /// without that column.
     pub(super) fn selected_info(&self) -> Option<Vec<Text>> {
         self.columns.info_forms(self.selected_exchange()?)
+    }
+
+    /// Where the time of the selected exchange went, once that has been computed.
+    pub(super) fn selected_wait(&self) -> Option<ExchangeWait> {
+        self.columns.info.wait(self.selected_exchange()?)
     }
 
     /// The client id of a row, with the end of its host if the id is shared.

@@ -23,7 +23,8 @@ use super::{
     widgets::{DrawContext, draw_title, end_title, text_at, title_width},
 };
 use crate::analysis::model::{escape_unquoted, escape_user_input};
-use crate::output::render::{cut_to_width, wrap_anywhere};
+use crate::output::render::{ExchangeWait, cut_to_width, wrap_anywhere};
+use crate::tui::source::records::RowFields;
 pub(crate) use help::Help;
 
 /// Minimum width of the help and of field details, if the screen allows.
@@ -57,6 +58,7 @@ enum Content {
     Field {
         title: String,
         lines: Vec<(String, String)>,
+        wait: Option<ExchangeWait>,
     },
 }
 
@@ -99,7 +101,7 @@ impl Overlay {
     pub(crate) fn notice(title: String, lines: &[String]) -> Overlay {
         let lines = lines.iter().map(|line| (String::new(), escape_unquoted(line)));
         let lines = lines.collect();
-        Overlay { is_notice: true, ..Overlay::new(Content::Field { title, lines }) }
+        Overlay { is_notice: true, ..Overlay::new(Content::Field { title, lines, wait: None }) }
     }
 
     pub(crate) fn copy_menu(message: &OpenMessage) -> Overlay {
@@ -138,13 +140,13 @@ impl Overlay {
     pub(crate) fn field(message: &OpenMessage) -> Option<Overlay> {
         let (title, lines) = field_details::describe(message)?;
         let lines = lines.into_iter().map(|line| (String::new(), line)).collect();
-        Some(Overlay::new(Content::Field { title, lines }))
+        Some(Overlay::new(Content::Field { title, lines, wait: None }))
     }
 
     /// Shows the named fields of a row in full.
-    pub(crate) fn row(title: String, fields: &[(String, String)]) -> Overlay {
-        let lines = row_details::lines(fields);
-        Overlay::new(Content::Field { title, lines })
+    pub(crate) fn row(title: String, row: &RowFields) -> Overlay {
+        let lines = row_details::lines(&row.fields);
+        Overlay::new(Content::Field { title, lines, wait: row.wait })
     }
 
     /// Handles a key in a menu or the help, which take precedence over the
@@ -308,7 +310,7 @@ impl Overlay {
         match &self.content {
             Content::Help(help) => help.styled_lines(ui),
             Content::Menu(menu) => menu_lines(ui, menu),
-            Content::Field { lines, .. } => {
+            Content::Field { lines, wait, .. } => {
                 let width = usize::from(ui.screen.width).saturating_sub(4);
                 let width = width.clamp(1, MAX_TEXT_WIDTH);
                 let lines = lines.iter().flat_map(|(label, line)| {
@@ -319,7 +321,9 @@ impl Overlay {
                         _ => format!("{:margin$}{part}", ""),
                     })
                 });
-                lines.map(|line| (line, Style::new())).collect()
+                let wait =
+                    wait.iter().flat_map(|wait| row_details::wait_lines(wait, width, ui.theme));
+                lines.map(|line| (line, Style::new())).chain(wait).collect()
             }
         }
     }

@@ -1,9 +1,11 @@
 //! The text of the pop-up that shows one row in full.
 
+use ratatui::style::Style;
 use unicode_width::UnicodeWidthStr;
 
 use crate::analysis::model::escape_user_input;
-use crate::tui::widgets::json::indented;
+use crate::output::render::ExchangeWait;
+use crate::tui::{Theme, widgets::json::indented};
 
 /// Maximum number of characters shown of a value, which suffices for Kafka's default limit of 1 MB
 /// as indented JSON.
@@ -24,6 +26,17 @@ pub(super) fn lines(fields: &[(String, String)]) -> Vec<(String, String)> {
             lines.push((format!("{name:width$}"), line.to_owned()));
         }
     }
+    lines
+}
+
+/// The wait of an exchange in lines of `width` cells: in brief, as one bar, and part by part.
+pub(super) fn wait_lines(wait: &ExchangeWait, width: usize, theme: Theme) -> Vec<(String, Style)> {
+    // The name of a short last part extends beyond the bar.
+    let [bar, names] = wait.bar(width.saturating_sub("receiving".len()));
+    let plain = |line| (line, Style::new());
+    let mut lines = Vec::from([String::new(), wait.to_string()].map(plain));
+    lines.extend([(bar, theme.accent()), (names, theme.dim())]);
+    lines.extend(wait.part_lines().map(plain));
     lines
 }
 

@@ -1,9 +1,9 @@
-//! The cells of a row of the list that take decoding: its `info`, and the API of a response without
-//! its request.
+//! What takes decoding about a row of the list: its `info`, where its time went, and the API of a
+//! response without its request.
 
 use crate::analysis::model::ExchangeFields;
 use crate::analysis::trouble::{Standing, Verdicts};
-use crate::output::render::info_forms;
+use crate::output::render::{ExchangeWait, info_forms};
 use crate::protocol::event::Form;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Status};
@@ -16,6 +16,7 @@ pub(crate) struct RowInfo {
     pub standing: Standing,
     /// The `info` for ever narrower widths.
     pub forms: Vec<Form>,
+    pub wait: Option<ExchangeWait>,
 }
 
 impl RowInfo {
@@ -29,7 +30,8 @@ impl RowInfo {
         if forms.is_empty() {
             forms = info_forms(row);
         }
-        RowInfo { guessed_api: guessed.map(|it| it.api_key()), standing, forms }
+        let wait = ExchangeWait::of(row.session, row.index, row.exchange);
+        RowInfo { guessed_api: guessed.map(|it| it.api_key()), standing, forms, wait }
     }
 }
 

@@ -15,7 +15,10 @@ use super::{
     query::{Query, QueryResult, SLOWEST_FIRST},
     tables::{build::with_input, model::Tone},
 };
-use crate::analysis::history::{infer_topic_names, waits::is_intended_wait};
+use crate::analysis::history::{
+    infer_topic_names,
+    waits::{Wait, is_intended_wait},
+};
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{
     Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
@@ -95,6 +98,7 @@ pub(super) fn list_row(session: &Session, index: &Index, exchange: &Exchange) ->
     let troubles = index.tcp_troubles(exchange).into_iter();
     row.tcp_analysis = Vec::from_iter(troubles.map(TcpTrouble::name)).join(",");
     row.standing = Verdicts::of(session).standing(session, index, exchange);
+    row.has_acks = Wait::acks(index, exchange).is_some();
     row.slow_latency = exchange.latency().filter(|&nanos| {
         Tone::of_latency(nanos) != Tone::Normal && !is_intended_wait(session, exchange)
     });

@@ -215,10 +215,11 @@ impl View for ListView {
     fn selected_fields(&self, _: Action, shared: &mut Shared) -> Option<RowFields> {
         let list = &shared.list;
         let (exchange, row) = (list.selected_exchange()?, list.selected_row()?);
-        Some(RowFields::of_cells(list.columns.all().iter().enumerate().map(|(idx, column)| {
+        let cells = list.columns.all().iter().enumerate().map(|(idx, column)| {
             let text = list.columns.text(idx, exchange, row);
             (column.title().to_owned(), text.unwrap_or("").to_owned())
-        })))
+        });
+        Some(RowFields { wait: list.selected_wait(), ..RowFields::of_cells(cells) })
     }
 
     fn listed_rows(&self, shared: &Shared) -> Result<ListedRows, &'static str> {

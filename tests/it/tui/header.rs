@@ -299,7 +299,7 @@ fn stalled_responses_are_marked_and_explained() {
     let mut tui = tui(&capture);
     tui.enter("f", "latency_last_ms > 2.0 * latency_ms + 20.0");
     assert_has(&row(&tui, 4), "ms+");
-    assert_has(&row(&tui, 21), "response stalled: last byte after");
+    assert_has(&row(&tui, 21), ": receiving ");
     tui.enter("f", "latency_last_ms == latency_ms");
     assert!(!tui.screen(80, 24).contains("ms+"));
 }

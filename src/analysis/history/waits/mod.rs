@@ -12,8 +12,10 @@ pub(crate) use requests::{
 };
 pub(crate) use unintended::UnintendedWait;
 
+use std::cmp::Reverse;
+
 use crate::protocol::event::MILLISECOND;
-use crate::source::session::{End, Exchange, Index, Session, StallCause, Timeline};
+use crate::source::session::{Acks, End, Exchange, Index, Session, StallCause, Timeline};
 
 /// How long a response on an open connection must be overdue to count as missing: the shortest
 /// timeout of a request. Every capture ends with some requests under way.
@@ -21,6 +23,12 @@ pub(crate) const MIN_OVERDUE: i64 = super::defaults::OFFSETS_COMMIT_TIMEOUT;
 
 /// TCP sends the data that it has held back within this time of an acknowledgment.
 const MAX_RELEASE_DELAY: i64 = 5 * MILLISECOND;
+
+/// A wait needs no explanation unless this much of it is neither the broker's nor intended.
+const MIN_EXPLAINED: i64 = 10 * MILLISECOND;
+
+/// The most parts that explain a wait.
+const MAX_MAIN_PARTS: usize = 3;
 
 /// A part of a wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -78,9 +86,7 @@ impl Wait {
         let request = exchange.request.filter(|request| request.time <= end)?;
         let connection = index.connection(exchange.connection)?;
         let timeline = index.timeline(exchange.connection);
-        let acks = timeline
-            .map(|timeline| timeline.acks.of(connection.client_end()))
-            .filter(|acks| acks.is_measured || acks.has_bare);
+        let acks = Wait::acks(index, exchange);
         let mut split = Splitter { wait: Wait::default(), now: request.time, end };
         // A broker cannot begin to serve a request whose last bytes were never sent.
         let is_unfinished =
@@ -133,6 +139,14 @@ impl Wait {
         Some(split.wait)
     }
 
+    /// The acknowledgments that tell the network's time from the broker's. The index of a file has
+    /// them once their connection has been read.
+    pub(crate) fn acks<'i>(index: &'i Index, exchange: &Exchange) -> Option<&'i Acks> {
+        let client = index.connection(exchange.connection)?.client_end();
+        let acks = index.timeline(exchange.connection)?.acks.of(client);
+        (acks.is_measured || acks.has_bare).then_some(acks)
+    }
+
     /// The nanoseconds in one part of the wait. If the capture cannot measure that part, returns
     /// `None` and the time is in [`WaitPart::Unknown`].
     pub(crate) fn part(&self, part: WaitPart) -> Option<i64> {
@@ -141,6 +155,29 @@ impl Wait {
 
     pub(crate) fn total(&self) -> i64 {
         self.0.iter().flatten().sum()
+    }
+
+    /// The name and nanoseconds of each part that took any time, in the order of the exchange.
+    pub(crate) fn parts(&self) -> impl Iterator<Item = (&'static str, i64)> {
+        let parts = WaitPart::ALL.into_iter().zip(self.0);
+        parts.filter_map(|((_, name, _), nanos)| Some((name, nanos.filter(|&nanos| nanos > 0)?)))
+    }
+
+    /// The longest of [`Self::parts`], in descending order. There are none if more than four fifths of
+    /// the wait are the broker's or intended, as the reader assumes, or if nothing is known of it.
+    pub(crate) fn main_parts(&self) -> Vec<(&'static str, i64)> {
+        let (total, nanos_in) = (self.total(), |part| self.part(part).unwrap_or(0));
+        let other = total - nanos_in(WaitPart::Broker) - nanos_in(WaitPart::Intended);
+        // A fifth of the wait in six parts leaves at least one part of this length.
+        let min_part = total / 30;
+        let mut parts = Vec::from_iter(self.parts().filter(|&(_, nanos)| nanos >= min_part));
+        let is_unknown = parts.len() == 1 && nanos_in(WaitPart::Unknown) >= min_part;
+        if other < MIN_EXPLAINED.max(total / 5) || is_unknown {
+            return Vec::new();
+        }
+        parts.sort_by_key(|&(_, nanos)| Reverse(nanos));
+        parts.truncate(MAX_MAIN_PARTS);
+        parts
     }
 }
 

@@ -19,7 +19,7 @@ use crate::cli::{
 };
 use crate::message::tree::{Secrecy, TreeBudget};
 use crate::output::render::{
-    ExchangeRow, Palette, message_about, provenance, reflowed, write_json,
+    ExchangeRow, ExchangeWait, Palette, message_about, provenance, reflowed, write_json,
 };
 use crate::parallel::write_in_order_on;
 use crate::protocol::schema::{Catalogue, Direction};
@@ -147,12 +147,14 @@ impl Printer<'_> {
         let args = self.args;
         if !args.json {
             let row = ExchangeRow::new(index, exchange);
+            let heading = match ExchangeWait::of(self.session, index, exchange) {
+                Some(wait) => format!("{}, {wait}", row.subject()),
+                None => row.title(),
+            };
             let title = self.palette.title();
             let mut line = String::new();
-            reflowed(&mut line, self.truncation, |out| {
-                writeln!(out, "{title}{}{title:#}", row.title())
-            })
-            .map_err(io::Error::other)?;
+            reflowed(&mut line, self.truncation, |out| writeln!(out, "{title}{heading}{title:#}"))
+                .map_err(io::Error::other)?;
             out.write_all(line.as_bytes())?;
             self.hosts(out, index, exchange)?;
         }

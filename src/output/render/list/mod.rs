@@ -15,6 +15,7 @@ mod records;
 mod reserved;
 mod row;
 mod table;
+mod wait;
 
 pub(super) use batches::codec_name;
 pub(crate) use batches::{batch_cells, partition_json, stored_batch_json};
@@ -30,3 +31,4 @@ pub use parquet::{ParquetColumns, ParquetFile, ParquetRows};
 pub(crate) use records::{RecordTable, RecordText};
 pub use row::ExchangeRow;
 pub use table::{ColumnTable, ExchangeTable};
+pub(crate) use wait::ExchangeWait;

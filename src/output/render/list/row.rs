@@ -55,6 +55,8 @@ pub struct ExchangeRow {
     /// The latency, if it is long and not an intended wait.
     pub(crate) slow_latency: Option<i64>,
     pub(crate) standing: Standing,
+    /// Whether the index can tell the network's time from the broker's yet.
+    pub(crate) has_acks: bool,
 }
 
 impl ExchangeRow {
@@ -148,10 +150,18 @@ impl ExchangeRow {
         self
     }
 
-    /// A one-line description of the exchange.
+    /// A one-line description of the exchange, which ends with its latency.
     pub fn title(&self) -> String {
+        match self.text(F::LatencyMs) {
+            "" => self.subject(),
+            latency => format!("{}, answered after {latency}", self.subject()),
+        }
+    }
+
+    /// What the exchange is, between whom and when.
+    pub(crate) fn subject(&self) -> String {
         let version = self.text(F::Version);
-        let mut title = format!(
+        format!(
             "exchange {}: {}{}{version}, {} -> {}{}, {}",
             self.text(F::N),
             self.text(F::Api),
@@ -160,13 +170,7 @@ impl ExchangeRow {
             self.text(F::Server),
             self.tls,
             self.text(F::Time),
-        );
-        let latency = self.text(F::LatencyMs);
-        if !latency.is_empty() {
-            title.push_str(", answered after ");
-            title.push_str(latency);
-        }
-        title
+        )
     }
 }
 

@@ -5,16 +5,32 @@ use std::collections::HashMap;
 use super::MAX_CACHED_ROWS;
 use crate::analysis::model::ExchangeField;
 use crate::analysis::trouble::Standing;
+use crate::output::render::ExchangeWait;
 use crate::protocol::event::Form;
 use crate::protocol::schema::ApiKey;
 use crate::tui::{Row, source::RowInfo};
 
-/// Each exchange is stored with its message sizes, which change when a response arrives. Its
-/// `info` is also out of date once its row has another standing.
+/// Each exchange is stored with the [`Basis`] of its `info`.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct InfoCache {
-    rows: HashMap<usize, (String, RowInfo)>,
-    requested: HashMap<usize, (String, Standing)>,
+    rows: HashMap<usize, (Basis, RowInfo)>,
+    requested: HashMap<usize, Basis>,
+}
+
+/// What can change about a row while the input is indexed and checked.
+#[derive(Clone, Debug, PartialEq)]
+struct Basis {
+    /// They change when a response arrives.
+    sizes: String,
+    standing: Standing,
+    has_acks: bool,
+}
+
+impl Basis {
+    fn of(row: &Row) -> Basis {
+        let sizes = row.text(ExchangeField::Bytes).to_owned();
+        Basis { sizes, standing: row.standing, has_acks: row.has_acks }
+    }
 }
 
 impl InfoCache {
@@ -27,25 +43,23 @@ impl InfoCache {
         self.rows.get(&exchange)?.1.guessed_api
     }
 
+    pub(crate) fn wait(&self, exchange: usize) -> Option<ExchangeWait> {
+        self.rows.get(&exchange)?.1.wait
+    }
+
     /// The exchanges among `rows` to compute; `None` if all are cached or requested.
     pub(crate) fn missing<'a>(
         &mut self,
         rows: impl Iterator<Item = (usize, &'a Row)>,
     ) -> Option<Vec<usize>> {
-        let missing = Vec::from_iter(rows.filter(|(exchange, row)| {
-            self.rows.get(exchange).is_none_or(|(sizes, info)| !is_of(row, sizes, info.standing))
-        }));
-        let is_requested = |(exchange, row): &(usize, &Row)| {
-            self.requested
-                .get(exchange)
-                .is_some_and(|(sizes, standing)| is_of(row, sizes, *standing))
-        };
-        if missing.iter().all(is_requested) {
+        let mut missing = Vec::from_iter(rows.map(|(exchange, row)| (exchange, Basis::of(row))));
+        missing.retain(|(exchange, basis)| self.rows.get(exchange).is_none_or(|it| it.0 != *basis));
+        if missing.iter().all(|(exchange, basis)| self.requested.get(exchange) == Some(basis)) {
             return None;
         }
-        let state = |row: &Row| (row.text(ExchangeField::Bytes).to_owned(), row.standing);
-        self.requested = missing.iter().map(|&(exchange, row)| (exchange, state(row))).collect();
-        Some(missing.into_iter().map(|(exchange, _)| exchange).collect())
+        let exchanges = missing.iter().map(|&(exchange, _)| exchange).collect();
+        self.requested = missing.into_iter().collect();
+        Some(exchanges)
     }
 
     pub(super) fn store(&mut self, computed: Vec<(usize, RowInfo)>) {
@@ -53,15 +67,12 @@ impl InfoCache {
             self.rows.clear();
         }
         for (exchange, info) in computed {
-            if let Some((sizes, _)) = self.requested.get(&exchange) {
-                self.rows.insert(exchange, (sizes.clone(), info));
+            if let Some(requested) = self.requested.get(&exchange) {
+                let basis = Basis { standing: info.standing, ..requested.clone() };
+                self.rows.insert(exchange, (basis, info));
             }
         }
     }
-}
-
-fn is_of(row: &Row, sizes: &str, standing: Standing) -> bool {
-    row.text(ExchangeField::Bytes) == sizes && row.standing == standing
 }
 
 #[cfg(test)]
@@ -70,7 +81,9 @@ mod tests {
 
     #[test]
     fn an_info_is_computed_again_once_its_row_has_another_standing() {
-        let info = |standing| vec![(0, RowInfo { guessed_api: None, standing, forms: Vec::new() })];
+        let info = |standing| {
+            vec![(0, RowInfo { guessed_api: None, standing, forms: Vec::new(), wait: None })]
+        };
         let (mut cache, mut row) = (InfoCache::default(), Row::default());
         let missing = |cache: &mut InfoCache, row: &Row| cache.missing([(0, row)].into_iter());
         row.standing = Standing::Failed;

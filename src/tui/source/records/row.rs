@@ -177,6 +177,7 @@ pub(super) fn fields(record: &Record<'_>) -> RowFields {
     RowFields {
         fields: fields.map(|(name, text)| (name.to_owned(), text)).collect(),
         json: String::from_utf8_lossy(json.trim_ascii_end()).into_owned(),
+        wait: None,
     }
 }
 

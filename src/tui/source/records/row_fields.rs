@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use crate::output::render::push_json;
+use crate::output::render::{ExchangeWait, push_json};
 
 /// One row. Its texts are safe to display, except that they may contain line feeds.
 #[derive(Clone, Debug, Default)]
@@ -11,6 +11,8 @@ pub(crate) struct RowFields {
     pub fields: Vec<(String, String)>,
     /// The row as one line of JSON.
     pub json: String,
+    /// For an exchange, where its time went.
+    pub wait: Option<ExchangeWait>,
 }
 
 impl RowFields {
@@ -18,7 +20,7 @@ impl RowFields {
         let fields = fields.into_iter().filter(|(_, text)| !text.is_empty()).collect();
         let mut json = Vec::new();
         push_json(&mut json, values);
-        RowFields { fields, json: String::from_utf8(json).unwrap_or_default() }
+        RowFields { fields, json: String::from_utf8(json).unwrap_or_default(), wait: None }
     }
 
     /// A row of which only the text is at hand.
