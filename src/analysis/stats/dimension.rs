@@ -69,7 +69,7 @@ pub(crate) enum Sort {
 
 impl Sort {
     /// The value by which a row of the table `by` is ordered.
-    pub(super) fn rank(self, by: By, row: &Row) -> (u64, u64) {
+    pub(crate) fn rank(self, by: By, row: &Row) -> (u64, u64) {
         let tally = &row.tally;
         match self {
             Sort::Exchanges => (tally.exchanges, tally.bytes()),

@@ -21,6 +21,7 @@ mod losses;
 mod partitions;
 mod row;
 mod segment;
+pub(crate) mod settings;
 mod stalls;
 mod table;
 mod tally;

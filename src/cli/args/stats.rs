@@ -94,7 +94,7 @@ pub(in crate::cli) enum StatsBy {
     /// Transactional id that a request names
     #[value(name = "transactional_id", alias = "transactional-id")]
     TransactionalId,
-    /// Time buckets, as a bar chart
+    /// Time buckets, as a bar chart of what --sort names
     Time,
     /// Where the time went: network, queueing, broker time and intended waits
     Waits,
@@ -107,6 +107,8 @@ pub(in crate::cli) enum StatsBy {
     /// Which clients use which API versions, and the Kafka releases that added and removed them
     #[value(alias = "versions")]
     Version,
+    /// How each client is configured: acks, idempotence, isolation level, timeouts and limits
+    Settings,
     /// Why each connection ended
     Endings,
     /// Batch sizes and compression ratio of each client and topic; the only table for a log segment

@@ -44,8 +44,8 @@ pub(crate) use reference::{
 };
 pub(crate) use report::row_json;
 pub(crate) use report::stats::{
-    AccountTable, Fit, clients, codecs_table, timeline, transactions_json, transactions_text,
-    values,
+    AccountTable, Fit, clients, codecs_table, own_settings_table, settings_by_client,
+    settings_table, timeline, transactions_json, transactions_text, values,
 };
 pub(crate) use report::{
     AccountBuilder, account_text, changes_table, cluster_lines, cluster_text, ending_cells,

@@ -3,6 +3,7 @@
 //!
 //! Closed tables are kept for a while, so that switching tabs is instant and keeps the selection.
 
+mod bars;
 mod details;
 mod listing;
 mod open_table;

@@ -1,6 +1,6 @@
 //! One table with its selection and sort order, which both survive a refresh.
 
-use super::{order::sorted, refresh::Refresh};
+use super::{bars::draw_bars, order::sorted, refresh::Refresh};
 use crate::output::render::wording::cells::align_units;
 use crate::tui::{
     source::records::RowFields,
@@ -68,12 +68,9 @@ impl OpenTable {
             Some(old) => rows.position(|row| row.id == old.id),
             None => data.initial_row,
         };
-        self.grid.set_columns(&data.columns);
-        for row in &data.rows {
-            self.grid.measure(&row.cells);
-        }
         self.is_centring = self.data.is_none() && data.initial_row.is_some();
         self.data = Some(data);
+        self.measure();
         self.reorder();
         if let Some(idx) = selected {
             self.select_index(idx);
@@ -245,8 +242,21 @@ impl OpenTable {
 
     pub(crate) fn set_sort(&mut self, sort: Option<SortOrder>) {
         self.chosen_sort = sort;
+        if self.data.as_ref().is_some_and(|data| data.bar_column.is_some()) {
+            self.measure();
+        }
         self.reorder();
         self.grid.select(0);
+    }
+
+    /// Draws the bars, if there are any, and fits the columns to their cells.
+    fn measure(&mut self) {
+        let Some(data) = &mut self.data else { return };
+        let columns = draw_bars(data, self.chosen_sort);
+        self.grid.set_columns(&columns);
+        for row in &data.rows {
+            self.grid.measure(&row.cells);
+        }
     }
 
     fn reorder(&mut self) {

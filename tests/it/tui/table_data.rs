@@ -126,7 +126,11 @@ fn statistics_fit_errors_and_latencies_and_every_dimension_leads_to_exchanges() 
     tui.press("<enter>");
     assert_line(&tui, &["exchange ", " of 1 "]);
     tui.press("<esc> <tab>");
-    assert_line(&tui, &["Tab API client topic broker host error time version"]);
+    assert_line(&tui, &["client id role hosts software settings"]);
+    tui.press("<enter>");
+    assert_line(&tui, &["Esc stats"]);
+    tui.press("<esc> <tab>");
+    assert_line(&tui, &["Tab API client topic broker host error time version settings"]);
     assert_line(&tui, &["API", "p50", "p99", "max", "errors"]);
 }
 

@@ -66,7 +66,7 @@ impl<'s, I: Iterator<Item = Exchange>> FetchSession<'s, I> {
             }
         }
         // A consumer with a rack may be at a follower, which goes on answering after a handover.
-        let may_be_follower = request.has_rack;
+        let may_be_follower = request.has_rack();
         let response = self.reader.read(fetch, Direction::Response);
         // A cut message may hide errors and forgotten partitions, and an error without a partition
         // ends the session.

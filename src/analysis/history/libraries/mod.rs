@@ -41,7 +41,7 @@ pub(crate) fn by_connection(session: &Session, index: &Index) -> HashMap<u32, Li
 }
 
 impl Library {
-    fn of_software(Software { name, version }: &Software) -> Library {
+    pub(crate) fn of_software(Software { name, version }: &Software) -> Library {
         match &**name {
             "apache-kafka-java" => Library::Java,
             _ if name.starts_with("confluent-kafka")
@@ -58,7 +58,7 @@ impl Library {
     }
 
     /// Most libraries use their software name as the default client id.
-    fn of_client_id(id: &str) -> Library {
+    pub(crate) fn of_client_id(id: &str) -> Library {
         match id {
             "rdkafka" => Library::Librdkafka,
             "sarama" => Library::Sarama,

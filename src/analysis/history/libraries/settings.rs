@@ -1,4 +1,4 @@
-//! What each client library calls the settings that advice names.
+//! What each client library calls the settings that advice names, and those that requests state.
 //!
 //! Invariant: advice takes the name of every client setting from here, so it never names one that
 //! the library lacks.
@@ -7,7 +7,7 @@ use super::Library;
 use Setting::*;
 
 /// A client setting.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Setting {
     /// Whether to use TLS and SASL.
     Security,
@@ -31,12 +31,12 @@ pub(crate) enum Setting {
     Compression,
     /// The setting that makes a producer wait for all in-sync replicas.
     AcksAll,
-    Idempotence,
+    IdempotenceOn,
     /// The setting that partitions keys by murmur2, as the Java producer does by default.
     JavaPartitioner,
     TransactionTimeout,
     /// The setting that selects the `read_committed` isolation level.
-    IsolationLevel,
+    ReadCommitted,
     GroupId,
     FetchMinBytes,
     FetchMaxWait,
@@ -47,6 +47,19 @@ pub(crate) enum Setting {
     /// A member's session timeout, which the client can choose only in a classic group.
     SessionTimeout,
     InstanceId,
+    Acks,
+    /// The timeout in a Produce request.
+    ProduceTimeout,
+    Idempotence,
+    IsolationLevel,
+    FetchMaxBytes,
+    PartitionMaxBytes,
+    Rack,
+    GroupProtocol,
+    Assignors,
+    RemoteAssignor,
+    /// The name and version of the library, which is reported like a setting.
+    Software,
 }
 
 impl Library {
@@ -144,7 +157,7 @@ const JAVA: Table = &[
     (BatchSize, "batch.size"),
     (Linger, "linger.ms"),
     (Compression, "compression.type"),
-    (Idempotence, "enable.idempotence=true"),
+    (IdempotenceOn, "enable.idempotence=true"),
     (TransactionTimeout, "transaction.timeout.ms"),
     (FetchMinBytes, "fetch.min.bytes"),
     (FetchMaxWait, "fetch.max.wait.ms"),
@@ -155,8 +168,19 @@ const JAVA: Table = &[
     (InstanceId, "group.instance.id"),
     (AcksAll, "acks=all"),
     (JavaPartitioner, "the default, without partitioner.class"),
-    (IsolationLevel, "isolation.level=read_committed"),
+    (ReadCommitted, "isolation.level=read_committed"),
     (GroupId, "group.id"),
+    (Acks, "acks"),
+    (ProduceTimeout, "request.timeout.ms"),
+    (Idempotence, "enable.idempotence"),
+    (IsolationLevel, "isolation.level"),
+    (FetchMaxBytes, "fetch.max.bytes"),
+    (PartitionMaxBytes, "max.partition.fetch.bytes"),
+    (Rack, "client.rack"),
+    (GroupProtocol, "group.protocol"),
+    (Assignors, "partition.assignment.strategy"),
+    (RemoteAssignor, "group.remote.assignor"),
+    (Software, "software"),
 ];
 
 const LIBRDKAFKA: Table = &[
@@ -173,7 +197,7 @@ const LIBRDKAFKA: Table = &[
     (BatchSize, "batch.size"),
     (Linger, "linger.ms"),
     (Compression, "compression.type"),
-    (Idempotence, "enable.idempotence=true"),
+    (IdempotenceOn, "enable.idempotence=true"),
     (TransactionTimeout, "transaction.timeout.ms"),
     (FetchMinBytes, "fetch.min.bytes"),
     (FetchMaxWait, "fetch.wait.max.ms"),
@@ -183,8 +207,18 @@ const LIBRDKAFKA: Table = &[
     (InstanceId, "group.instance.id"),
     (AcksAll, "acks=all"),
     (JavaPartitioner, "partitioner=murmur2_random"),
-    (IsolationLevel, "isolation.level=read_committed"),
+    (ReadCommitted, "isolation.level=read_committed"),
     (GroupId, "group.id"),
+    (Acks, "acks"),
+    (ProduceTimeout, "request.timeout.ms"),
+    (Idempotence, "enable.idempotence"),
+    (IsolationLevel, "isolation.level"),
+    (FetchMaxBytes, "fetch.max.bytes"),
+    (PartitionMaxBytes, "max.partition.fetch.bytes"),
+    (Rack, "client.rack"),
+    (GroupProtocol, "group.protocol"),
+    (Assignors, "partition.assignment.strategy"),
+    (RemoteAssignor, "group.remote.assignor"),
 ];
 
 const SARAMA: Table = &[
@@ -199,7 +233,7 @@ const SARAMA: Table = &[
     (BatchSize, "Producer.MaxMessageBytes"),
     (Linger, "Producer.Flush.Frequency"),
     (Compression, "Producer.Compression"),
-    (Idempotence, "Producer.Idempotent with Net.MaxOpenRequests=1"),
+    (IdempotenceOn, "Producer.Idempotent with Net.MaxOpenRequests=1"),
     (TransactionTimeout, "Producer.Transaction.Timeout"),
     (FetchMinBytes, "Consumer.Fetch.Min"),
     (FetchMaxWait, "Consumer.MaxWaitTime"),
@@ -209,8 +243,16 @@ const SARAMA: Table = &[
     (InstanceId, "Consumer.Group.InstanceId"),
     (AcksAll, "Producer.RequiredAcks=WaitForAll"),
     (JavaPartitioner, "a Producer.Partitioner that uses murmur2"),
-    (IsolationLevel, "Consumer.IsolationLevel=ReadCommitted"),
+    (ReadCommitted, "Consumer.IsolationLevel=ReadCommitted"),
     (GroupId, "the groupID of NewConsumerGroup"),
+    (Acks, "Producer.RequiredAcks"),
+    (ProduceTimeout, "Producer.Timeout"),
+    (Idempotence, "Producer.Idempotent"),
+    (IsolationLevel, "Consumer.IsolationLevel"),
+    (FetchMaxBytes, "Consumer.Fetch.MaxBytes"),
+    (PartitionMaxBytes, "Consumer.Fetch.Default"),
+    (Rack, "RackID"),
+    (Assignors, "Consumer.Group.Rebalance.GroupStrategies"),
 ];
 
 const FRANZ_GO: Table = &[
@@ -225,7 +267,7 @@ const FRANZ_GO: Table = &[
     (BatchSize, "kgo.ProducerBatchMaxBytes"),
     (Linger, "kgo.ProducerLinger"),
     (Compression, "kgo.ProducerBatchCompression"),
-    (Idempotence, "the default, without kgo.DisableIdempotentWrite"),
+    (IdempotenceOn, "the default, without kgo.DisableIdempotentWrite"),
     (TransactionTimeout, "kgo.TransactionTimeout"),
     (FetchMinBytes, "kgo.FetchMinBytes"),
     (FetchMaxWait, "kgo.FetchMaxWait"),
@@ -236,8 +278,16 @@ const FRANZ_GO: Table = &[
     (InstanceId, "kgo.InstanceID"),
     (AcksAll, "kgo.RequiredAcks with AllISRAcks"),
     (JavaPartitioner, "the default, without kgo.RecordPartitioner"),
-    (IsolationLevel, "kgo.FetchIsolationLevel with ReadCommitted"),
+    (ReadCommitted, "kgo.FetchIsolationLevel with ReadCommitted"),
     (GroupId, "kgo.ConsumerGroup"),
+    (Acks, "kgo.RequiredAcks"),
+    (ProduceTimeout, "kgo.ProduceRequestTimeout"),
+    (Idempotence, "kgo.DisableIdempotentWrite"),
+    (IsolationLevel, "kgo.FetchIsolationLevel"),
+    (FetchMaxBytes, "kgo.FetchMaxBytes"),
+    (PartitionMaxBytes, "kgo.FetchMaxPartitionBytes"),
+    (Rack, "kgo.Rack"),
+    (Assignors, "kgo.Balancers"),
 ];
 
 const KAFKA_GO: Table = &[
@@ -257,8 +307,14 @@ const KAFKA_GO: Table = &[
     (SessionTimeout, "ReaderConfig.SessionTimeout"),
     (AcksAll, "Writer.RequiredAcks=RequireAll"),
     (JavaPartitioner, "Writer.Balancer=Murmur2Balancer"),
-    (IsolationLevel, "ReaderConfig.IsolationLevel=ReadCommitted"),
+    (ReadCommitted, "ReaderConfig.IsolationLevel=ReadCommitted"),
     (GroupId, "ReaderConfig.GroupID"),
+    (Acks, "Writer.RequiredAcks"),
+    (ProduceTimeout, "Writer.WriteTimeout"),
+    (IsolationLevel, "ReaderConfig.IsolationLevel"),
+    (FetchMaxBytes, "ReaderConfig.MaxBytes"),
+    (PartitionMaxBytes, "ReaderConfig.MaxBytes"),
+    (Assignors, "ReaderConfig.GroupBalancers"),
 ];
 
 const KAFKAJS: Table = &[
@@ -270,7 +326,7 @@ const KAFKAJS: Table = &[
     (MetadataMaxAge, "metadataMaxAge"),
     (AutoCreateTopics, "allowAutoTopicCreation"),
     (Compression, "the compression option of send()"),
-    (Idempotence, "the idempotent option"),
+    (IdempotenceOn, "the idempotent option"),
     (TransactionTimeout, "transactionTimeout"),
     (FetchMinBytes, "minBytes"),
     (FetchMaxWait, "maxWaitTimeInMs"),
@@ -279,8 +335,16 @@ const KAFKAJS: Table = &[
     (SessionTimeout, "sessionTimeout"),
     (AcksAll, "acks: -1 in send()"),
     (JavaPartitioner, "createPartitioner: Partitioners.DefaultPartitioner"),
-    (IsolationLevel, "readUncommitted: false"),
+    (ReadCommitted, "readUncommitted: false"),
     (GroupId, "groupId"),
+    (Acks, "acks"),
+    (ProduceTimeout, "timeout in send()"),
+    (Idempotence, "idempotent"),
+    (IsolationLevel, "readUncommitted"),
+    (FetchMaxBytes, "maxBytes"),
+    (PartitionMaxBytes, "maxBytesPerPartition"),
+    (Rack, "rackId"),
+    (Assignors, "partitionAssigners"),
 ];
 
 const KAFKA_PYTHON: Table = &[
@@ -297,7 +361,7 @@ const KAFKA_PYTHON: Table = &[
     (BatchSize, "batch_size"),
     (Linger, "linger_ms"),
     (Compression, "compression_type"),
-    (Idempotence, "enable_idempotence=True"),
+    (IdempotenceOn, "enable_idempotence=True"),
     (TransactionTimeout, "transaction_timeout_ms"),
     (FetchMinBytes, "fetch_min_bytes"),
     (FetchMaxWait, "fetch_max_wait_ms"),
@@ -308,8 +372,16 @@ const KAFKA_PYTHON: Table = &[
     (InstanceId, "group_instance_id"),
     (AcksAll, "acks='all'"),
     (JavaPartitioner, "the default partitioner"),
-    (IsolationLevel, "isolation_level='read_committed'"),
+    (ReadCommitted, "isolation_level='read_committed'"),
     (GroupId, "group_id"),
+    (Acks, "acks"),
+    (ProduceTimeout, "request_timeout_ms"),
+    (Idempotence, "enable_idempotence"),
+    (IsolationLevel, "isolation_level"),
+    (FetchMaxBytes, "fetch_max_bytes"),
+    (PartitionMaxBytes, "max_partition_fetch_bytes"),
+    (Rack, "client_rack"),
+    (Assignors, "partition_assignment_strategy"),
 ];
 
 const AIOKAFKA: Table = &[
@@ -323,7 +395,7 @@ const AIOKAFKA: Table = &[
     (BatchSize, "max_batch_size"),
     (Linger, "linger_ms"),
     (Compression, "compression_type"),
-    (Idempotence, "enable_idempotence=True"),
+    (IdempotenceOn, "enable_idempotence=True"),
     (TransactionTimeout, "transaction_timeout_ms"),
     (FetchMinBytes, "fetch_min_bytes"),
     (FetchMaxWait, "fetch_max_wait_ms"),
@@ -334,6 +406,14 @@ const AIOKAFKA: Table = &[
     (InstanceId, "group_instance_id"),
     (AcksAll, "acks='all'"),
     (JavaPartitioner, "the default partitioner"),
-    (IsolationLevel, "isolation_level='read_committed'"),
+    (ReadCommitted, "isolation_level='read_committed'"),
     (GroupId, "group_id"),
+    (Acks, "acks"),
+    (ProduceTimeout, "request_timeout_ms"),
+    (Idempotence, "enable_idempotence"),
+    (IsolationLevel, "isolation_level"),
+    (FetchMaxBytes, "fetch_max_bytes"),
+    (PartitionMaxBytes, "max_partition_fetch_bytes"),
+    (Rack, "client_rack"),
+    (Assignors, "partition_assignment_strategy"),
 ];

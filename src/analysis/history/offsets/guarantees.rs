@@ -200,7 +200,7 @@ impl Offsets<'_> {
             *isolation.entry(n).or_insert_with(|| {
                 let exchange = index.exchange(n as usize);
                 exchange.is_some_and(|fetch| {
-                    self.reader.read(&fetch, Direction::Request).is_read_committed
+                    self.reader.read(&fetch, Direction::Request).is_read_committed()
                 })
             })
         };

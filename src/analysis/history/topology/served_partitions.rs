@@ -79,7 +79,7 @@ fn served_leaders(
         ApiKey::FETCH => Direction::Request,
         _ => return Vec::new(),
     };
-    if reader.read(exchange, direction).has_rack {
+    if reader.read(exchange, direction).has_rack() {
         return Vec::new();
     }
     let leaders = reader.body.rows.iter().filter_map(|row| {

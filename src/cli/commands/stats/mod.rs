@@ -99,7 +99,7 @@ fn run_on_capture(
     let (by, accounts) = sections(&tables);
     if by.is_empty() && (args.sort.is_some() || args.buckets.is_some()) {
         return Err(anyhow!(
-            "--sort and --buckets do not apply to waits, offsets, topic-clients, endings or codec"
+            "--sort and --buckets do not apply to waits, offsets, topic-clients, version, settings, endings or codec"
         ));
     }
     let mut filter = parse_filter(&args.filter, output)?;

@@ -10,10 +10,11 @@ use crate::cli::{
     support::{output::Output, screen},
 };
 use crate::output::render::{
-    AccountBuilder, Fit,
+    AccountBuilder, Fit, account_text,
     clients::{Length, RowAccounts, clients_text},
-    codecs_table, encrypted_json, encrypted_text, endings_table, offsets_table, row_json,
-    table_text, topic_clients_table, total_json, total_text, versions_table, waits_table,
+    codecs_table, encrypted_json, encrypted_text, endings_table, offsets_table, own_settings_table,
+    row_json, settings_table, table_text, topic_clients_table, total_json, total_text,
+    versions_table, waits_table,
 };
 use crate::source::session::Entity;
 
@@ -42,6 +43,7 @@ pub(super) fn sections(tables: &[StatsBy]) -> (Vec<By>, Vec<AccountBuilder>) {
             StatsBy::Offsets => accounts.push(offsets_table),
             StatsBy::TopicClients => accounts.push(topic_clients_table),
             StatsBy::Version => accounts.push(versions_table),
+            StatsBy::Settings => accounts.push(settings_table),
             StatsBy::Endings => accounts.push(endings_table),
             StatsBy::Codec => accounts.push(codecs_table),
         }
@@ -103,7 +105,7 @@ pub(super) fn print_tables(
     print_encrypted(args, &encrypted, output)
 }
 
-/// Prints what each client did. In JSON, that is a member of each row of `table`.
+/// Prints what each client did, and its settings. In JSON, the former is a member of each row of `table`.
 fn print_clients(
     args: &StatsArgs,
     table: &Table,
@@ -120,7 +122,14 @@ fn print_clients(
     let palette = output.palette();
     let cut = screen::truncation(args.wide);
     output.line("")?;
-    output.stream(|out| clients_text(out, &clients, Length::Full, palette, extent(args), cut))
+    output.stream(|out| clients_text(out, &clients, Length::Full, palette, extent(args), cut))?;
+    let settings = own_settings_table(scope.session, scope.index, scope.keep);
+    if settings.rows.is_empty() {
+        return Ok(());
+    }
+    let (title, marks) = (palette.title(), screen::marks());
+    output.line(format_args!("\n{title}settings{title:#}"))?;
+    output.stream(|out| account_text(out, &settings, palette, marks, extent(args), scope.fit))
 }
 
 /// Prints the connections that could not be decrypted.

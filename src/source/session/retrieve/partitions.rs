@@ -45,14 +45,16 @@ const EARLIEST_TIMESTAMP: i64 = -2;
 pub(crate) struct PartitionedBody {
     /// The sender, if it is a broker or controller that replicates the partitions.
     pub(crate) replica_id: Option<i32>,
-    pub(crate) is_read_committed: bool,
-    pub(crate) has_rack: bool,
+    pub(crate) isolation_level: Option<i64>,
+    pub(crate) rack: Option<Box<str>>,
     /// Whether a commit has a negative generation or member epoch.
     pub(crate) lacks_generation: bool,
     pub(crate) member_id: String,
     pub(crate) acks: Option<i64>,
+    pub(crate) timeout_ms: Option<i64>,
     pub(crate) max_wait_ms: Option<i64>,
     pub(crate) min_bytes: Option<i64>,
+    pub(crate) max_bytes: Option<i64>,
     pub(crate) session_id: Option<i32>,
     pub(crate) session_epoch: Option<i32>,
     pub(crate) group: String,
@@ -69,6 +71,8 @@ pub(crate) struct PartitionRow {
     /// The first code that is not 0, if there are several.
     pub(crate) error: Option<i16>,
     pub(crate) fetch_offset: Option<i64>,
+    /// The limit that a fetch sets for this partition.
+    pub(crate) max_bytes: Option<i32>,
     pub(crate) committed_offset: Option<i64>,
     /// The offset assigned to a produced batch.
     pub(crate) base_offset: Option<i64>,
@@ -308,6 +312,7 @@ impl<'s> PartitionReader<'s> {
         let (body, position) = (&mut self.body, &mut self.position);
         match (name, position.row_depth.and(body.rows.last_mut())) {
             ("FetchOffset", Some(row)) => row.fetch_offset = known,
+            ("PartitionMaxBytes", Some(row)) => row.max_bytes = known.map(|n| n as i32),
             ("CommittedOffset", Some(row)) => row.committed_offset = known,
             ("BaseOffset", Some(row)) => row.base_offset = known,
             ("LogAppendTimeMs", Some(row)) => row.append_time = known,
@@ -330,11 +335,13 @@ impl<'s> PartitionReader<'s> {
                 row.acquired.push(range);
             }
             ("ReplicaId", None) => body.replica_id = known.map(|id| id as i32),
-            ("IsolationLevel", None) => body.is_read_committed = int == 1,
+            ("IsolationLevel", None) => body.isolation_level = known,
             ("Acks", None) => body.acks = Some(int),
             ("GenerationIdOrMemberEpoch", None) => body.lacks_generation = int < 0,
             ("MaxWaitMs", None) => body.max_wait_ms = known,
             ("MinBytes", None) => body.min_bytes = known,
+            ("MaxBytes", None) => body.max_bytes = known,
+            ("TimeoutMs", None) => body.timeout_ms = known,
             ("SessionId", None) => body.session_id = Some(int as i32),
             ("SessionEpoch", None) => body.session_epoch = Some(int as i32),
             _ => {}
@@ -402,7 +409,9 @@ impl Sink for PartitionReader<'_> {
                 }
             }
             (_, Value::Bytes([_, ..], _)) if node.name == "Records" => self.body.has_records = true,
-            (_, Value::String([_, ..], _)) if node.name == "RackId" => self.body.has_rack = true,
+            (_, Value::String(rack, _)) if node.name == "RackId" => {
+                self.body.rack = Some(masked_text(rack).into());
+            }
             (_, Value::String(id, _)) if node.name == "MemberId" => {
                 self.body.member_id = masked_text(id).into();
             }
@@ -438,6 +447,16 @@ impl Sink for PartitionReader<'_> {
 
     // The fields are intact, and the response says whether the records were appended.
     fn rejection(&mut self, _: RejectedAt, _: Problem) {}
+}
+
+impl PartitionedBody {
+    pub(crate) fn is_read_committed(&self) -> bool {
+        self.isolation_level == Some(1)
+    }
+
+    pub(crate) fn has_rack(&self) -> bool {
+        self.rack.as_ref().is_some_and(|rack| !rack.is_empty())
+    }
 }
 
 impl PartitionRow {

@@ -206,7 +206,9 @@ fn of_logs(
             let entries: Arc<[Entry]> = found.into_iter().map(Entry::from).collect();
             of_entries(&entries, None, false)
         }
-        TableId::Stats(_) | TableId::Versions => segment_statistics(batches, stop).into(),
+        TableId::Stats(_) | TableId::Versions | TableId::Settings => {
+            segment_statistics(batches, stop).into()
+        }
         _ => placeholder("this view applies only to captures"),
     }
 }

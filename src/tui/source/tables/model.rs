@@ -22,6 +22,8 @@ pub(crate) enum TableId {
     Stats(By),
     /// Which clients use which API versions.
     Versions,
+    /// How each client is configured.
+    Settings,
     /// A table about the topic with this name.
     Topic(String, TopicTable),
     Groups,
@@ -86,7 +88,7 @@ impl TableId {
     }
 
     pub(crate) fn is_statistics(&self) -> bool {
-        matches!(self, TableId::Stats(_) | TableId::Versions)
+        matches!(self, TableId::Stats(_) | TableId::Versions | TableId::Settings)
     }
 
     /// Whether the table is shown above the tree and the grid, which follow its selection.
@@ -112,6 +114,7 @@ impl TableId {
                 ("error", TableId::Stats(By::Error)),
                 ("time", TableId::Stats(By::Time)),
                 ("version", TableId::Versions),
+                ("settings", TableId::Settings),
             ],
             TableId::Topic(name, _) => {
                 let table = |table| TableId::Topic(name.clone(), table);
@@ -144,6 +147,9 @@ pub(crate) struct TableData {
     pub rows: Vec<TableRow>,
     /// The column that `rows` are initially sorted by; `None` keeps them as built.
     pub sort: Option<SortOrder>,
+    /// The column whose text is a bar, which draws the figure that the rows are sorted by, or else its
+    /// own sort key.
+    pub bar_column: Option<usize>,
     /// The row that is selected at first, as an index into `rows`; `None` for the top one.
     pub initial_row: Option<usize>,
     /// Lines above the table and its timeline, as far as there is room.

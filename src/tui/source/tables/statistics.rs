@@ -18,7 +18,7 @@ use crate::analysis::stats::{
 };
 use crate::output::render::{
     clients::client_id,
-    merged, values,
+    merged, settings_by_client, values,
     wording::{self, Figures},
 };
 use crate::protocol::event::{Text, counted, rounded_size};
@@ -28,35 +28,39 @@ use crate::tui::source::stats_filter::row_filter;
 /// Maximum number of rows by time.
 const TIME_BUCKETS: usize = 40;
 
-/// Width of the longest bar in the table by time.
-const BAR_WIDTH: u64 = 16;
-
 /// The table for one dimension.
 pub(super) fn by_dimension(input: TableInput<'_>, by: By) -> TableData {
     if by == By::Client {
         return clients(input);
     }
     let mut columns = wording::key_columns(by);
+    let n_keys = columns.len();
     columns.extend((by == By::Time).then_some(text_column("traffic", 16, 6)));
     let mut data = extended(input, &[by], columns, |_, _| true);
     if by == By::Time {
-        data.sort = None;
+        (data.sort, data.bar_column) = (None, Some(n_keys));
     }
     data
 }
 
-/// The table by client, whose details say what the client did from each host.
+/// The table by client, whose details say what the client did from each host, and its settings.
 fn clients(input: TableInput<'_>) -> TableData {
     let analysis = Analysis::of(input);
+    let settings = settings_by_client(input.session, input.index, input.keep);
     let label = if input.is_filtered { "unfiltered" } else { "activity" };
     extended(input, &[By::Client], wording::key_columns(By::Client), |row, shown| {
         let summaries = client_id(&row.key).and_then(|id| analysis.clients.get(id));
         let summaries = summaries.map_or(&[][..], Vec::as_slice);
         let has_several = summaries.len() > 1;
+        let first = shown.details.len();
         for (host, text) in summaries {
             let text = if has_several { format!("at {host}: {text}") } else { text.clone() };
             shown.details.push(Detail::new(label, text));
         }
+        // The lines of many hosts would push the settings off the screen.
+        let at = if has_several { first } else { shown.details.len() };
+        let roles = client_id(&row.key).and_then(|id| settings.get(id)).cloned();
+        shown.details.splice(at..at, cells::details(roles.unwrap_or_default()));
         true
     })
 }
@@ -75,11 +79,10 @@ pub(super) fn extended(
     let stats = Arc::new(stats);
     let mut rows = Vec::new();
     for (table_idx, table) in stats.tables.iter().enumerate() {
-        let busiest = table.rows.iter().map(|row| row.tally.exchanges).max();
         for (row_idx, row) in table.rows.iter().enumerate() {
             let mut shown = TableRow {
                 id: format!("{:?}", row.key),
-                cells: subject_cells(row, busiest.unwrap_or(0)),
+                cells: subject_cells(row),
                 values: row_values(Arc::clone(&stats), table_idx, row_idx),
                 details: subject_details(row),
                 target: row_filter(table, row).map(RowTarget::Filter),
@@ -231,11 +234,10 @@ fn caveats(input: TableInput<'_>, stats: &Stats) -> Vec<String> {
     stalled.into_iter().chain(omitted).collect()
 }
 
-fn subject_cells(row: &Row, busiest: u64) -> Vec<TableCell> {
+fn subject_cells(row: &Row) -> Vec<TableCell> {
     if let Key::Time(start) = row.key {
-        let n = row.tally.exchanges;
-        let bar = "━".repeat((n * BAR_WIDTH).div_ceil(busiest.max(1)) as usize);
-        return vec![cells::time(start), TableCell::number(bar, n).toned(Tone::Accent)];
+        let bar = TableCell::number("", row.tally.exchanges).toned(Tone::Accent);
+        return vec![cells::time(start), bar];
     }
     wording::key_cells(row)
 }

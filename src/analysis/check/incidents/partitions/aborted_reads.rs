@@ -58,7 +58,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             ),
             advice: format!(
                 "read only committed records{}, which also makes it wait for open transactions",
-                traffic.library_of(&incident).mention(" with ", Setting::IsolationLevel),
+                traffic.library_of(&incident).mention(" with ", Setting::ReadCommitted),
             ),
             figures: vec![("records", n_aborted)],
             share: share(n_aborted, n_delivered),

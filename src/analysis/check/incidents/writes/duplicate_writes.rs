@@ -105,7 +105,7 @@ fn incident(
         }
         _ => format!(
             "make the producer idempotent{}{}, so that brokers discard its retries",
-            library.mention(" with ", Setting::Idempotence),
+            library.mention(" with ", Setting::IdempotenceOn),
             library.mention(", which needs ", Setting::AcksAll),
         ),
     };

@@ -10,7 +10,7 @@ use super::{
     chart::Glyphs,
     headline::PARTIAL_NOTE,
     tables::RowLimit,
-    text_table::{Fit, write_table},
+    text_table::{Fit, LineWidth, write_table},
 };
 use crate::analysis::history::ExchangeFilter;
 use crate::output::render::text::{Palette, wrap};
@@ -30,6 +30,8 @@ pub(crate) struct AccountTable {
     pub rows: Vec<AccountRow>,
     /// How to read the table, or what it lacks.
     pub note: Option<String>,
+    /// Whether the last cell is a paragraph, which a terminal shows below the others.
+    pub ends_in_paragraph: bool,
 }
 
 /// The `note` of a table, which also explains the marks if it `has_marks`.
@@ -42,6 +44,8 @@ pub(crate) struct AccountRow {
     /// Identifies the row while the input grows.
     pub id: String,
     pub cells: Vec<TableCell>,
+    /// The cells of a line that text adds below the row.
+    pub second_line: Option<Vec<TableCell>>,
     /// Labelled paragraphs, which the TUI shows for the selected row.
     pub details: Vec<(&'static str, String)>,
     /// The numbers of the exchanges that the row leads to in the TUI, in any order.
@@ -71,8 +75,13 @@ pub(crate) fn account_text(
     fit: Fit<'_>,
 ) -> fmt::Result {
     let shown = row_limit.of(table.rows.len());
-    let rows = table.rows.iter().take(shown).map(|row| row.cells.clone());
-    write_table(out, &table.columns, rows, fit, palette)?;
+    let rows = table.rows.iter().take(shown);
+    let lines = rows.flat_map(|row| [&row.cells].into_iter().chain(&row.second_line)).cloned();
+    let columns = match (table.columns.split_last(), fit.width) {
+        (Some((_, others)), LineWidth::Bound(_)) if table.ends_in_paragraph => others,
+        _ => &table.columns,
+    };
+    write_table(out, columns, lines, fit, palette)?;
     if shown < table.rows.len() {
         writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
     }

@@ -57,6 +57,7 @@ pub(crate) fn changes_table(
         ],
         rows: rows.into_iter().map(|(_, row)| row).collect(),
         note: Some("The time is when the capture first shows a change.".to_owned()),
+        ..AccountTable::default()
     }
 }
 

@@ -1,9 +1,15 @@
-//! A horizontal bar chart of exchanges over time, with the share of errors highlighted.
+//! A horizontal bar chart of one figure over time, with the share of errors highlighted.
 
 use std::fmt::{self, Write};
 
-use super::{date, time_of_day};
-use crate::analysis::stats::{Key, Precisions, Table};
+use super::{
+    cells::{TableCell, align_units, bytes, number},
+    columns::quantile,
+    date,
+    text_table::{Fit, LineWidth},
+    time_of_day,
+};
+use crate::analysis::stats::{By, Key, Precisions, Row, Sort, Table};
 use crate::output::render::text::Palette;
 use crate::protocol::event::{DAY, Severity, counted};
 
@@ -31,35 +37,44 @@ const MIN_BAR_WIDTH: usize = 10;
 /// The maximum width of the bar area; longer bars are harder to compare.
 const MAX_BAR_WIDTH: usize = 60;
 
-/// Draws a table of time buckets in lines of at most `width` columns.
+/// Draws the figure of each time bucket by which `fit` sorts other tables.
 pub(super) fn chart(
     out: &mut impl Write,
     table: &Table,
     total: Precisions,
     palette: Palette,
     glyphs: Glyphs,
-    width: usize,
+    fit: Fit<'_>,
 ) -> fmt::Result {
-    let highest = table.rows.iter().map(|row| row.tally.exchanges).max();
-    let highest = highest.unwrap_or(0).max(1);
-    let has_marks = table.rows.iter().any(|row| row.tally.precisions.exchanges.is_partial());
-    let digits = highest.to_string().len() + usize::from(has_marks);
+    let sort = fit.sort.unwrap_or_default();
+    let (bold, red, dim) = (palette.title(), palette.severity(Severity::Error), palette.dim());
+    writeln!(out, "{bold}{} per {}{bold:#}", figure_name(sort), bucket_width(table.width))?;
+    let value = |row: &Row| sort.rank(By::Time, row).0;
+    let highest = table.rows.iter().map(value).max().unwrap_or(0).max(1);
+    let mut figures = Vec::from_iter(table.rows.iter().map(|row| vec![figure(sort, row)]));
+    if let LineWidth::Bound(_) = fit.width {
+        align_units(figures.iter_mut().collect());
+    }
+    let figures = figures.concat();
+    let digits = figures.iter().map(|cell| cell.text.chars().count()).max().unwrap_or(0);
     let labels: Vec<String> = labels(table);
     let label_width = labels.iter().map(String::len).max().unwrap_or(0);
-    let has_errors = table.rows.iter().any(|row| row.tally.errors > 0);
+    let most_errors = table.rows.iter().map(|row| row.tally.errors).max().unwrap_or(0);
+    let counts_errors = most_errors > 0 && sort != Sort::Errors;
+    let error_digits = digits.max(most_errors.to_string().len());
     let suffix_width =
-        if has_errors { digits + 11 + usize::from(total.errors.is_partial()) } else { 0 };
-    let bar_width = width
-        .saturating_sub(label_width + digits + suffix_width + 6)
+        if counts_errors { error_digits + 11 + usize::from(total.errors.is_partial()) } else { 0 };
+    let bar_width = (fit.width.columns().saturating_sub(label_width + digits + suffix_width + 6))
         .clamp(MIN_BAR_WIDTH, MAX_BAR_WIDTH);
-    let (red, dim) = (palette.severity(Severity::Error), palette.dim());
-    for (row, label) in table.rows.iter().zip(labels) {
+    for ((row, label), figure) in table.rows.iter().zip(labels).zip(figures) {
         let (tally, precisions) = (&row.tally, row.tally.precisions);
-        let (good, bad) = bar(tally.exchanges, tally.errors, highest, bar_width, glyphs);
+        let is_count = matches!(sort, Sort::Exchanges | Sort::Errors);
+        let n_errors = if is_count { tally.errors } else { 0 };
+        let (good, bad) = bar(value(row), n_errors, highest, bar_width, glyphs);
         write!(out, "  {dim}{label:<label_width$}{dim:#}")?;
-        if tally.exchanges > 0 {
-            let n = format!("{}{}", precisions.exchanges.mark(), tally.exchanges);
-            write!(out, "  {n:>digits$}")?;
+        let has_errors = counts_errors && tally.errors > 0;
+        if tally.exchanges > 0 && (figure.has_value() || has_errors) {
+            write!(out, "  {:>digits$}", figure.text.as_str())?;
         }
         if !good.is_empty() || !bad.is_empty() {
             write!(out, "  {good}")?;
@@ -67,7 +82,7 @@ pub(super) fn chart(
         if !bad.is_empty() {
             write!(out, "{red}{bad}{red:#}")?;
         }
-        if tally.errors > 0 {
+        if has_errors {
             write!(out, "  {}{}", precisions.errors.mark(), counted(tally.errors, "error"))?;
         }
         writeln!(out)?;
@@ -75,9 +90,27 @@ pub(super) fn chart(
     Ok(())
 }
 
-/// The chart title.
-pub(super) fn title(table: &Table) -> String {
-    format!("exchanges per {}", bucket_width(table.width))
+fn figure_name(sort: Sort) -> &'static str {
+    match sort {
+        Sort::Exchanges => "exchanges",
+        Sort::Bytes => "bytes",
+        Sort::Latency => "p99 latency without waits",
+        Sort::Errors => "errors",
+    }
+}
+
+fn figure(sort: Sort, Row { tally, .. }: &Row) -> TableCell {
+    let precisions = tally.precisions;
+    match sort {
+        Sort::Exchanges => number(tally.exchanges).marked(precisions.exchanges),
+        Sort::Bytes => {
+            bytes(tally.bytes()).marked(precisions.exchanges.and(precisions.response_bytes))
+        }
+        Sort::Latency => {
+            quantile(By::Time.latency(tally), precisions.latency, |of| (of.p99, of.exact))
+        }
+        Sort::Errors => number(tally.errors).marked(precisions.errors),
+    }
 }
 
 /// Formats a bucket width in the largest unit that divides it.

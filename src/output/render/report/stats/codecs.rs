@@ -90,6 +90,7 @@ pub(crate) fn topic_codecs_table(
         columns: COLUMNS.to_vec(),
         rows: rows.into_iter().map(|(subject, batching)| row(subject, batching)).collect(),
         note: note(NOTE, has_marks),
+        ..AccountTable::default()
     }
 }
 

@@ -47,6 +47,7 @@ pub(crate) fn endings_table(
             "idle is the silence before the close, or before a request that got no response"
                 .to_owned(),
         ),
+        ..AccountTable::default()
     }
 }
 

@@ -104,6 +104,7 @@ pub(crate) fn topic_offsets_table(
              group has none once it has read to the end and stopped.",
             precisions.is_partial(),
         ),
+        ..AccountTable::default()
     }
 }
 
@@ -196,6 +197,7 @@ fn row(
         ("duplicated", of_duplicates),
     ];
     AccountRow {
+        second_line: None,
         id: format!("{label} {consumer:?}"),
         cells: vec![
             text(label),

@@ -3,7 +3,7 @@
 use std::fmt::{self, Write};
 
 use super::{
-    chart::{self, Glyphs, chart},
+    chart::{Glyphs, chart},
     columns::{Figures, key_cells, key_columns},
     text_table::{Fit, LineWidth, write_table},
 };
@@ -48,11 +48,10 @@ pub(crate) fn table_text(
     row_limit: RowLimit,
     fit: Fit<'_>,
 ) -> fmt::Result {
-    let bold = palette.title();
     if table.by == By::Time {
-        writeln!(out, "{bold}{}{bold:#}", chart::title(table))?;
-        return chart(out, table, total, palette, glyphs, fit.width.columns());
+        return chart(out, table, total, palette, glyphs, fit);
     }
+    let bold = palette.title();
     writeln!(out, "{bold}{}{bold:#}", title(table.by))?;
     let shown = shown(table, row_limit);
     let mut visible = table.rows.iter().take(shown);

@@ -54,7 +54,8 @@ const MIN_TEXT_WIDTH: usize = 12;
 const INDENT: usize = 2;
 const GAP: &str = "  ";
 
-/// Writes a table of escaped cells, omitting columns that are empty in every row.
+/// Writes a table of escaped cells, omitting columns that are empty in every row. A cell after the
+/// last column is a paragraph, which is wrapped below its row.
 pub(super) fn write_table(
     out: &mut impl Write,
     columns: &[TableColumn],
@@ -76,6 +77,11 @@ pub(super) fn write_table(
     writeln!(out, "  {dim}{}{dim:#}", layout.line(&table.titles(), fit.names))?;
     for row in &rows {
         writeln!(out, "  {}", layout.line(row, fit.names))?;
+        let paragraph = row.get(columns.len()).filter(|cell| cell.has_value());
+        let width = fit.width.columns().saturating_sub(3 * INDENT);
+        for line in paragraph.iter().flat_map(|cell| wrap(&cell.text, width)) {
+            writeln!(out, "      {line}")?;
+        }
     }
     let hidden = Vec::from_iter(layout.hidden.iter().map(|column| column.title));
     let note = format!("too narrow for {}; --wide shows all columns", hidden.join(", "));

@@ -95,6 +95,7 @@ pub(crate) fn clients_table(
             }),
         ];
         AccountRow {
+            second_line: None,
             id: format!("{topic:?} {role} {client:?} {group:?}"),
             cells: names.into_iter().chain(figures).collect(),
             details: Vec::new(),
@@ -131,5 +132,6 @@ pub(crate) fn clients_table(
              where a connection names it in ApiVersions.",
             has_marks,
         ),
+        ..AccountTable::default()
     }
 }

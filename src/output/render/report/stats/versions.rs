@@ -84,5 +84,6 @@ pub(crate) fn versions_table(
         note: Some(
             note + " A client sends the newest version that both it and its broker support.",
         ),
+        ..AccountTable::default()
     }
 }

@@ -1,6 +1,6 @@
 //! The table of where the time of the exchanges went.
 
-use std::collections::BTreeMap;
+use std::{cmp::Reverse, collections::BTreeMap};
 
 use serde_json::{Value as Json, json};
 
@@ -16,17 +16,33 @@ use crate::analysis::history::{
     waits::{RequestClass, Wait, WaitPart},
 };
 use crate::analysis::stats::{Latencies, Losses};
+use crate::output::render::merged;
 use crate::protocol::event::counted;
-use crate::source::session::{Endpoint, Index, Precision, Session};
+use crate::source::session::{Endpoint, Exchange, Index, Precision, Session};
 
 const NOTE: &str = "Answered exchanges only. The parts are shares of the wait; p50, p99 and max \
     are broker time. Replicated: Produce with acks=all, offset commits and transaction requests.";
 
+const TAIL_NOTE: &str = "The slowest are ranked without their intended wait.";
+
+/// A row with fewer exchanges has too few in its slowest 1%.
+const MIN_FOR_TAIL: usize = 200;
+
+/// The sums of the parts of some waits.
+#[derive(Clone, Copy, Default)]
+struct Sums {
+    n_exchanges: usize,
+    parts: [i64; WaitPart::ALL.len()],
+}
+
 /// The waits of one server's replicated requests, or of its others.
 #[derive(Default)]
 struct Totals {
-    exchanges: Vec<u32>,
-    parts: [i64; WaitPart::ALL.len()],
+    /// The number of each exchange, after its wait without the intended part.
+    exchanges: Vec<(i64, u32)>,
+    all: Sums,
+    /// Those of the slowest 1%.
+    tail: Option<Sums>,
     broker: Latencies,
     /// The longest broker time of a request that depends on no other node.
     max_local: Option<i64>,
@@ -56,11 +72,14 @@ pub(crate) fn waits_table(
     columns.extend([("p50", 3), ("p99", 9), ("max", 3)].map(figure));
     let totals = totals(session, index, keep);
     let has_marks = totals.values().any(|totals| totals.precision.is_partial());
+    let has_tails = totals.values().any(|totals| totals.tail.is_some());
+    let text = if has_tails { format!("{NOTE} {TAIL_NOTE}") } else { NOTE.to_owned() };
     AccountTable {
         noun: "row",
         columns,
         rows: totals.into_iter().map(row).collect(),
-        note: note(NOTE, has_marks),
+        note: note(&text, has_marks),
+        ..AccountTable::default()
     }
 }
 
@@ -87,20 +106,28 @@ fn totals(
     let counted = session.counting_once(index, keep);
     let mut rows: BTreeMap<(Endpoint, bool), Totals> = BTreeMap::new();
     let kept = index.exchanges().filter(|&exchange| counted(exchange).is_some());
-    let waits = kept.filter_map(|it| Some((it, it.request?, Wait::of(session, index, &it)?)));
+    let wait_of = |exchange: Exchange| Wait::of(session, index, &exchange);
+    let waits = kept.filter_map(|it| Some((it, it.request?, wait_of(it)?)));
     for (exchange, request, wait) in waits {
         let class = RequestClass::of(session, &exchange);
         let key = (request.destination, class == RequestClass::Replicated);
         let totals = rows.entry(key).or_default();
-        totals.exchanges.push(exchange.n);
-        for (total, (part, ..)) in totals.parts.iter_mut().zip(WaitPart::ALL) {
-            *total = total.saturating_add(wait.part(part).unwrap_or(0));
-        }
+        let unintended = wait.total() - wait.part(WaitPart::Intended).unwrap_or(0);
+        totals.exchanges.push((unintended, exchange.n));
+        totals.all.add(&wait);
         if let Some(nanos) = wait.part(WaitPart::Broker) {
             totals.broker.add(nanos);
             let local = (class == RequestClass::Local).then_some(nanos);
             totals.max_local = totals.max_local.max(local);
         }
+    }
+    for totals in rows.values_mut().filter(|totals| totals.exchanges.len() >= MIN_FOR_TAIL) {
+        let n_slowest = totals.exchanges.len() / 100;
+        let (slowest, ..) =
+            totals.exchanges.select_nth_unstable_by_key(n_slowest, |&it| Reverse(it));
+        let slowest = slowest.iter().filter_map(|&(_, n)| counted(index.exchange(n as usize)?));
+        let tail = totals.tail.insert(Sums::default());
+        slowest.filter_map(wait_of).for_each(|wait| tail.add(&wait));
     }
     let losses = Losses::of(index);
     for exchange in losses.affected_exchanges().filter(|exchange| keep(exchange)) {
@@ -130,51 +157,85 @@ fn share(nanos: i64, total: i64) -> (f64, Option<String>) {
     (share, (share >= 0.05).then(|| format!("{share:.1}%")))
 }
 
-fn summary(totals: &Totals) -> String {
-    let total = totals.parts.into_iter().fold(0, i64::saturating_add);
-    let parts = totals.parts.into_iter().zip(WaitPart::ALL);
-    let mark = totals.precision.mark();
-    let shares = parts.filter_map(|(nanos, (_, name, _))| {
-        Some(format!(", {mark}{} {name}", share(nanos, total).1?))
-    });
-    let exchanges = counted(totals.exchanges.len(), "exchange");
+impl Sums {
+    fn add(&mut self, wait: &Wait) {
+        self.n_exchanges += 1;
+        for (sum, (part, ..)) in self.parts.iter_mut().zip(WaitPart::ALL) {
+            *sum = sum.saturating_add(wait.part(part).unwrap_or(0));
+        }
+    }
+
+    fn total(&self) -> i64 {
+        self.parts.into_iter().fold(0, i64::saturating_add)
+    }
+
+    /// Such as `12.5% queue, 87.5% broker`.
+    fn shares_text(&self, mark: &str) -> String {
+        let parts = self.parts.into_iter().zip(WaitPart::ALL);
+        let shares = parts.filter_map(|(nanos, (_, name, _))| {
+            Some(format!("{mark}{} {name}", share(nanos, self.total()).1?))
+        });
+        Vec::from_iter(shares).join(", ")
+    }
+
+    /// The number of exchanges, their wait and the share of each part.
+    fn cells(&self, count_precision: Precision, precision: Precision) -> Vec<TableCell> {
+        let total = self.total();
+        let mut cells = vec![
+            number(self.n_exchanges).marked(count_precision),
+            TableCell::number(duration(total), total).marked(precision),
+        ];
+        cells.extend(self.parts.map(|nanos| {
+            // A column that has only negligible shares stays empty, and so is omitted.
+            let (share, shown) = share(nanos, total);
+            let precision = precision.when(shown.is_some());
+            TableCell::number(shown.unwrap_or_default(), (share * 1e6) as i64).marked(precision)
+        }));
+        cells
+    }
+
+    /// The members of the wait and of its parts.
+    fn json(&self) -> Json {
+        let parts = WaitPart::ALL.map(|(.., member)| member).into_iter().zip(self.parts);
+        let members = [("wait_ms", self.total())].into_iter().chain(parts);
+        Json::from_iter(members.map(|(member, nanos)| (member, nanos as f64 / 1e6)))
+    }
+}
+
+fn summary(Totals { all, tail, broker, count_precision, precision, .. }: &Totals) -> String {
+    let (mark, exchanges) = (precision.mark(), counted(all.n_exchanges, "exchange"));
     let mut text =
-        format!("{}{exchanges} waited {mark}{}", totals.count_precision.mark(), duration(total));
-    text.extend(shares);
-    if let Some(broker) = totals.broker.quantiles() {
+        format!("{}{exchanges} waited {mark}{}", count_precision.mark(), duration(all.total()));
+    if all.total() > 0 {
+        text += &format!(", {}", all.shares_text(mark));
+    }
+    if let Some(broker) = broker.quantiles() {
         let [p50, p99, max] = [broker.p50, broker.p99, broker.max].map(latency);
         text += &format!("; broker time p50 {mark}{p50}, p99 {mark}{p99}, max {mark}{max}");
     }
+    text.extend(tail.map(|tail| format!("; slowest 1%: {}", tail.shares_text(mark))));
     text
 }
 
 fn row(((server, is_write), totals): ((Endpoint, bool), Totals)) -> AccountRow {
-    let Totals { exchanges, parts, broker, count_precision, precision, .. } = totals;
-    let (n, requests) = (exchanges.len(), class_name(is_write));
-    let total = parts.into_iter().fold(0, i64::saturating_add);
-    let mut cells =
-        vec![text(server.to_string()), text(requests), number(n).marked(count_precision)];
-    cells.push(TableCell::number(duration(total), total).marked(precision));
-    let mut json = json!({"type": "waits", "server": server.to_string(), "requests": requests,
-        "exchanges": n, "broker_ms": latency_json(broker.quantiles()), "wait_ms": total as f64 / 1e6});
-    for (nanos, (.., member)) in parts.into_iter().zip(WaitPart::ALL) {
-        // A column that has only negligible shares stays empty, and so is omitted.
-        let (share, shown) = share(nanos, total);
-        let precision = precision.when(shown.is_some());
-        cells.push(
-            TableCell::number(shown.unwrap_or_default(), (share * 1e6) as i64).marked(precision),
-        );
-        if let Json::Object(members) = &mut json {
-            members.insert(member.to_owned(), (nanos as f64 / 1e6).into());
-        }
-    }
+    let Totals { exchanges, all, tail, broker, count_precision, precision, .. } = totals;
+    let requests = class_name(is_write);
+    let cells_of = |server, requests, sums: Sums| {
+        [vec![text(server), text(requests)], sums.cells(count_precision, precision)].concat()
+    };
+    let mut cells = cells_of(server.to_string(), requests, all);
     let picked = broker.quantiles().map_or([None; 3], |it| [it.p50, it.p99, it.max].map(Some));
     let cell = |nanos| TableCell::number(latency(nanos), nanos).marked(precision);
     cells.extend(picked.map(|nanos| nanos.map_or_else(TableCell::missing, cell)));
+    let json = json!({"type": "waits", "server": server.to_string(), "requests": requests,
+        "exchanges": all.n_exchanges, "broker_ms": latency_json(broker.quantiles())});
+    let slowest = tail.map(|tail| merged(json!({"exchanges": tail.n_exchanges}), tail.json()));
+    let json = merged(merged(json, all.json()), json!({"slowest": slowest}));
     AccountRow {
         id: format!("{server} {requests}"),
         cells,
-        exchanges,
+        second_line: tail.map(|tail| cells_of(String::new(), "slowest 1%", tail)),
+        exchanges: exchanges.into_iter().map(|(_, n)| n).collect(),
         json: marked(
             json,
             [("exchanges", count_precision), ("broker_ms", precision), ("wait_ms", precision)],

@@ -1,0 +1,166 @@
+//! How each client is configured, as far as its requests show it.
+//!
+//! Invariant: a setting that the capture does not show is absent. It is never given a default, and it
+//! never makes two hosts differ.
+
+mod read;
+mod stated;
+
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
+
+pub(crate) use stated::{Choice, Stated};
+
+use super::BatchTotals;
+use crate::analysis::history::{
+    ExchangeFilter,
+    libraries::{Library, settings::Setting},
+};
+use crate::source::session::{Index, Session};
+
+/// The settings that requests state, in the order in which they are shown.
+pub(crate) const STATED: [Setting; 18] = [
+    Setting::Acks,
+    Setting::Idempotence,
+    Setting::ProduceTimeout,
+    Setting::TransactionTimeout,
+    Setting::IsolationLevel,
+    Setting::FetchMaxWait,
+    Setting::FetchMinBytes,
+    Setting::FetchMaxBytes,
+    Setting::PartitionMaxBytes,
+    Setting::Rack,
+    Setting::GroupProtocol,
+    Setting::SessionTimeout,
+    Setting::PollInterval,
+    Setting::Assignors,
+    Setting::RemoteAssignor,
+    Setting::InstanceId,
+    Setting::SaslMechanism,
+    Setting::Software,
+];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Role {
+    Producer,
+    Consumer,
+    Member,
+    /// A client with none of the other roles, such as a tool or a broker.
+    Other,
+}
+
+impl Role {
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Role::Producer => "producer",
+            Role::Consumer => "consumer",
+            Role::Member => "member",
+            Role::Other => "other",
+        }
+    }
+}
+
+/// One role of one client id, on the hosts that agree in their settings.
+pub(crate) struct ClientSettings<'a> {
+    pub(crate) client_id: Option<&'a str>,
+    pub(crate) role: Role,
+    pub(crate) config: Config,
+    /// The settings in which it differs from other hosts with this id and role.
+    pub(crate) differing: Vec<Setting>,
+}
+
+/// What the requests of some hosts show.
+#[derive(Default)]
+pub(crate) struct Config {
+    pub(crate) hosts: BTreeSet<IpAddr>,
+    pub(crate) stated: BTreeMap<Setting, Stated>,
+    /// `None` until the software or the client id has told it.
+    pub(crate) library: Option<Library>,
+    /// The codecs of a producer's batches. A library may leave small batches uncompressed.
+    pub(crate) codecs: BTreeSet<&'static str>,
+    pub(crate) batches: BatchTotals,
+    /// The most Produce requests that awaited their responses on one connection.
+    pub(crate) max_in_flight: usize,
+    pub(crate) exchanges: Vec<u32>,
+}
+
+impl Config {
+    fn state(&mut self, setting: Setting, value: Stated) {
+        match self.stated.get_mut(&setting) {
+            Some(stated) => stated.add(value),
+            None => drop(self.stated.insert(setting, value)),
+        }
+    }
+
+    fn add(&mut self, other: Config) {
+        self.hosts.extend(other.hosts);
+        other.stated.into_iter().for_each(|(setting, value)| self.state(setting, value));
+        self.library = match (self.library, other.library) {
+            (Some(one), Some(other)) if one != other => Some(Library::Unknown),
+            (one, other) => one.or(other),
+        };
+        self.codecs.extend(other.codecs);
+        self.batches.add(&other.batches);
+        self.max_in_flight = self.max_in_flight.max(other.max_in_flight);
+        self.exchanges.extend(other.exchanges);
+    }
+}
+
+/// The settings in the selected requests. The rows of a client id are adjacent. Those whose hosts
+/// differ come first, and then those with the most hosts and exchanges.
+pub(crate) fn client_settings<'a>(
+    session: &'a Session,
+    index: &'a Index,
+    keep: ExchangeFilter<'_>,
+) -> Vec<ClientSettings<'a>> {
+    let mut by_id: BTreeMap<_, Vec<ClientSettings<'a>>> = BTreeMap::new();
+    for ((client_id, role), hosts) in read::by_host(session, index, keep) {
+        let rows = agreeing(hosts.into_values().collect());
+        let rows =
+            rows.map(|(config, differing)| ClientSettings { client_id, role, config, differing });
+        by_id.entry(client_id).or_default().extend(rows);
+    }
+    let mut ids = Vec::from_iter(by_id.into_values());
+    ids.sort_by_cached_key(|rows| {
+        let differs = rows.iter().any(|row| !row.differing.is_empty());
+        let has_role = rows.iter().any(|row| row.role != Role::Other);
+        let n_hosts = BTreeSet::from_iter(rows.iter().flat_map(|row| &row.config.hosts)).len();
+        let n_exchanges: usize = rows.iter().map(|row| row.config.exchanges.len()).sum();
+        Reverse((has_role, differs, n_hosts, n_exchanges))
+    });
+    ids.into_iter().flatten().collect()
+}
+
+/// Merges the hosts that agree, the largest group first, and gives each group its differing settings. A
+/// host that does not show a setting in which others differ joins neither side.
+fn agreeing(hosts: Vec<Config>) -> impl Iterator<Item = (Config, Vec<Setting>)> {
+    // For each host, which variant it has of each setting that differs.
+    let mut variants: Vec<Vec<(Setting, usize)>> = vec![Vec::new(); hosts.len()];
+    for setting in STATED {
+        let mut distinct: Vec<&Stated> = Vec::new();
+        let numbers = Vec::from_iter(hosts.iter().map(|host| {
+            let value = host.stated.get(&setting)?;
+            let number = distinct.iter().position(|other| !value.differs_from(other, setting));
+            number.or_else(|| {
+                distinct.push(value);
+                Some(distinct.len() - 1)
+            })
+        }));
+        if distinct.len() > 1 {
+            for (variants, number) in variants.iter_mut().zip(numbers) {
+                variants.extend(number.map(|number| (setting, number)));
+            }
+        }
+    }
+    let mut groups: BTreeMap<_, Config> = BTreeMap::new();
+    for (variants, host) in variants.into_iter().zip(hosts) {
+        groups.entry(variants).or_default().add(host);
+    }
+    let mut groups = Vec::from_iter(groups);
+    groups.sort_by_key(|(_, config)| Reverse(config.hosts.len()));
+    let settings = |variants: Vec<(Setting, usize)>| variants.into_iter().map(|it| it.0).collect();
+    groups.into_iter().map(move |(variants, config)| (config, settings(variants)))
+}

@@ -1,0 +1,63 @@
+//! The values that requests state for one setting.
+
+use std::{borrow::Cow, collections::BTreeSet};
+
+use crate::analysis::history::libraries::settings::Setting;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Stated {
+    /// A number. Some libraries vary a timeout or a limit by themselves.
+    Range {
+        min: i64,
+        max: i64,
+    },
+    Choices(BTreeSet<Choice>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Choice {
+    /// The request shows that the client has no value, such as no rack.
+    Unset,
+    Flag(bool),
+    /// Not escaped.
+    Name(Cow<'static, str>),
+}
+
+impl Choice {
+    /// An empty or null string from the wire is unset.
+    pub(super) fn of(name: Option<&str>) -> Choice {
+        match name {
+            None | Some("") => Choice::Unset,
+            Some(name) => Choice::Name(name.to_owned().into()),
+        }
+    }
+}
+
+impl Stated {
+    pub(super) fn add(&mut self, other: Stated) {
+        match (self, other) {
+            (Stated::Range { min, max }, Stated::Range { min: low, max: high }) => {
+                (*min, *max) = (low.min(*min), high.max(*max));
+            }
+            (Stated::Choices(choices), Stated::Choices(more)) => choices.extend(more),
+            (Stated::Range { .. }, Stated::Choices(_))
+            | (Stated::Choices(_), Stated::Range { .. }) => {}
+        }
+    }
+
+    /// Whether two clients with these values of `setting` are configured differently.
+    pub(super) fn differs_from(&self, other: &Stated, setting: Setting) -> bool {
+        match (self, other) {
+            // kafka-go derives its timeouts from a deadline, so 4998 and 4999 are one setting.
+            (&Stated::Range { min, max }, &Stated::Range { min: low, max: high }) => {
+                let tolerance = (max - min).max(high - low) + max.max(high) / 100;
+                min.max(low) - max.min(high) > tolerance
+            }
+            // Each static member has its own id.
+            (Stated::Choices(one), Stated::Choices(other)) if setting == Setting::InstanceId => {
+                one.contains(&Choice::Unset) != other.contains(&Choice::Unset)
+            }
+            (one, other) => one != other,
+        }
+    }
+}

@@ -1,0 +1,232 @@
+//! The table of how each client is configured, and the same facts for a client's details.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value as Json, json};
+
+use super::{
+    account::{AccountRow, AccountTable},
+    cells::{TableColumn, name, name_list, text, text_column},
+};
+use crate::analysis::history::{
+    ExchangeFilter,
+    libraries::{Library, settings::Setting},
+};
+use crate::analysis::model::escape_unquoted;
+use crate::analysis::stats::settings::{
+    Choice, ClientSettings, Config, Role, STATED, Stated, client_settings,
+};
+use crate::protocol::event::{Text, counted};
+use crate::source::session::{Index, Session};
+
+const COLUMNS: [TableColumn; 5] = [
+    text_column("client id", 16, 0),
+    text_column("role", 8, 0),
+    text_column("hosts", 14, 2),
+    text_column("software", 12, 3),
+    text_column("settings", 30, 1),
+];
+
+const MAX_LISTED_HOSTS: usize = 2;
+
+/// Precedes a setting in which hosts differ.
+const DIFFERS: &str = "*";
+
+const NOTE: &str = "The names are Java's. A setting that the capture does not show is left out.";
+
+/// What the settings are called.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Naming {
+    Java,
+    /// Java's name, and then that of the client's library if it differs.
+    Both,
+}
+
+pub(crate) fn settings_table(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+) -> AccountTable {
+    table(client_settings(session, index, keep), Naming::Java)
+}
+
+/// Like [`settings_table`], with the names that each client's own library uses.
+pub(crate) fn own_settings_table(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+) -> AccountTable {
+    table(client_settings(session, index, keep), Naming::Both)
+}
+
+/// By client id, a paragraph for each of its rows, labelled with the role.
+pub(crate) fn settings_by_client<'a>(
+    session: &'a Session,
+    index: &'a Index,
+    keep: ExchangeFilter<'_>,
+) -> BTreeMap<&'a str, Vec<(&'static str, String)>> {
+    let rows = client_settings(session, index, keep);
+    let mut clients: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for variants in rows.chunk_by(|a, b| (a.client_id, a.role) == (b.client_id, b.role)) {
+        for row in variants {
+            let mut text = paragraph(row, Naming::Both);
+            if variants.len() > 1 {
+                let software =
+                    software(row).map(|name| format!(" with {name}")).unwrap_or_default();
+                text = format!("at {}{software}: {text}", Text::list(MAX_LISTED_HOSTS, hosts(row)));
+            }
+            clients
+                .entry(row.client_id.unwrap_or_default())
+                .or_default()
+                .push((row.role.name(), text));
+        }
+    }
+    clients
+}
+
+fn table(clients: Vec<ClientSettings<'_>>, naming: Naming) -> AccountTable {
+    let mut note = NOTE.to_owned();
+    if clients.iter().any(|row| !row.differing.is_empty()) {
+        note += &format!(" {DIFFERS} differs between the hosts of a client id.");
+    }
+    AccountTable {
+        noun: "configuration",
+        columns: COLUMNS.to_vec(),
+        rows: clients.into_iter().map(|client| row(client, naming)).collect(),
+        note: Some(note),
+        ends_in_paragraph: true,
+    }
+}
+
+fn row(client: ClientSettings<'_>, naming: Naming) -> AccountRow {
+    let (hosts, software) = (hosts(&client), software(&client).unwrap_or_default());
+    AccountRow {
+        id: format!("{:?} {:?} {:?}", client.client_id, client.role, client.config.hosts.first()),
+        cells: vec![
+            client.client_id.map_or_else(|| text("(none)"), name),
+            text(client.role.name()),
+            name_list(&hosts, MAX_LISTED_HOSTS, "host"),
+            text(software.clone()),
+            text(paragraph(&client, naming)),
+        ],
+        details: vec![
+            ("settings", paragraph(&client, Naming::Both)),
+            ("software", software),
+            ("hosts", Text::joined(", ", &hosts).to_string()),
+        ],
+        json: row_json(&client),
+        exchanges: client.config.exchanges,
+        ..AccountRow::default()
+    }
+}
+
+fn hosts(client: &ClientSettings<'_>) -> Vec<Text> {
+    client.config.hosts.iter().map(|host| host.to_string().into()).collect()
+}
+
+fn software(client: &ClientSettings<'_>) -> Option<String> {
+    let stated = client.config.stated.get(&Setting::Software)?;
+    let mark = if client.differing.contains(&Setting::Software) { DIFFERS } else { "" };
+    Some(format!("{mark}{}", value_text(Setting::Software, stated)))
+}
+
+/// The stated settings except the software, the differing ones first, and then what was observed.
+fn paragraph(client: &ClientSettings<'_>, naming: Naming) -> String {
+    let mut settings = STATED;
+    settings.sort_by_key(|setting| !client.differing.contains(setting));
+    let items = settings.into_iter().filter(|&it| it != Setting::Software).filter_map(|setting| {
+        let (stated, differs) =
+            (client.config.stated.get(&setting)?, client.differing.contains(&setting));
+        if !differs && matches!(stated, Stated::Choices(all) if all.iter().eq([&Choice::Unset])) {
+            return None;
+        }
+        let (mark, java) = (if differs { DIFFERS } else { "" }, java_name(setting));
+        let item = format!("{mark}{java}={}", value_text(setting, stated));
+        Some(match client.config.library.and_then(|library| library.name(setting)) {
+            // A library may compute the value, or have the opposite flag.
+            Some(own) if naming == Naming::Both && own != java => format!("{item} (from {own})"),
+            _ => item,
+        })
+    });
+    let parts = [Vec::from_iter(items).join(", "), observed(&client.config)];
+    Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join("; ")
+}
+
+fn java_name(setting: Setting) -> &'static str {
+    Library::Java.name(setting).unwrap_or_default()
+}
+
+fn value_text(setting: Setting, stated: &Stated) -> String {
+    let choice_text = |choice: &Choice| match choice {
+        Choice::Unset => "(none)".to_owned(),
+        Choice::Flag(flag) => flag.to_string(),
+        Choice::Name(name) => escape_unquoted(name),
+    };
+    match stated {
+        Stated::Range { min, max } if min == max => min.to_string(),
+        Stated::Range { min, max } => format!("{min}..{max}"),
+        Stated::Choices(ids)
+            if setting == Setting::InstanceId && ids.len() > 1 && !ids.contains(&Choice::Unset) =>
+        {
+            format!("({} ids)", ids.len())
+        }
+        Stated::Choices(choices) => Vec::from_iter(choices.iter().map(choice_text)).join("|"),
+    }
+}
+
+/// What a producer did, which its settings only limit.
+fn observed(config: &Config) -> String {
+    let codecs = config.codecs.iter().map(|&it| if it == "none" { "uncompressed" } else { it });
+    let mut facts = Vec::from_iter([Vec::from_iter(codecs).join(" and ")]);
+    facts.retain(|codecs| !codecs.is_empty());
+    facts.extend(records_per_batch(config).map(|mean| format!("{mean:.1} records per batch")));
+    if config.max_in_flight > 0 {
+        facts.push(format!("up to {} in flight", counted(config.max_in_flight, "request")));
+    }
+    if facts.is_empty() { String::new() } else { format!("observed: {}", facts.join(", ")) }
+}
+
+fn records_per_batch(Config { batches, .. }: &Config) -> Option<f64> {
+    let mean = batches.n_records as f64 / batches.n_batches as f64;
+    (batches.n_batches > 0).then(|| (10.0 * mean).round() / 10.0)
+}
+
+fn row_json(client: &ClientSettings<'_>) -> Json {
+    let config = &client.config;
+    let stated = STATED
+        .into_iter()
+        .filter_map(|setting| Some((java_name(setting), value_json(config.stated.get(&setting)?))));
+    let observed = (client.role == Role::Producer).then(|| {
+        json!({
+            "codecs": config.codecs,
+            "records_per_batch": records_per_batch(config),
+            "max_in_flight": (config.max_in_flight > 0).then_some(config.max_in_flight),
+        })
+    });
+    json!({
+        "type": "settings",
+        "client_id": client.client_id,
+        "role": client.role.name(),
+        "hosts": config.hosts,
+        "exchanges": config.exchanges.len(),
+        "settings": Json::from_iter(stated),
+        "differs": Vec::from_iter(client.differing.iter().copied().map(java_name)),
+        "observed": observed,
+    })
+}
+
+fn value_json(stated: &Stated) -> Json {
+    let choice_json = |choice: &Choice| match choice {
+        Choice::Unset => Json::Null,
+        Choice::Flag(flag) => json!(flag),
+        Choice::Name(name) => json!(name),
+    };
+    match stated {
+        Stated::Range { min, max } if min == max => json!(min),
+        Stated::Range { min, max } => json!({"min": min, "max": max}),
+        Stated::Choices(choices) => match choices.first() {
+            Some(only) if choices.len() == 1 => choice_json(only),
+            _ => choices.iter().map(choice_json).collect(),
+        },
+    }
+}
