@@ -141,3 +141,46 @@ fn the_table_marks_the_drift_at_80_columns() {
     tui.press("4 <tab> <tab> <tab> <tab> <tab> <tab> <tab> <tab>");
     assert!(tui.line("10.0.0.4").contains("*acks=1"), "{}", tui.text());
 }
+
+#[test]
+fn a_snap_length_changes_no_stated_value() {
+    let whole = zstd::decode_all(&fs::read("samples/cluster.pcap.zst").unwrap()[..]).unwrap();
+    let stated = |capture: &[u8]| {
+        let rows = lines(&kafscope(&["stats", "-", "--by", "settings", "--json"], capture));
+        let rows = rows.iter().filter(|row| row["type"] == "settings");
+        BTreeMap::from_iter(rows.flat_map(|row| {
+            let key = |name| format!("{} {} {name}", row["client_id"], row["role"]);
+            row["settings"].as_object().unwrap().iter().map(move |it| (key(it.0), it.1.clone()))
+        }))
+    };
+    let truth = stated(&whole);
+    for snap_length in [112, 128, 160, 200] {
+        let (mut cut, mut rest) = (whole[..24].to_vec(), &whole[24..]);
+        while let Some((header, later)) = rest.split_first_chunk::<16>() {
+            let len = u32::from_le_bytes(header[8..12].try_into().unwrap());
+            let kept = len.min(snap_length);
+            cut.extend(
+                [&header[..8], &kept.to_le_bytes(), &header[12..], &later[..kept as usize]]
+                    .concat(),
+            );
+            rest = &later[len as usize..];
+        }
+        let found = stated(&cut);
+        assert!(!found.is_empty());
+        for (name, value) in found {
+            assert!(
+                truth.get(&name).is_none_or(|it| *it == value),
+                "{snap_length} {name}: {value}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_value_that_another_setting_fills_says_so() {
+    let mut traffic = Traffic::new();
+    let join = json!({"ProtocolType": "consumer", "RebalanceTimeoutMs": 10_000});
+    traffic.exchange(1, "app", ("JoinGroup", 5), &join, &json!({}));
+    let text = traffic.run(&["stats", "--by", "settings"]).stdout;
+    assert!(text.contains("max.poll.interval.ms=10000 (as the rebalance timeout)"), "{text}");
+}

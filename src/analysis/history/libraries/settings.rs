@@ -56,6 +56,8 @@ pub(crate) enum Setting {
     PartitionMaxBytes,
     Rack,
     GroupProtocol,
+    /// How long the coordinator waits for a member to rejoin.
+    RebalanceTimeout,
     Assignors,
     RemoteAssignor,
     /// The name and version of the library, which is reported like a setting.
@@ -178,6 +180,7 @@ const JAVA: Table = &[
     (PartitionMaxBytes, "max.partition.fetch.bytes"),
     (Rack, "client.rack"),
     (GroupProtocol, "group.protocol"),
+    (RebalanceTimeout, "max.poll.interval.ms"),
     (Assignors, "partition.assignment.strategy"),
     (RemoteAssignor, "group.remote.assignor"),
     (Software, "software"),
@@ -217,6 +220,7 @@ const LIBRDKAFKA: Table = &[
     (PartitionMaxBytes, "max.partition.fetch.bytes"),
     (Rack, "client.rack"),
     (GroupProtocol, "group.protocol"),
+    (RebalanceTimeout, "max.poll.interval.ms"),
     (Assignors, "partition.assignment.strategy"),
     (RemoteAssignor, "group.remote.assignor"),
 ];
@@ -249,9 +253,10 @@ const SARAMA: Table = &[
     (ProduceTimeout, "Producer.Timeout"),
     (Idempotence, "Producer.Idempotent"),
     (IsolationLevel, "Consumer.IsolationLevel"),
-    (FetchMaxBytes, "Consumer.Fetch.MaxBytes"),
+    (FetchMaxBytes, "Consumer.Fetch.MaxBytes or MaxResponseSize"),
     (PartitionMaxBytes, "Consumer.Fetch.Default"),
     (Rack, "RackID"),
+    (RebalanceTimeout, "Consumer.Group.Rebalance.Timeout"),
     (Assignors, "Consumer.Group.Rebalance.GroupStrategies"),
 ];
 
@@ -287,6 +292,7 @@ const FRANZ_GO: Table = &[
     (FetchMaxBytes, "kgo.FetchMaxBytes"),
     (PartitionMaxBytes, "kgo.FetchMaxPartitionBytes"),
     (Rack, "kgo.Rack"),
+    (RebalanceTimeout, "kgo.RebalanceTimeout"),
     (Assignors, "kgo.Balancers"),
 ];
 
@@ -314,6 +320,7 @@ const KAFKA_GO: Table = &[
     (IsolationLevel, "ReaderConfig.IsolationLevel"),
     (FetchMaxBytes, "ReaderConfig.MaxBytes"),
     (PartitionMaxBytes, "ReaderConfig.MaxBytes"),
+    (RebalanceTimeout, "ReaderConfig.RebalanceTimeout"),
     (Assignors, "ReaderConfig.GroupBalancers"),
 ];
 
@@ -344,6 +351,7 @@ const KAFKAJS: Table = &[
     (FetchMaxBytes, "maxBytes"),
     (PartitionMaxBytes, "maxBytesPerPartition"),
     (Rack, "rackId"),
+    (RebalanceTimeout, "rebalanceTimeout"),
     (Assignors, "partitionAssigners"),
 ];
 
@@ -381,6 +389,7 @@ const KAFKA_PYTHON: Table = &[
     (FetchMaxBytes, "fetch_max_bytes"),
     (PartitionMaxBytes, "max_partition_fetch_bytes"),
     (Rack, "client_rack"),
+    (RebalanceTimeout, "max_poll_interval_ms"),
     (Assignors, "partition_assignment_strategy"),
 ];
 
@@ -415,5 +424,6 @@ const AIOKAFKA: Table = &[
     (FetchMaxBytes, "fetch_max_bytes"),
     (PartitionMaxBytes, "max_partition_fetch_bytes"),
     (Rack, "client_rack"),
+    (RebalanceTimeout, "rebalance_timeout_ms"),
     (Assignors, "partition_assignment_strategy"),
 ];

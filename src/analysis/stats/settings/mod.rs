@@ -12,6 +12,7 @@ use std::{
     net::IpAddr,
 };
 
+pub(crate) use read::settings_by_host;
 pub(crate) use stated::{Choice, Stated};
 
 use super::BatchTotals;
@@ -35,7 +36,7 @@ pub(crate) const STATED: [Setting; 18] = [
     Setting::Rack,
     Setting::GroupProtocol,
     Setting::SessionTimeout,
-    Setting::PollInterval,
+    Setting::RebalanceTimeout,
     Setting::Assignors,
     Setting::RemoteAssignor,
     Setting::InstanceId,
@@ -117,7 +118,7 @@ pub(crate) fn client_settings<'a>(
     keep: ExchangeFilter<'_>,
 ) -> Vec<ClientSettings<'a>> {
     let mut by_id: BTreeMap<_, Vec<ClientSettings<'a>>> = BTreeMap::new();
-    for ((client_id, role), hosts) in read::by_host(session, index, keep) {
+    for ((client_id, role), hosts) in settings_by_host(session, index, keep) {
         let rows = agreeing(hosts.into_values().collect());
         let rows =
             rows.map(|(config, differing)| ClientSettings { client_id, role, config, differing });

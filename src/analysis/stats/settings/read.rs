@@ -36,7 +36,7 @@ struct Draft {
 }
 
 /// By client id and role, what each host stated.
-pub(super) fn by_host<'a>(
+pub(crate) fn settings_by_host<'a>(
     session: &'a Session,
     index: &'a Index,
     keep: ExchangeFilter<'_>,
@@ -60,11 +60,12 @@ pub(super) fn by_host<'a>(
         draft.config.exchanges.push(exchange.n);
         match (role, exchange.api_key()) {
             (Role::Other, _) => {}
-            (Role::Consumer, _) => draft.config.read_fetch(&reader),
+            (Role::Consumer, api) => draft.config.read_fetch(api, &reader),
             (Role::Producer, ApiKey::PRODUCE) => draft.read_produce(&reader, &exchange),
             (Role::Producer | Role::Member, api) => {
                 if let Some(request) = fields(session, &exchange, Direction::Request) {
-                    draft.config.read_coordinated(api, &request);
+                    let is_whole = exchange.request.is_some_and(|it| it.is_fully_captured());
+                    draft.config.read_coordinated(api, &request, is_whole);
                 }
             }
         }
@@ -78,7 +79,10 @@ pub(super) fn by_host<'a>(
             (client_id.map(|id| index.name(id)), index.client_address(connection));
         config.hosts.extend(host);
         if let Some(software) = software.get(connection) {
-            config.choose(Setting::Software, Choice::of(Some(&software.to_string())));
+            // A snap length may have cut the version off.
+            if !software.version.is_empty() {
+                config.choose(Setting::Software, Choice::of(Some(&software.to_string())));
+            }
             config.library = Some(Library::of_software(software));
         }
         if let Some(mechanism) = mechanisms.get(&connection) {
@@ -152,11 +156,12 @@ impl Draft {
 }
 
 impl Config {
-    fn read_fetch(&mut self, reader: &PartitionReader<'_>) {
+    fn read_fetch(&mut self, api: ApiKey, reader: &PartitionReader<'_>) {
         let body = &reader.body;
         // A fetch that only closes its session, or only acknowledges records, has made-up limits.
         let is_closing = body.session_epoch == Some(FINAL_EPOCH) && body.session_id != Some(0);
-        if is_closing || body.max_bytes == Some(0) {
+        let may_only_acknowledge = api == ApiKey::SHARE_FETCH && body.max_bytes.is_none();
+        if is_closing || may_only_acknowledge || body.max_bytes == Some(0) {
             return;
         }
         if body.isolation_level.is_some() {
@@ -176,7 +181,7 @@ impl Config {
     }
 
     /// Reads a request to the coordinator of a transaction or a group.
-    fn read_coordinated(&mut self, api: ApiKey, request: &Fields) {
+    fn read_coordinated(&mut self, api: ApiKey, request: &Fields, is_whole: bool) {
         let protocol = match api {
             ApiKey::INIT_PRODUCER_ID => {
                 // Without a transactional id, the timeout is a placeholder.
@@ -194,11 +199,9 @@ impl Config {
         self.measure(Setting::SessionTimeout, request.int("SessionTimeoutMs"));
         // The members of other groups, such as Connect's workers, neither poll nor assign partitions.
         if api != ApiKey::JOIN_GROUP || request.text("ProtocolType") == Some("consumer") {
-            self.measure(Setting::PollInterval, request.int("RebalanceTimeoutMs"));
+            self.measure(Setting::RebalanceTimeout, request.int("RebalanceTimeoutMs"));
             let names = Vec::from_iter(request.rows("Protocols").filter_map(|it| it.text("Name")));
-            if !names.is_empty()
-                && request.array("Protocols").is_some_and(|it| it.len() == names.len())
-            {
+            if is_whole && !names.is_empty() {
                 self.choose(Setting::Assignors, Choice::Name(names.join(",").into()));
             }
         }

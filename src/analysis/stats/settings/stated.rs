@@ -4,7 +4,7 @@ use std::{borrow::Cow, collections::BTreeSet};
 
 use crate::analysis::history::libraries::settings::Setting;
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Stated {
     /// A number. Some libraries vary a timeout or a limit by themselves.
     Range {
@@ -34,7 +34,7 @@ impl Choice {
 }
 
 impl Stated {
-    pub(super) fn add(&mut self, other: Stated) {
+    pub(crate) fn add(&mut self, other: Stated) {
         match (self, other) {
             (Stated::Range { min, max }, Stated::Range { min: low, max: high }) => {
                 (*min, *max) = (low.min(*min), high.max(*max));
@@ -45,8 +45,19 @@ impl Stated {
         }
     }
 
+    /// Whether both have a value in common.
+    pub(crate) fn overlaps(&self, other: &Stated) -> bool {
+        match (self, other) {
+            (Stated::Range { min, max }, Stated::Range { min: low, max: high }) => {
+                min <= high && low <= max
+            }
+            (Stated::Choices(one), Stated::Choices(other)) => !one.is_disjoint(other),
+            _ => false,
+        }
+    }
+
     /// Whether two clients with these values of `setting` are configured differently.
-    pub(super) fn differs_from(&self, other: &Stated, setting: Setting) -> bool {
+    pub(crate) fn differs_from(&self, other: &Stated, setting: Setting) -> bool {
         match (self, other) {
             // kafka-go derives its timeouts from a deadline, so 4998 and 4999 are one setting.
             (&Stated::Range { min, max }, &Stated::Range { min: low, max: high }) => {

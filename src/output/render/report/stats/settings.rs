@@ -32,7 +32,16 @@ const MAX_LISTED_HOSTS: usize = 2;
 /// Precedes a setting in which hosts differ.
 const DIFFERS: &str = "*";
 
-const NOTE: &str = "The names are Java's. A setting that the capture does not show is left out.";
+const NOTE: &str = "These are the values in the requests, under Java's names. Other libraries derive \
+    some of them. A setting that the capture does not show is left out.";
+
+/// kafka-go sends a part of its timeouts, and adds the size of a header to its limits.
+const DERIVED_BY_KAFKA_GO: [Setting; 4] = [
+    Setting::ProduceTimeout,
+    Setting::FetchMaxWait,
+    Setting::FetchMaxBytes,
+    Setting::PartitionMaxBytes,
+];
 
 /// What the settings are called.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -127,7 +136,7 @@ fn hosts(client: &ClientSettings<'_>) -> Vec<Text> {
 fn software(client: &ClientSettings<'_>) -> Option<String> {
     let stated = client.config.stated.get(&Setting::Software)?;
     let mark = if client.differing.contains(&Setting::Software) { DIFFERS } else { "" };
-    Some(format!("{mark}{}", value_text(Setting::Software, stated)))
+    Some(format!("{mark}{}", setting_text(Some(Setting::Software), stated)))
 }
 
 /// The stated settings except the software, the differing ones first, and then what was observed.
@@ -140,23 +149,35 @@ fn paragraph(client: &ClientSettings<'_>, naming: Naming) -> String {
         if !differs && matches!(stated, Stated::Choices(all) if all.iter().eq([&Choice::Unset])) {
             return None;
         }
-        let (mark, java) = (if differs { DIFFERS } else { "" }, java_name(setting));
-        let item = format!("{mark}{java}={}", value_text(setting, stated));
-        Some(match client.config.library.and_then(|library| library.name(setting)) {
-            // A library may compute the value, or have the opposite flag.
-            Some(own) if naming == Naming::Both && own != java => format!("{item} (from {own})"),
-            _ => item,
-        })
+        let (mark, java) = (if differs { DIFFERS } else { "" }, setting_name(setting));
+        let item = format!("{mark}{java}={}", setting_text(Some(setting), stated));
+        Some(item + &origin(client.config.library, setting, naming).unwrap_or_default())
     });
     let parts = [Vec::from_iter(items).join(", "), observed(&client.config)];
     Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join("; ")
 }
 
-fn java_name(setting: Setting) -> &'static str {
+/// What follows a value if Java's name alone could mislead.
+fn origin(library: Option<Library>, setting: Setting, naming: Naming) -> Option<String> {
+    let own = library.and_then(|library| library.name(setting));
+    if library == Some(Library::KafkaGo) && DERIVED_BY_KAFKA_GO.contains(&setting) {
+        return Some(format!(" (derived from {})", own?));
+    }
+    if let Some(own) = own.filter(|&own| naming == Naming::Both && own != setting_name(setting)) {
+        return Some(format!(" (from {own})"));
+    }
+    // The other libraries have a setting of its own for this field.
+    let polls = matches!(library, Some(Library::Java | Library::Librdkafka | Library::KafkaPython));
+    (setting == Setting::RebalanceTimeout && !polls)
+        .then(|| " (as the rebalance timeout)".to_owned())
+}
+
+pub(crate) fn setting_name(setting: Setting) -> &'static str {
     Library::Java.name(setting).unwrap_or_default()
 }
 
-fn value_text(setting: Setting, stated: &Stated) -> String {
+/// The value of `setting`, or of an API version.
+pub(crate) fn setting_text(setting: Option<Setting>, stated: &Stated) -> String {
     let choice_text = |choice: &Choice| match choice {
         Choice::Unset => "(none)".to_owned(),
         Choice::Flag(flag) => flag.to_string(),
@@ -166,7 +187,9 @@ fn value_text(setting: Setting, stated: &Stated) -> String {
         Stated::Range { min, max } if min == max => min.to_string(),
         Stated::Range { min, max } => format!("{min}..{max}"),
         Stated::Choices(ids)
-            if setting == Setting::InstanceId && ids.len() > 1 && !ids.contains(&Choice::Unset) =>
+            if setting == Some(Setting::InstanceId)
+                && ids.len() > 1
+                && !ids.contains(&Choice::Unset) =>
         {
             format!("({} ids)", ids.len())
         }
@@ -193,9 +216,9 @@ fn records_per_batch(Config { batches, .. }: &Config) -> Option<f64> {
 
 fn row_json(client: &ClientSettings<'_>) -> Json {
     let config = &client.config;
-    let stated = STATED
-        .into_iter()
-        .filter_map(|setting| Some((java_name(setting), value_json(config.stated.get(&setting)?))));
+    let stated = STATED.into_iter().filter_map(|setting| {
+        Some((setting_name(setting), setting_json(config.stated.get(&setting)?)))
+    });
     let observed = (client.role == Role::Producer).then(|| {
         json!({
             "codecs": config.codecs,
@@ -210,12 +233,12 @@ fn row_json(client: &ClientSettings<'_>) -> Json {
         "hosts": config.hosts,
         "exchanges": config.exchanges.len(),
         "settings": Json::from_iter(stated),
-        "differs": Vec::from_iter(client.differing.iter().copied().map(java_name)),
+        "differs": Vec::from_iter(client.differing.iter().copied().map(setting_name)),
         "observed": observed,
     })
 }
 
-fn value_json(stated: &Stated) -> Json {
+pub(crate) fn setting_json(stated: &Stated) -> Json {
     let choice_json = |choice: &Choice| match choice {
         Choice::Unset => Json::Null,
         Choice::Flag(flag) => json!(flag),
