@@ -2,6 +2,7 @@
 //! An indexed input enters, and typed results leave.
 
 pub(crate) mod check;
+pub(crate) mod comparison;
 pub(crate) mod history;
 pub mod model;
 pub mod query;

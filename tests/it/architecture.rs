@@ -49,6 +49,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("analysis/trouble", "protocol session history"),
     ("analysis/stats", "protocol tree log_segment session record_scan history"),
     ("analysis/check", "parallel protocol tree log_segment session record_scan history trouble stats"),
+    ("analysis/comparison", "protocol tree compare session history stats check"),
     ("analysis/model", "protocol tree source text"),
     ("analysis/query", "wire event schema records value_format explain tree session record_scan history trouble stats model"),
     ("output/render", "parallel protocol tree compare source text analysis"),

@@ -50,6 +50,16 @@ impl Focus<'_> {
         self.window.as_ref().is_none_or(|window| window.overlaps(period))
     }
 
+    /// The part of the capture's time that the filter selects. It is empty if there is none.
+    pub(crate) fn period(&self, index: &Index) -> Period {
+        let whole = index.times().map(|(first, last)| Period::new(first, last));
+        let period = match (&self.window, whole) {
+            (Some(window), Some(whole)) => window.within(whole).reduce(Period::union),
+            _ => whole,
+        };
+        period.unwrap_or(Period::new(0, -1))
+    }
+
     /// Whether any exchange is in its period and about its topics, whatever its other conditions.
     pub(crate) fn has_traffic(&self, index: &Index) -> bool {
         index.exchanges().any(|exchange| {

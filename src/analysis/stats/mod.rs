@@ -47,6 +47,6 @@ pub(crate) use segment::SegmentStats;
 pub(crate) use segment::partition_stats;
 pub(crate) use stalls::Stalls;
 pub(crate) use table::{Stats, Table, stats};
-pub(crate) use tally::Tally;
+pub(crate) use tally::{Tally, failures};
 pub(crate) use topic_clients::{ClientRole, topic_clients};
 pub(crate) use versions::{Removal, version_uses};

@@ -108,7 +108,7 @@ pub(super) fn has_error(index: &Index, exchange: &Exchange) -> bool {
 
 /// The error codes of a response, except those that are steps of negotiating versions or of joining
 /// a group.
-pub(super) fn failures(index: &Index, exchange: &Exchange) -> impl Iterator<Item = i16> {
+pub(crate) fn failures(index: &Index, exchange: &Exchange) -> impl Iterator<Item = i16> {
     index
         .errors(exchange)
         .iter()

@@ -63,7 +63,7 @@ pub(super) fn require(filter: &mut Option<String>, condition: &str) {
     *filter = Some(conjunction(filter.as_deref().unwrap_or_default(), condition));
 }
 
-fn parse_time(text: &str) -> Result<String, &'static str> {
+pub(super) fn parse_time(text: &str) -> Result<String, &'static str> {
     time_operand(text).ok_or("expected a time such as 10:00:30, 2026-11-01 or 2026-11-01T10:00:30")
 }
 

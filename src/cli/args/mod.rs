@@ -6,6 +6,7 @@ mod auxiliary;
 mod captures;
 mod codec;
 pub(super) mod decode_mode;
+mod diff;
 mod examples;
 pub(super) mod exchange_numbers;
 mod exchange_options;
@@ -39,6 +40,7 @@ use crate::analysis::query::{
 
 pub(super) use captures::{CheckArgs, ListArgs, ShowArgs};
 pub(super) use codec::{DecodeArgs, EncodeArgs};
+pub(super) use diff::{DiffArgs, DiffPart};
 pub(super) use exchange_options::ExchangeOptions;
 pub(super) use export::{ExportArgs, ExportFormat};
 pub(super) use fail_on::FailOn;
@@ -48,8 +50,7 @@ pub(super) use live::{LiveArgs, WindowArg};
 pub(super) use proxy::ProxyArgs;
 pub(super) use records::RecordsArgs;
 pub(super) use reference::{
-    ApisArgs, DiffArgs, DiffPart, ErrorArgs, ExampleArgs, ExamplePart, LayoutArgs, LayoutPart,
-    SchemaArgs, SiteArgs,
+    ApisArgs, ErrorArgs, ExampleArgs, ExamplePart, LayoutArgs, LayoutPart, SchemaArgs, SiteArgs,
 };
 pub(super) use rows::RowArgs;
 pub(super) use stats::{StatsArgs, StatsBy, StatsSort};
@@ -243,7 +244,7 @@ pub(super) enum Command {
     Schema(SchemaArgs),
     /// Print a plausible request and response of an API
     Example(ExampleArgs),
-    /// Compare two versions of an API, two messages or two captures
+    /// Compare two captures, two periods, two messages or two versions of an API
     Diff(DiffArgs),
     /// List all APIs with their versions
     Apis(ApisArgs),

@@ -1,10 +1,10 @@
-//! Arguments of the protocol reference commands and of `diff`.
+//! Arguments of the protocol reference commands.
 
-use std::{ffi::OsString, path::PathBuf};
+use std::path::PathBuf;
 
 use clap::ValueEnum;
 
-use super::{api_spec::parse_version, auxiliary::AuxiliaryArgs};
+use super::api_spec::parse_version;
 
 /// The version after an API's name, or as `--version`.
 #[derive(Debug, clap::Args)]
@@ -126,68 +126,6 @@ pub(in crate::cli) enum ExamplePart {
     Tree,
     Grid,
     Hex,
-}
-
-#[derive(Debug, clap::Args)]
-pub(in crate::cli) struct DiffArgs {
-    /// An API (or any definition) and two versions; two files of pasted or raw messages; two
-    /// captures; one capture and two exchange numbers; or two captures with one exchange number
-    /// each
-    #[arg(value_name = "API FROM TO | INPUT [N] INPUT [N]", required = true)]
-    pub operands: Vec<OsString>,
-
-    /// Only requests
-    #[arg(long, conflicts_with = "response")]
-    pub request: bool,
-
-    /// Only responses
-    #[arg(long)]
-    pub response: bool,
-
-    /// API of pasted requests or responses, as for decode
-    #[arg(long, value_name = "API")]
-    pub api: Option<String>,
-
-    /// API version of those requests or responses
-    #[arg(long, value_name = "N", value_parser = parse_version, allow_negative_numbers = true)]
-    pub version: Option<i16>,
-
-    /// Decode pastes as a body or data structure, as decode does
-    #[arg(long = "as", value_name = "NAME[:VERSION]")]
-    pub structure: Option<String>,
-
-    /// When comparing messages, ignore this field, given by name or full path
-    #[arg(long, value_name = "FIELD", default_value = "correlation_id")]
-    pub ignore: Vec<String>,
-
-    /// When comparing versions, print only one part
-    #[arg(long, value_name = "PART", conflicts_with = "json")]
-    pub only: Option<DiffPart>,
-
-    #[command(flatten)]
-    pub auxiliary: AuxiliaryArgs,
-
-    /// Print one JSON object per difference
-    #[arg(long)]
-    pub json: bool,
-
-    /// Do not truncate long values, or fit lines to the terminal
-    #[arg(long)]
-    pub wide: bool,
-
-    /// Show SASL passwords, tokens and proofs instead of masking them
-    #[arg(long)]
-    pub show_secrets: bool,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(in crate::cli) enum DiffPart {
-    /// Fields, header and encoding
-    Fields,
-    /// Notes on the versions in between
-    Facts,
-    /// The smallest message of each version, side by side
-    Bytes,
 }
 
 #[derive(Debug, clap::Args)]

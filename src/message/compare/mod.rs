@@ -12,6 +12,6 @@ mod versions;
 pub use bytes::{FieldLocation, LocationPair, location_pairs};
 pub(crate) use keys::key_fields;
 pub use messages::{Difference, differences};
-pub(crate) use parts::differences_in_parts;
+pub(crate) use parts::{ComparedPart, differences_in_parts};
 pub(crate) use payloads::PayloadComparison;
 pub use versions::{Change, Encoding, FieldSignature, changes};

@@ -9,6 +9,15 @@ impl Tree {
     /// The path of a node. Paths of body fields start inside the body, those of header fields with
     /// the header's name. The root has the empty path.
     pub fn path(&self, id: NodeId) -> String {
+        self.path_with(id, true)
+    }
+
+    /// Like [`Self::path`], but the same for all elements of an array, as in `Topics[].Name`.
+    pub(crate) fn generic_path(&self, id: NodeId) -> String {
+        self.path_with(id, false)
+    }
+
+    fn path_with(&self, id: NodeId, has_indexes: bool) -> String {
         let mut chain: Vec<NodeId> =
             std::iter::successors(Some(id), |&id| self.parent(id)).collect();
         chain.reverse();
@@ -22,7 +31,7 @@ impl Tree {
                 if !self.is_list(self.parent(step)) {
                     join(&mut path, self.name(step));
                 }
-                let _ = write!(path, "[{index}]");
+                let _ = if has_indexes { write!(path, "[{index}]") } else { path.write_str("[]") };
                 continue;
             }
             // Decompressed content is named by the field that held the compressed bytes.

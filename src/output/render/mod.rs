@@ -42,7 +42,6 @@ pub use reference::{
 pub(crate) use reference::{
     Prose, WireBoxes, api_json, encodings, error_json, flexible_from, header_versions, layout_tree,
 };
-pub(crate) use report::row_json;
 pub(crate) use report::stats::{
     AccountTable, Fit, clients, codecs_table, own_settings_table, settings_by_client,
     settings_table, timeline, transactions_json, transactions_text, values,
@@ -59,6 +58,7 @@ pub use report::{
     Glyphs, LineWidth, RowLimit, differences_text, encoding_changes, encrypted_json,
     encrypted_text, group_json, segment_json,
 };
+pub(crate) use report::{changes, row_json};
 pub(crate) use report::{
     entries_summary, entries_text, entry_details, entry_json, entry_row_json, partitions_text,
     piece_json, selection_summary,

@@ -79,6 +79,11 @@ impl Traffic {
         pending
     }
 
+    /// The microseconds since 1970.
+    pub(crate) fn now(&self) -> u64 {
+        self.now
+    }
+
     /// Sends the response to a request.
     pub(crate) fn answer(&mut self, pending: &PendingRequest, values: &Json) {
         let catalogue = Catalogue::current();

@@ -289,6 +289,7 @@ impl<E: Exchanges> Session<E> {
         for key in keys.split_whitespace() {
             let (code, modifiers) = match key {
                 "<tab>" => (KeyCode::Tab, KeyModifiers::NONE),
+                "<backtab>" => (KeyCode::BackTab, KeyModifiers::SHIFT),
                 "<enter>" => (KeyCode::Enter, KeyModifiers::NONE),
                 "<esc>" => (KeyCode::Esc, KeyModifiers::NONE),
                 "<right>" => (KeyCode::Right, KeyModifiers::NONE),

@@ -45,16 +45,20 @@ pub(super) fn run(
     }
     let title = api.map_or(name.to_owned(), |api| api.to_string());
     let diff = VersionDiff::new(title, &names, from, to);
+    if args.json && args.only.is_some() {
+        return Err(anyhow!("--only cannot be used with --json when comparing versions"));
+    }
     if args.json {
         for line in diff.json() {
             output.json(&line)?;
         }
         return Ok(Outcome::Success);
     }
-    let part = args.only.map(|only| match only {
-        DiffPart::Fields => VersionDiffPart::Fields,
-        DiffPart::Facts => VersionDiffPart::Facts,
-        DiffPart::Bytes => VersionDiffPart::Bytes,
+    let part = args.only.and_then(|only| match only {
+        DiffPart::Fields => Some(VersionDiffPart::Fields),
+        DiffPart::Facts => Some(VersionDiffPart::Facts),
+        DiffPart::Bytes => Some(VersionDiffPart::Bytes),
+        DiffPart::Traffic | DiffPart::Messages => None,
     });
     let mut text = String::new();
     let cut = screen::truncation(args.wide);

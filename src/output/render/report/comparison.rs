@@ -68,7 +68,7 @@ pub(crate) fn changes_text(
 }
 
 /// The style of a diff marker and the path after it.
-fn mark_style(mark: char, palette: Palette) -> anstyle::Style {
+pub(super) fn mark_style(mark: char, palette: Palette) -> anstyle::Style {
     match mark {
         '+' => palette.section(Section::Request),
         '-' => palette.section(Section::TaggedFields),

@@ -1,5 +1,6 @@
 //! The results of analyses as text and JSON: statistics, findings and comparisons.
 
+pub(crate) mod changes;
 mod cluster;
 mod comparison;
 mod coverage;

@@ -19,6 +19,7 @@ const READERS: &[(&str, &str, &[Way])] = &[
     ("check", "INPUT", &[Capture, Tls, Segment]),
     ("decode", "INPUT", &[Paste, Segment]),
     ("diff", "INPUT 2 4", &[Capture, Tls]),
+    ("diff", "INPUT samples/tls.pcapng", &[Capture]),
     ("diff", "INPUT samples/delete-topics-request.hex", &[Paste]),
     ("export", "INPUT -o OUTPUT", &[Capture, Tls, Paste, Segment]),
     ("list", "INPUT", &[Capture, Tls, Segment]),
@@ -52,7 +53,7 @@ const SKIPPED: [&str; 6] = [
     "--proxy --command-config --listen --advertise --any-user --tls --tls-ca --tls-cert --tls-key \
      --tls-name --tls-any-name",
     // They select, order or place what other runs print.
-    "--filter --since --until --topic --key --ignore --sort --limit --top --buckets --slow --fail-on \
+    "--filter --since --until --at --topic --key --ignore --sort --limit --top --buckets --slow --fail-on \
      --delimiter --color --output --force --help",
     // They say how to read the input. A wrong type is one of the cases that masking can miss.
     "--api --version --as --port --keylog --topic-ids --schemas",

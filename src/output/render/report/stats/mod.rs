@@ -45,6 +45,7 @@ pub(crate) use offsets::offsets_table;
 pub(crate) use segment::partitions_text;
 pub use segment::segment_json;
 pub(crate) use settings::{own_settings_table, settings_by_client, settings_table};
+pub(super) use settings::{setting_json, setting_name, setting_text};
 pub use tables::RowLimit;
 pub(crate) use tables::table_text;
 pub(crate) use text_table::Fit;

@@ -1,0 +1,19 @@
+//! Compares two captures, or two periods of one: how the traffic differs, and how the messages do.
+//!
+//! It has no decoder or detector of its own. Strings from the wire are not escaped.
+
+mod change;
+mod clients;
+mod generated_ids;
+mod pairing;
+mod profile;
+mod rates;
+mod summary;
+mod traffic;
+mod warnings;
+
+pub(crate) use change::{Change, Figure, Shift, What, When};
+pub(crate) use pairing::{are_equal, pair_exchanges};
+pub(crate) use profile::{Aspect, Side};
+pub(crate) use summary::{Category, MessageSummary, Recurring};
+pub(crate) use traffic::{MIN_RATE_PERIOD, TrafficComparison, compare_traffic};

@@ -1,0 +1,122 @@
+//! Compares the traffic of two captures, or of one before and after a time.
+
+use std::path::PathBuf;
+
+use anyhow::{Context, anyhow};
+
+use super::options::reject_decode_flags;
+use crate::analysis::check::{Entry, all_entries};
+use crate::analysis::comparison::{Side, TrafficComparison, When, compare_traffic};
+use crate::analysis::history::{ExchangeFilter, periods::Period};
+use crate::analysis::model::timestamp;
+use crate::analysis::query::{Filter, Matches};
+use crate::cli::{
+    Outcome,
+    args::{DiffArgs, DiffPart, InputArgs},
+    support::{
+        filter::{note_no_match, parse_filter, resolve_names, warn_undecided, warn_unresolved},
+        indexing,
+        output::Output,
+        screen,
+    },
+};
+use crate::output::render::{
+    changes::{ReportStyle, change_json, rates_caveat, traffic_text},
+    fitted_width,
+};
+use crate::source::session::{Exchange, Index, Session};
+
+/// The exchanges of a capture that the filter selects, with their findings.
+pub(super) struct Checked<'a> {
+    capture: (&'a Session, &'a Index, ExchangeFilter<'a>),
+    period: Period,
+    entries: Vec<Entry>,
+}
+
+impl<'a> Checked<'a> {
+    pub(super) fn new(
+        capture @ (session, index, keep): (&'a Session, &'a Index, ExchangeFilter<'a>),
+        filter: Option<&Filter>,
+    ) -> Checked<'a> {
+        let focus = filter.map(|filter| filter.focus(session, index)).unwrap_or_default();
+        let entries = all_entries(session, index, keep, &focus);
+        Checked { capture, period: focus.period(index), entries }
+    }
+
+    /// The part of it that lies in `period`.
+    pub(super) fn side(&self, period: Period) -> Side<'_> {
+        let (session, index, keep) = self.capture;
+        Side {
+            session,
+            index,
+            keep,
+            period: self.period.intersection(period),
+            entries: &self.entries,
+        }
+    }
+}
+
+/// `time` is the operand of a filter.
+pub(super) fn run_at(args: &DiffArgs, time: &str, output: &mut Output) -> anyhow::Result<Outcome> {
+    reject_decode_flags(args)?;
+    if args.only.is_some_and(|part| part != DiffPart::Traffic) {
+        return Err(anyhow!("--at compares only the traffic, so --only can select no other part"));
+    }
+    let mut filter = parse_filter(&args.filter, output)?;
+    let session = open(args, &Vec::from_iter(args.operands.iter().map(PathBuf::from)), output)?;
+    resolve_names(&args.filter, &session, &mut filter)?;
+    warn_unresolved(filter.as_ref(), &session, output);
+    let index = &*session.index();
+    let matches = Matches::new(filter.as_ref(), &session, index);
+    warn_undecided(filter.as_ref(), output);
+    let keep = |exchange: &Exchange| matches.contains(exchange);
+    let (first, last) = index.times().ok_or_else(|| anyhow!(session.explain_no_exchanges()))?;
+    if !index.exchanges().any(|exchange| keep(&exchange)) {
+        note_no_match(filter.as_ref(), index, output);
+    }
+    let later = Filter::parse(&format!("time >= {time}")).context("--at")?;
+    let later = later.focus(&session, index).window.and_then(|it| it.within(Period::ALWAYS).next());
+    let at = later.context("--at: the time is out of range")?.start;
+    let checked = Checked::new((&session, index, &keep), filter.as_ref());
+    let periods = [Period::new(i64::MIN, at.saturating_sub(1)), Period::new(at, i64::MAX)];
+    let comparison = compare_traffic(periods.map(|period| checked.side(period))).map_err(|side| {
+        let [at, first, last] = [at, first, last].map(|time| timestamp(time).strftime("%FT%T"));
+        anyhow!(
+            "--at: no {}traffic {} {at}; times are in UTC, and the exchanges are from {first} to {last}",
+            if filter.is_some() { "selected " } else { "" },
+            When::name(side),
+        )
+    })?;
+    print(args, &comparison, None, output)
+}
+
+pub(super) fn open(
+    args: &DiffArgs,
+    paths: &[PathBuf],
+    output: &mut Output,
+) -> anyhow::Result<Session> {
+    let input = InputArgs { auxiliary: args.auxiliary.clone(), ..InputArgs::default() };
+    indexing::index(paths, &input, output)
+}
+
+/// Prints the changes. `names` are the escaped names of two captures.
+pub(super) fn print(
+    args: &DiffArgs,
+    comparison: &TrafficComparison,
+    names: Option<[String; 2]>,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    if args.json {
+        rates_caveat(comparison).iter().for_each(|caveat| output.note(caveat));
+        comparison.changes.iter().try_for_each(|change| output.json(&change_json(change)))?;
+    } else {
+        let style = report_style(args, output);
+        output.stream(|out| traffic_text(out, comparison, names, style))?;
+    }
+    Ok(if comparison.changes.is_empty() { Outcome::Success } else { Outcome::Failure })
+}
+
+pub(super) fn report_style(args: &DiffArgs, output: &Output) -> ReportStyle {
+    let width = fitted_width(screen::truncation(args.wide));
+    ReportStyle { palette: output.palette(), width, is_whole: args.all }
+}

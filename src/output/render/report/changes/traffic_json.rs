@@ -1,0 +1,62 @@
+//! A change in the traffic as JSON, as specified in docs/JSON.md.
+
+use serde_json::{Value as Json, json};
+
+use super::traffic::ChangeText;
+use crate::analysis::comparison::{Aspect, Change, Figure, What, When};
+use crate::output::render::report::stats::{setting_json, setting_name};
+use crate::output::render::text::merged;
+use crate::protocol::explain::ErrorCode;
+
+pub(crate) fn change_json(change: &Change) -> Json {
+    let counts = || change.exchanges.each_ref().map(|numbers| json!(numbers.len()));
+    let (name, details, [before, after]) = match &change.what {
+        What::Warning { side, severity, kind, subject, .. } => {
+            let details =
+                json!({"kind": kind, "severity": severity.name(), "subject": subject.as_str()});
+            ("warning", details, When::BOTH.map(|it| json!(it == *side)))
+        }
+        What::ErrorCode { code, apis, .. } => {
+            let apis = Vec::from_iter(apis.iter().map(ToString::to_string));
+            let details =
+                json!({"error_code": code, "error": ErrorCode(*code).name(), "apis": apis});
+            ("error-code", details, counts())
+        }
+        What::Figures { api, is_total, is_partial, shifts } => {
+            let values = When::BOTH.map(|side| {
+                Json::from_iter(shifts.iter().map(|shift| {
+                    let value = *side.of(&shift.values);
+                    match shift.figure {
+                        Figure::Requests => ("requests_per_second", value),
+                        Figure::Bytes => ("bytes_per_second", value),
+                        Figure::Errors => ("errors_per_second", value),
+                        Figure::Latency => ("latency_p50_ms", value / 1e6),
+                    }
+                }))
+            });
+            let details = json!({"api": api.to_string(), "total": is_total, "partial": is_partial});
+            ("figures", details, values)
+        }
+        What::Client { .. } => ("client", json!({}), counts()),
+        What::Configuration(items) => {
+            let values = When::BOTH.map(|side| {
+                Json::from_iter(items.iter().map(|(aspect, values)| {
+                    let name = match *aspect {
+                        Aspect::Setting(setting) => setting_name(setting).to_owned(),
+                        Aspect::Version(api) => api.to_string(),
+                    };
+                    (name, setting_json(side.of(values)))
+                }))
+            });
+            ("configuration", json!({}), values)
+        }
+    };
+    let rest = json!({
+        "client_ids": change.clients,
+        "hosts": change.hosts,
+        "before": before,
+        "after": after,
+        "message": ChangeText::of(change).sentence(),
+    });
+    merged(merged(json!({"type": "traffic", "change": name}), details), rest)
+}
