@@ -23,6 +23,8 @@ pub(super) struct Operand {
     /// `None` if the message is pasted, edited or from the reference.
     captured: Option<MessageId>,
     content: Content,
+    /// What stands for it in another input, where its number means another message.
+    copy: Option<Box<Operand>>,
 }
 
 #[derive(Clone, Debug)]
@@ -51,6 +53,7 @@ impl Operand {
             label: format!("{noun} {}", idx + 1),
             captured: Some((idx, side)),
             content: Content::Pending,
+            copy: None,
         }
     }
 
@@ -62,7 +65,27 @@ impl Operand {
             origins: Vec::new(),
             files: Vec::new(),
         };
-        Operand { label, captured: None, content: Content::Decoded(Box::new(message)) }
+        Operand { label, captured: None, content: Content::Decoded(Box::new(message)), copy: None }
+    }
+
+    /// Keeps a copy of the `open` message, which is this one of `input`.
+    pub(super) fn with_copy(self, open: Option<&OpenMessage>, input: &str) -> Operand {
+        let label = format!("{} of {input}", self.label);
+        let copy = open.map(|message| Box::new(Operand::snapshot(label, message)));
+        Operand { copy, ..self }
+    }
+
+    /// The same message, to be compared with one of another input.
+    pub(super) fn for_other_input(&self) -> Option<Operand> {
+        match &self.copy {
+            Some(copy) => Some(Operand::clone(copy)),
+            None => self.captured.is_none().then(|| self.clone()),
+        }
+    }
+
+    /// Whether it is message `id` of the input, or has its own content.
+    pub(super) fn is_loaded(&self, id: Option<MessageId>) -> bool {
+        self.captured.is_none() || self.captured == id
     }
 
     fn exchange(&self) -> Option<usize> {
@@ -87,6 +110,7 @@ impl Comparison {
             label: operand.label.clone(),
             captured: operand.exchange().map(|idx| (idx, self.side.other())),
             content: Content::Pending,
+            copy: None,
         });
         let are_captured = operands.iter().all(|operand| operand.captured.is_some());
         are_captured.then(|| Comparison::new(operands))

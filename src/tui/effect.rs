@@ -13,6 +13,7 @@ use super::{
 use crate::analysis::query::{ObservedValues, QueryError};
 use crate::output::render::Names;
 use crate::protocol::wire::Span;
+use crate::tui::source::tables::changes::OtherCapture;
 
 /// An input to [`App::update`](super::App::update): a terminal event or a result of a [`Task`].
 #[derive(Debug)]
@@ -86,6 +87,8 @@ pub enum Msg {
         paths: Vec<PathBuf>,
         messages: Vec<DecodedMessage>,
     },
+    /// The capture that `:diff` has asked for.
+    Baseline(OtherCapture),
     /// Why those paths cannot be shown.
     OpenFailed(String),
     /// The result of [`Task::Reread`].

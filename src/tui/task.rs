@@ -9,7 +9,11 @@ use super::{
     PageId, PasteRequest, PastedSearch, Pattern, Query, QueryResult, RereadRequest, SaveRequest,
     SeekOrigin, Side, Step, Target,
     source::records::{RecordId, RecordIndex, RecordSelection, ScanState, SharedHistory},
-    source::{row_search::RowSearch, tables::model::TableId, traffic::TrafficScan},
+    source::{
+        row_search::RowSearch,
+        tables::{changes::Baseline, model::TableId},
+        traffic::TrafficScan,
+    },
 };
 use crate::analysis::stats::timeline::Selection;
 use crate::message::tree::Secrecy;
@@ -53,8 +57,8 @@ pub enum Task {
     FindRow { ticket: u64, search: RowSearch },
     /// Count the rows that match, starting at exchange `from`.
     CountRows { ticket: u64, pattern: Pattern, from: usize },
-    /// Build a table of the exchanges that match a filter.
-    BuildTable { ticket: u64, id: TableId, filter: String },
+    /// Build a table of the exchanges that match a filter. Only that of changes has a baseline.
+    BuildTable { ticket: u64, id: TableId, filter: String, baseline: Option<Baseline> },
     /// Find the exchanges that match a filter in some cells of the timeline.
     SelectInTimeline { ticket: u64, selection: Box<Selection>, filter: String },
     /// Count the exchanges that the scan has not seen.

@@ -10,11 +10,15 @@ use crate::output::render::wrap;
 use crate::text::paste::{has_records, is_batches};
 use crate::tui::{
     DecodedMessage, Effect, Launch, Msg, PageId, PageText, PasteRequest, TextLine,
+    comparison::Operand,
     keys::Action,
     source::PastedInput,
     tab::Tab,
     views::{ListView, RecordsView, TextView},
 };
+
+/// Ends the title of an input that is on top of another.
+const WAY_BACK: &str = " (Esc goes back)";
 
 /// The input that the runtime is asked to browse on top of this one.
 #[derive(Debug)]
@@ -48,7 +52,15 @@ pub(super) struct Inputs {
 struct OpenRequest {
     /// The paths as they were typed or pasted.
     text: String,
+    purpose: Purpose,
     is_started: bool,
+}
+
+/// Why paths are opened.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::tui) enum Purpose {
+    Browse,
+    Compare,
 }
 
 // The stack of inputs.
@@ -83,7 +95,7 @@ impl App {
         self.inputs.has_pastes_below =
             below.pastes().has_messages() || below.inputs.has_pastes_below;
         if tab.is_some() {
-            self.shared.title.push_str(" (Esc goes back)");
+            self.shared.title.push_str(WAY_BACK);
         }
         if tab == Some(Tab::Records) {
             self.show_records(below.inputs.record_filter.clone());
@@ -104,6 +116,11 @@ impl App {
             (other.shared.theme, other.shared.layout.size);
         self.shared.colours = other.shared.colours;
         self.set_history(other.history().clone());
+        self.shared.marked = other.shared.marked.as_ref().and_then(Operand::for_other_input);
+    }
+
+    pub(super) fn input_name(&self) -> &str {
+        self.shared.title.trim_end_matches(WAY_BACK)
     }
 
     pub(in crate::tui) fn take_stacked(&mut self) -> Option<Stacked> {
@@ -211,15 +228,26 @@ impl App {
 impl App {
     /// Asks the runtime to open the paths in `text`.
     pub(super) fn open_paths(&mut self, text: String) -> Effect {
-        self.inputs.opening = Some(OpenRequest { text, is_started: false });
+        self.inputs.opening =
+            Some(OpenRequest { text, purpose: Purpose::Browse, is_started: false });
         Effect::None
     }
 
-    /// The text of a request that the runtime has not seen yet.
-    pub(in crate::tui) fn take_paths_to_open(&mut self) -> Option<String> {
+    /// Asks the runtime for the capture that `text` names, to compare the open one with it.
+    pub(super) fn open_baseline(&mut self, text: String) -> Result<Effect, &'static str> {
+        if !self.shared.has_packets() {
+            return Err("open a capture first, to compare it with another");
+        }
+        self.inputs.opening =
+            Some(OpenRequest { text, purpose: Purpose::Compare, is_started: false });
+        Ok(Effect::None)
+    }
+
+    /// The text and purpose of a request that the runtime has not seen yet.
+    pub(in crate::tui) fn take_paths_to_open(&mut self) -> Option<(String, Purpose)> {
         let request = self.inputs.opening.as_mut().filter(|request| !request.is_started)?;
         request.is_started = true;
-        Some(request.text.clone())
+        Some((request.text.clone(), request.purpose))
     }
 
     pub(in crate::tui) fn is_opening(&self) -> bool {

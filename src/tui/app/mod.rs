@@ -31,7 +31,7 @@ use super::{
     views::{Frame, ListView, PaneContent, ViewStack},
 };
 use inputs::Inputs;
-pub(super) use inputs::Stacked;
+pub(super) use inputs::{Purpose, Stacked};
 use mouse::MouseState;
 
 pub use draw::draw;

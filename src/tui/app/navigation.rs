@@ -3,14 +3,18 @@
 use std::sync::Arc;
 
 use super::App;
-use crate::analysis::{model::ExchangeField, query::conjunction, stats::By};
+use crate::analysis::{
+    history::periods::Period, model::ExchangeField, query::conjunction, stats::By,
+};
 use crate::tui::{
     Effect, PageId, PageText, Pane, Query, Task,
     evidence::EvidenceLink,
+    keys::Action,
     message::{MessageId, notes_view},
     reference::{LayoutId, LayoutPage},
     shared::Shared,
     source::records::{RecordId, RecordLocation},
+    source::tables::changes::OtherCapture,
     source::tables::model::{RowTarget, TableId},
     tab::Tab,
     views::{
@@ -224,6 +228,14 @@ impl App {
         effect
     }
 
+    /// Shows what has changed between another capture and this one.
+    pub(super) fn show_changes(&mut self, capture: OtherCapture) -> Effect {
+        // The table first takes note of a marked period, which would otherwise replace the capture.
+        let effect = self.open_table(TableId::Changes);
+        self.shared.tables.compare_with(capture);
+        effect
+    }
+
     /// Opens table `id`, or closes the tables if the top one was reached from it.
     pub(super) fn toggle_table(&mut self, id: TableId) -> Effect {
         if !self.views.top().is::<TableView>() || self.first_table() != Some(&id) {
@@ -244,8 +256,13 @@ impl App {
         let Some(pane) = self.views.under_text().table() else {
             return;
         };
-        let Shared { tables, list, .. } = &mut self.shared;
+        let Shared { tables, list, keymap, .. } = &mut self.shared;
         let is_changed = tables.set_filter(&list.query().filter, list.hides_routine());
+        if pane.id == TableId::Changes {
+            let marked = list.time_range().as_ref().map(Period::from);
+            let key = keymap.name_of(Action::MarkTime).to_string();
+            tables.prepare_changes(marked, list.filter_without_range(), &key);
+        }
         let stacked = Vec::from_iter(self.views.all::<TableView>().map(|view| &view.pane.id));
         tables.open(&pane.id, &stacked);
         if is_changed {

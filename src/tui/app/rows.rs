@@ -66,7 +66,11 @@ impl App {
             return self.notify("select a message to compare it with another");
         };
         match self.shared.marked.take() {
-            None => self.shared.marked = Some(second),
+            None => {
+                let panes = &self.shared.panes;
+                let open = if second.is_loaded(panes.loaded()) { panes.message() } else { None };
+                self.shared.marked = Some(second.with_copy(open, self.input_name()));
+            }
             Some(first) if first.label == second.label => self.notify("comparison cancelled"),
             Some(first) => self.compare([first, second]),
         }

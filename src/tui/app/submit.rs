@@ -277,6 +277,7 @@ impl App {
             Command::Pasted => self.perform(Action::Pasted),
             Command::Decode(text) => Effect::Run(Task::Decode(self.paste_request(text))),
             Command::Open(paths) => self.open_paths(paths),
+            Command::CompareWith(paths) => self.open_baseline(paths)?,
             Command::Save(arguments) => self.save(&arguments)?,
             Command::Quit => self.quit(),
             Command::ForceQuit => Effect::Quit,

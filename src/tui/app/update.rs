@@ -187,6 +187,7 @@ impl App {
             }
             Msg::PastedPaths(text) => return self.open_paths(text),
             Msg::LogNumbers(lines) => self.explain_numbers(&lines),
+            Msg::Baseline(capture) => return self.show_changes(capture),
             Msg::FileOpened { name, paths, messages } => {
                 return self.show_file(&name, paths, messages);
             }

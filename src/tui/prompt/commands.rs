@@ -29,6 +29,8 @@ pub(crate) enum Command {
     Table(TableId),
     /// Compares two exchanges or pasted messages, by zero-based index.
     Compare([usize; 2]),
+    /// Compares the traffic with that of the capture that the text names.
+    CompareWith(String),
     /// Opens the records view with a filter.
     Records(String),
     /// Bookmarks the exchange with a note.
@@ -70,6 +72,7 @@ impl Command {
             Command::Show(_)
                 | Command::Table(_)
                 | Command::Compare(_)
+                | Command::CompareWith(_)
                 | Command::Records(_)
                 | Command::Open(_)
                 | Command::Help
@@ -122,7 +125,7 @@ pub(crate) const COMMANDS: &[CommandSpec] = &[
             Ok(Command::Decode(text.to_owned()))
         }
     }),
-    entry("diff", "API FROM TO", "compare two versions, or with N M two messages", diff),
+    entry("diff", "FILE", "compare with a capture; or API FROM TO; or messages N M", diff),
     entry("error", "CODE-or-NAME", "explain an error code", |text| {
         if text.is_empty() {
             return Ok(Command::Table(TableId::Errors));
@@ -277,11 +280,15 @@ fn diff(text: &str) -> Result<Command, String> {
     {
         return Ok(Command::Compare(indexes.into()));
     }
+    let is_number = |word: &&str| word.trim_start_matches(['v', 'V']).parse::<i64>().is_ok();
+    let has_versions = words.len() > 1 && words.iter().skip(1).all(is_number);
+    if !has_versions && words.first().is_some_and(|word| !is_number(word) && api(word).is_err()) {
+        return Ok(Command::CompareWith(text.to_owned()));
+    }
     let [name, from, to] = words.as_slice() else {
-        return Err(
-            "expected an API and two versions, as in diff Fetch 12 13, or two exchange numbers"
-                .to_owned(),
-        );
+        return Err("expected a capture, an API and two versions as in diff Fetch 12 13, or two \
+                    exchange numbers"
+            .to_owned());
     };
     let api = api(name)?;
     Ok(Command::Show(PageId::Diff(api, version(api, Some(from))?, version(api, Some(to))?)))

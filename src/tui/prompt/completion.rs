@@ -276,7 +276,7 @@ fn typed_file_name(kind: PromptKind, before: &str) -> Option<&str> {
         PromptKind::SaveAs | PromptKind::SavePayload | PromptKind::SaveCapture => Some(before),
         PromptKind::Command => {
             let (name, rest) = before.split_once(' ')?;
-            matches!(find_command(name)?.name, "open" | "save").then_some(rest)
+            matches!(find_command(name)?.name, "diff" | "open" | "save").then_some(rest)
         }
         _ => None,
     }
@@ -364,7 +364,10 @@ fn command(before: &str, completer: &Completer, tree: Option<&Tree>) -> (usize, 
                 with_prefix(rest, apis.chain(Encoding::ALL.map(Encoding::name)), "")
             }
         },
-        "diff" => version_pair(rest),
+        "diff" => match version_pair(rest) {
+            (_, candidates) if candidates.is_empty() => input_file(rest, completer),
+            found => found,
+        },
         "error" => with_prefix(rest, ErrorCode::all().filter_map(ErrorCode::name), ""),
         "theme" => with_prefix(rest, Theme::ALL.into_iter().map(Theme::name), ""),
         _ => (0, Vec::new()),

@@ -160,8 +160,8 @@ fn event_loop(
         if !worker.is_doing(Lane::Query) && mem::take(&mut is_list_behind) {
             submit(worker, app.update_list());
         }
-        if let Some(text) = app.take_paths_to_open() {
-            opening = Some(Opening::start(launch.opener.clone(), text));
+        if let Some((text, purpose)) = app.take_paths_to_open() {
+            opening = Some(Opening::start(launch.opener.clone(), text, purpose));
         }
         opening.take_if(|_| !app.is_opening());
         let outcome = opening.as_ref().and_then(Opening::poll);

@@ -11,7 +11,8 @@ use crate::tui::{
     export::list_directory,
     source::records::{RecordReader, scan},
     source::row_search::row_matches,
-    source::tables::build::{build, selected_exchanges},
+    source::tables::build::{build, build_changes, selected_exchanges},
+    source::tables::changes::Baseline,
     source::tables::model::TableId,
     source::{MAX_MATCHES, PastedInput, RowInfo, explain_log_numbers, reference_page},
     task::RecordRequest,
@@ -107,7 +108,9 @@ impl Job<'_> {
                 send(RowSearchReply::Found(hit));
             }
             Task::CountRows { ticket, pattern, from } => self.count_rows(ticket, &pattern, from),
-            Task::BuildTable { ticket, id, filter } => self.build_table(ticket, &id, &filter),
+            Task::BuildTable { ticket, id, filter, baseline } => {
+                self.build_table(ticket, &id, &filter, baseline.as_ref())
+            }
             Task::SelectInTimeline { ticket, selection, filter } => {
                 let numbers = selected_exchanges(exchanges, &selection, &filter, stop);
                 self.send_unless_cancelled(Msg::Table(ticket, TableReply::Selected(numbers)));
@@ -190,17 +193,21 @@ impl Job<'_> {
         });
     }
 
-    fn build_table(mut self, ticket: u64, id: &TableId, filter: &str) {
+    fn build_table(mut self, ticket: u64, id: &TableId, filter: &str, baseline: Option<&Baseline>) {
         let (exchanges, stop) = (self.exchanges, self.stop);
         let mut send = |reply| self.send_unless_cancelled(Msg::Table(ticket, reply));
         let mut last_report = Instant::now();
-        let built = build(exchanges, id, filter, stop, &mut |n| {
+        let progress = &mut |n: usize| {
             // Reading the clock for every exchange would slow the build down.
             if n.is_multiple_of(64) && last_report.elapsed() > PROGRESS_INTERVAL {
                 send(TableReply::Progress(n));
                 last_report = Instant::now();
             }
-        });
+        };
+        let built = match baseline {
+            Some(baseline) => build_changes(exchanges, baseline, filter, stop, progress),
+            None => build(exchanges, id, filter, stop, progress),
+        };
         send(TableReply::Built(Box::new(built)));
     }
 

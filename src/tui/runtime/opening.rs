@@ -1,4 +1,4 @@
-//! Opens the paths of `:open` on a thread of its own.
+//! Opens the paths of `:open` and `:diff` on a thread of its own.
 //!
 //! The thread is detached, because a named pipe or a network file system can block it for ever.
 //! Dropping the [`Opening`] discards its result.
@@ -10,10 +10,13 @@ use std::{
 };
 
 use super::typed_paths::paths_in;
+use crate::analysis::model::escape_user_input;
+use crate::files::base_name;
 use crate::message::tree::TreeBudget;
 use crate::tui::{
-    EmptySource, Exchanges, ListedInput, Msg, Opened, Opener, PasteRequest,
-    source::explain_log_numbers,
+    EmptySource, Exchanges, ListedContent, ListedInput, Msg, Opened, Opener, PasteRequest,
+    app::Purpose,
+    source::{explain_log_numbers, tables::changes::OtherCapture},
 };
 
 /// Paths that are being opened.
@@ -29,7 +32,7 @@ pub(super) enum Outcome {
 
 impl Opening {
     /// Starts opening the paths in `text`.
-    pub(super) fn start(opener: Option<Opener>, text: String) -> Opening {
+    pub(super) fn start(opener: Option<Opener>, text: String, purpose: Purpose) -> Opening {
         let (sender, receiver) = mpsc::channel();
         let reporter = sender.clone();
         let started = thread::Builder::new().spawn(move || {
@@ -38,8 +41,12 @@ impl Opening {
                 Some(Opener(open)) => open(&paths),
                 None => Err("this program opens no other input".to_owned()),
             };
+            let outcome = opened.map_or_else(failure, |opened| match purpose {
+                Purpose::Browse => outcome(opened, paths),
+                Purpose::Compare => baseline(opened, &text),
+            });
             // Sending fails if the user has cancelled.
-            drop(sender.send(opened.map_or_else(failure, |opened| outcome(opened, paths))));
+            drop(sender.send(outcome));
         });
         if let Err(error) = started {
             drop(reporter.send(failure(crate::parallel::start_error(error).to_string())));
@@ -73,6 +80,24 @@ fn outcome(opened: Opened, paths: Vec<PathBuf>) -> Outcome {
     }
     let reason = EmptySource.pasted(&PasteRequest::new(text), TreeBudget::WHOLE).err();
     failure(format!("{name}: {}", reason.as_deref().unwrap_or("no message found")))
+}
+
+/// Indexes a capture that the open one is compared with.
+fn baseline(opened: Opened, text: &str) -> Outcome {
+    let name = escape_user_input(base_name(text.trim()));
+    let content = if let Opened::Input(input) = opened { Some(input.content) } else { None };
+    let session = match content {
+        Some(ListedContent::Capture(session)) if session.capture().is_live() => {
+            return failure(format!("{name}: cannot compare with a pipe"));
+        }
+        Some(ListedContent::Capture(session)) => {
+            session.run(&mut session.summariser());
+            session
+        }
+        Some(ListedContent::Dump(session)) => session,
+        Some(ListedContent::Logs(_)) | None => return failure(format!("{name} is not a capture")),
+    };
+    Outcome::Update(Box::new(Msg::Baseline(OtherCapture { name, session })))
 }
 
 fn failure(message: String) -> Outcome {

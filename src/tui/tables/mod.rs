@@ -4,6 +4,7 @@
 //! Closed tables are kept for a while, so that switching tabs is instant and keeps the selection.
 
 mod bars;
+mod baseline;
 mod details;
 mod listing;
 mod open_table;
@@ -19,13 +20,16 @@ use super::{
     effect::TableReply,
     list::Unit,
     source::tables::{
+        changes::{OtherCapture, nothing},
         findings::FindingsSummary,
         model::{ExchangeSet, TableId},
     },
     timeline::TimelineView,
 };
+use crate::analysis::history::periods::Period;
 use crate::analysis::query::conjunction;
 use crate::analysis::stats::timeline::Timeline;
+use baseline::BaselineChoice;
 use listing::Listing;
 
 pub(super) use open_table::OpenTable;
@@ -46,6 +50,7 @@ pub(super) struct Tables {
     filter: String,
     /// The same without routine traffic, if that is hidden.
     non_routine_filter: Option<String>,
+    baseline: BaselineChoice,
     /// Oldest first.
     kept: Vec<OpenTable>,
     findings: Option<FindingsSummary>,
@@ -96,6 +101,31 @@ impl Tables {
         true
     }
 
+    /// Makes the table of changes compare the `marked` period within `filter`. Without one, the table
+    /// says that `key` marks it.
+    pub(super) fn prepare_changes(&mut self, marked: Option<Period>, filter: String, key: &str) {
+        let hides_routine = self.non_routine_filter.is_some();
+        self.baseline.filter =
+            if hides_routine { conjunction(&filter, "!routine") } else { filter };
+        if self.baseline.mark(marked) {
+            self.forget(&TableId::Changes);
+        }
+        if self.baseline.baseline().is_none() && self.position(&TableId::Changes).is_none() {
+            let mut table = OpenTable::new(TableId::Changes, self.baseline.filter.clone());
+            table.set_data(nothing(format!(
+                "To compare a period with the time before it, press {key} at each of its ends in \
+                 tab 1, or drag over the sparkline. :diff FILE compares with another capture."
+            )));
+            self.kept.push(table);
+        }
+    }
+
+    /// Makes the table of changes compare with another capture.
+    pub(super) fn compare_with(&mut self, capture: OtherCapture) {
+        self.baseline.set_capture(capture);
+        self.forget(&TableId::Changes);
+    }
+
     fn position(&self, id: &TableId) -> Option<usize> {
         self.kept.iter().position(|table| table.id == *id && table.filter == self.filter_for(id))
     }
@@ -105,6 +135,7 @@ impl Tables {
             _ if id.is_reference() || id.is_linked() => "",
             // An incident may have only routine exchanges as its evidence.
             TableId::Findings => &self.filter,
+            TableId::Changes => &self.baseline.filter,
             _ => self.non_routine_filter.as_ref().unwrap_or(&self.filter),
         }
     }
@@ -143,9 +174,11 @@ impl Tables {
         };
         let findings = self.kept.iter().position(is_summarised);
         let wanted = [shown.and_then(|id| self.position(id)), findings.filter(|_| wants_findings)];
-        let now = Instant::now();
+        let (now, baseline) = (Instant::now(), self.baseline.baseline());
+        let is_built =
+            |id: &TableId| !id.is_supplied() && (*id != TableId::Changes || baseline.is_some());
         let (idx, version) = wanted.into_iter().flatten().find_map(|idx| {
-            let table = self.kept.get(idx).filter(|it| !it.id.is_supplied())?;
+            let table = self.kept.get(idx).filter(|it| is_built(&it.id))?;
             let version = if is_fixed(table) {
                 InputVersion::default()
             } else if table.id == TableId::Findings {
@@ -165,7 +198,8 @@ impl Tables {
         let table = self.kept.get_mut(idx)?;
         table.refresh.start(self.last_ticket, version, now);
         let (id, filter) = (table.id.clone(), table.filter.clone());
-        Some(Task::BuildTable { ticket: self.last_ticket, id, filter })
+        let baseline = if id == TableId::Changes { baseline } else { None };
+        Some(Task::BuildTable { ticket: self.last_ticket, id, filter, baseline })
     }
 
     /// Applies the output of a build, unless it has been superseded.

@@ -2,6 +2,7 @@
 
 mod connect_secrets;
 mod diff_captures;
+mod diff_traffic;
 mod encode_truncated;
 mod frameworks;
 mod inferred_names;

@@ -204,3 +204,40 @@ fn tab_completes_any_file() {
     terminal.wait_for("exchange 1 of 74");
     quit(terminal);
 }
+
+#[test]
+fn a_mark_outlives_opening_another_file_and_going_back() {
+    let mut terminal = open_topics();
+    terminal.wait_for("ApiVersionsRe");
+    terminal.send(&format!("X:open {CLUSTER}\r"));
+    terminal.wait_for("exchange 1 of 74");
+    terminal.wait_for("compares it with exchange 1 of topics.pcap");
+    terminal.send(":q\r");
+    assert!(terminal.end().success());
+
+    let mut terminal = open_topics();
+    terminal.send(&format!(":open {CLUSTER}\r"));
+    terminal.wait_for("exchange 1 of 74");
+    terminal.wait_for("ApiVersionsRe");
+    terminal.send("Xq");
+    terminal.wait_for("exchange 1 of 24");
+    terminal.send("X");
+    terminal.wait_for("exchange 1 of cluster.pcap.zst -> exchange 1: ");
+    quit(terminal);
+}
+
+#[test]
+fn diff_compares_the_traffic_with_another_capture() {
+    let mut terminal = open_topics();
+    terminal.send(":diff samples/wrong-size.txt\r");
+    terminal.wait_for("wrong-size.txt is not a capture");
+    terminal.send(&format!(":diff {CLUSTER}\r"));
+    let screen = terminal.wait_for(" changes, row 1 of");
+    let expected = Command::new(env!("CARGO_BIN_EXE_kafscope"))
+        .args(["diff", TOPICS, CLUSTER, "--only", "traffic", "--json"])
+        .output();
+    let n_changes = expected.unwrap().stdout.iter().filter(|&&byte| byte == b'\n').count();
+    assert!(screen.contains(&format!(" {n_changes} changes, ")), "{screen}");
+    assert!(screen.contains("this capture, ") && screen.contains("cluster.pcap.zst, "), "{screen}");
+    quit(terminal);
+}

@@ -129,8 +129,8 @@ fn statistics_fit_errors_and_latencies_and_every_dimension_leads_to_exchanges() 
     assert_line(&tui, &["client id role hosts software settings"]);
     tui.press("<enter>");
     assert_line(&tui, &["Esc stats"]);
-    tui.press("<esc> <tab>");
-    assert_line(&tui, &["Tab API client topic broker host error time version settings"]);
+    tui.press("<esc> <tab> <tab>");
+    assert_line(&tui, &["Tab API client topic broker host error time version settings changes"]);
     assert_line(&tui, &["API", "p50", "p99", "max", "errors"]);
 }
 

@@ -6,10 +6,12 @@ use super::{
     TableInput,
     analysis::{Analysis, Findings},
     capture_table,
+    changes::{Baseline, changes},
     findings::{self, FindingsSummary},
     model::{Detail, TableData, TableId, Tone},
     packets, reference_table,
     segment_statistics::segment_statistics,
+    with_whole_names,
 };
 use crate::analysis::check::{Entry, Extent, check_logs};
 use crate::analysis::query::Filter;
@@ -62,6 +64,27 @@ pub(crate) fn build(
     let mut built = None;
     exchanges.with_batches(&mut |batches| built = Some(of_logs(batches, id, stop, progress)));
     built.unwrap_or_else(|| placeholder("no capture is open"))
+}
+
+/// Like [`build`], for the table of changes.
+pub(crate) fn build_changes(
+    exchanges: &dyn Exchanges,
+    baseline: &Baseline,
+    filter: &str,
+    stop: &dyn Fn() -> bool,
+    progress: &mut dyn FnMut(usize),
+) -> BuiltTable {
+    let Some(session) = exchanges.session() else {
+        return placeholder("this view applies only to captures");
+    };
+    let members = match matching(exchanges, filter, stop) {
+        Ok(members) => members,
+        Err(error) => return placeholder(&error),
+    };
+    let filter = Filter::parse(filter).ok();
+    with_input(session, members.as_deref(), stop, progress, |input| {
+        with_whole_names(changes(TableInput { filter: filter.as_ref(), ..input }, baseline)).into()
+    })
 }
 
 /// The numbers of the exchanges that match a valid `filter` in some cells of the timeline.

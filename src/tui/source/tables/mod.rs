@@ -7,6 +7,7 @@ mod analysis;
 mod brokers;
 pub(crate) mod build;
 mod cells;
+pub(crate) mod changes;
 mod connections;
 pub(crate) mod differences;
 pub(crate) mod evidence;
@@ -56,10 +57,12 @@ pub(crate) fn reference_table(id: &TableId) -> Option<TableData> {
 
 /// Builds a table of a capture.
 pub(crate) fn capture_table(input: TableInput<'_>, id: &TableId) -> TableData {
-    let mut data = match id {
-        TableId::Findings | TableId::Differences | TableId::Evidence | TableId::Segments(_) => {
-            TableData::default()
-        }
+    let data = match id {
+        TableId::Findings
+        | TableId::Changes
+        | TableId::Differences
+        | TableId::Evidence
+        | TableId::Segments(_) => TableData::default(),
         TableId::Stats(By::Topic) => topics::topics(input),
         TableId::Stats(By::Server) => brokers::brokers(input),
         TableId::Stats(by) => statistics::by_dimension(input, *by),
@@ -82,6 +85,10 @@ pub(crate) fn capture_table(input: TableInput<'_>, id: &TableId) -> TableData {
         TableId::Apis => reference::apis(),
         TableId::Errors => reference::errors(),
     };
+    with_whole_names(data)
+}
+
+fn with_whole_names(mut data: TableData) -> TableData {
     for row in &mut data.rows {
         lead_with_whole_names(row, &data.columns);
     }

@@ -24,6 +24,8 @@ pub(crate) enum TableId {
     Versions,
     /// How each client is configured.
     Settings,
+    /// What changed in the traffic.
+    Changes,
     /// A table about the topic with this name.
     Topic(String, TopicTable),
     Groups,
@@ -88,7 +90,7 @@ impl TableId {
     }
 
     pub(crate) fn is_statistics(&self) -> bool {
-        matches!(self, TableId::Stats(_) | TableId::Versions | TableId::Settings)
+        matches!(self, TableId::Stats(_) | TableId::Versions | TableId::Settings | TableId::Changes)
     }
 
     /// Whether the table is shown above the tree and the grid, which follow its selection.
@@ -115,6 +117,7 @@ impl TableId {
                 ("time", TableId::Stats(By::Time)),
                 ("version", TableId::Versions),
                 ("settings", TableId::Settings),
+                ("changes", TableId::Changes),
             ],
             TableId::Topic(name, _) => {
                 let table = |table| TableId::Topic(name.clone(), table);
