@@ -125,7 +125,7 @@ fn n_same_figures(wanted: &Entry, found: &Entry) -> usize {
 fn figures(entry: &Entry) -> BTreeMap<&'static str, i64> {
     let mut figures = BTreeMap::from([("count", entry.count() as i64)]);
     if let Root::Incident(incident) = &entry.root {
-        figures.extend(incident.figures.iter().copied());
+        figures.extend(incident.figures.iter().map(|&(figure, value)| (figure.name(), value)));
     }
     figures
 }

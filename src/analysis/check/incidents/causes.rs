@@ -14,6 +14,7 @@ use std::{
 use foldhash::{HashMap, HashSet};
 
 use super::{
+    figure::Figure,
     incident::{Incident, RecordHarm},
     kind::{IncidentKind, Property},
 };
@@ -85,7 +86,7 @@ impl Incident {
         use IncidentKind::{BrokerUnavailable, ConsumerLag, HotPartition};
         if !self.periods.is_empty() {
             // A poll timeout shows when the member drops out, but it has not read since its last poll.
-            let interval_ms = self.figure("max_poll_interval_ms").unwrap_or(0).max(0);
+            let interval_ms = self.figure(Figure::MaxPollIntervalMs).unwrap_or(0).max(0);
             let lead = interval_ms.saturating_mul(MILLISECOND);
             let extended = |it: Period| Period::new(it.start.saturating_sub(lead), it.end);
             return self.periods().into_iter().map(extended).collect();
@@ -126,7 +127,7 @@ impl Incident {
             self.latest_end = self.latest_end.max(effect.period().map(|period| period.end));
             return None;
         }
-        if effect.figure("allowed_ms").is_some() {
+        if effect.figure(Figure::AllowedMs).is_some() {
             // A timeout that is shorter than the request allows is wrong whatever delays the response.
             self.advice += &format!("; also {}", effect.advice);
         } else if effect.kind == IncidentKind::NoProgress
@@ -254,8 +255,8 @@ fn is_cause(cause: &Incident, periods: &Periods, effect: &Incident, overlap: &Ov
     let Overlap { cited, has_place } = overlap;
     let (kind, evidence) = (effect.kind, &effect.evidence);
     let is_cited = cited.len() * 2 > evidence.len();
-    let code = effect.figure("error_code");
-    let is_claimed = is_cited || cause.figure("error_code") == code;
+    let code = effect.figure(Figure::ErrorCode);
+    let is_claimed = is_cited || cause.figure(Figure::ErrorCode) == code;
     if cause.impact > effect.impact
         || cause.is_in_other_cluster_than(effect)
         || code.is_some_and(|code| !cause.kind.can_produce(code as i16, is_claimed))

@@ -5,6 +5,7 @@
 use foldhash::HashMap;
 
 use super::{
+    figure::Figure,
     incident::{Circumstance, Incident},
     kind::IncidentKind,
     traffic::{ClientKey, Traffic},
@@ -53,8 +54,9 @@ pub(super) fn assign_who(incidents: &mut [Incident], traffic: &Traffic<'_>) {
                 | SkippedBroker
         );
         // A client that keeps being sent elsewhere may be at fault, since it does not follow.
-        let class =
-            incident.figure("error_code").map(|code| ErrorClass::of(ApiKey::UNKNOWN, code as i16));
+        let class = incident
+            .figure(Figure::ErrorCode)
+            .map(|code| ErrorClass::of(ApiKey::UNKNOWN, code as i16));
         let is_about_cluster = matches!(incident.kind, ProduceFailures | PersistentError)
             && class.is_some_and(|it| it.is_about_cluster() && it != ErrorClass::Redirect);
         if !is_about_brokers && !is_about_cluster && incident.who.is_none() {

@@ -4,6 +4,7 @@
 //! or duplicated. A headline must be true of every incident of its kind.
 
 use super::{
+    figure::Figure,
     incident::{Incident, RecordHarm},
     kind::{Impact, IncidentKind::*},
 };
@@ -28,9 +29,9 @@ fn record_harm(incident: &Incident) -> Option<Text> {
     }
     let fate = incident.fate_of_records();
     // Only offsets give a count of lost records. Refused `acks=0` writes are estimated.
-    let is_exact = incident.figure("to_offset").or(incident.figure("batches")).is_some();
+    let is_exact = incident.figure(Figure::ToOffset).or(incident.figure(Figure::Batches)).is_some();
     let is_estimate = incident.records == RecordHarm::Lost && !is_exact;
-    let figure = incident.figure("records").filter(|_| !is_estimate);
+    let figure = incident.figure(Figure::Records).filter(|_| !is_estimate);
     let records = figure.map_or_else(
         || "records".to_owned(),
         |n| format!("{}{}", incident.bound, counted(n, "record")),
@@ -61,7 +62,7 @@ fn client_harm(incident: &Incident) -> Option<Text> {
         SlowBroker => subject + " kept clients waiting",
         SlowReplication => "writes were acknowledged late".into(),
         Throttled => "requests of " + subject + " were delayed",
-        NetworkStall if incident.figure("failed_attempts").is_some() => {
+        NetworkStall if incident.figure(Figure::FailedAttempts).is_some() => {
             "connections could not be opened".into()
         }
         NetworkStall => "messages were held up in TCP".into(),
@@ -86,12 +87,14 @@ fn client_harm(incident: &Incident) -> Option<Text> {
             [only] => "requests of " + Text::named("client", only) + " failed",
             several => format!("requests of {} clients failed", several.len()).into(),
         },
-        NoProgress if incident.figure("replaced").is_some() => subject + " had to connect again",
-        NoProgress if incident.figure("before_service").is_some() => {
+        NoProgress if incident.figure(Figure::Replaced).is_some() => {
+            subject + " had to connect again"
+        }
+        NoProgress if incident.figure(Figure::BeforeService).is_some() => {
             subject + " had to wait for a broker"
         }
         NoProgress if incident.impact == Impact::Waste => subject + " may have got nothing done",
-        NoProgress if incident.figure("timeout_ms").is_some() => {
+        NoProgress if incident.figure(Figure::TimeoutMs).is_some() => {
             "requests of " + subject + " kept timing out"
         }
         NoProgress => subject + " got nothing done",

@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeSet, fmt, net::IpAddr};
 
+use super::figure::Figure;
 use super::kind::{Impact, IncidentKind, Property};
 use crate::analysis::check::{
     Severity, Who,
@@ -34,8 +35,8 @@ pub(crate) struct Incident {
     /// The numbers of the clusters that the evidence comes from. The set is empty if the capture has
     /// only one cluster, or does not show to which cluster the incident's brokers belong.
     pub(super) clusters: BTreeSet<usize>,
-    /// The numbers in `summary`, by their JSON names. Durations end in `_ms`.
-    pub(crate) figures: Vec<(&'static str, i64)>,
+    /// The numbers in `summary`.
+    pub(crate) figures: Vec<(Figure, i64)>,
     /// The words before the figure `records`, such as `up to `, if that is not exact.
     pub(super) bound: &'static str,
     /// The fields and TCP segments that prove the incident, in time order; never empty.
@@ -227,8 +228,8 @@ impl Incident {
         cited.chain(self.scope.partitions.iter().map(|(topic, index)| (topic.as_str(), *index)))
     }
 
-    pub(super) fn figure(&self, name: &str) -> Option<i64> {
-        self.figures.iter().find(|(other, _)| *other == name).map(|&(_, value)| value)
+    pub(super) fn figure(&self, figure: Figure) -> Option<i64> {
+        self.figures.iter().find(|(other, _)| *other == figure).map(|&(_, value)| value)
     }
 
     /// This incident, followed by its symptoms.

@@ -12,6 +12,7 @@ mod causes;
 mod connections;
 mod context;
 mod endings;
+mod figure;
 mod groups;
 mod headline;
 mod incident;

@@ -9,7 +9,8 @@ use std::{
 };
 
 use super::{
-    incident::Incident, kind::IncidentKind, network::connection_churn, traffic::ClientKey,
+    figure::Figure, incident::Incident, kind::IncidentKind, network::connection_churn,
+    traffic::ClientKey,
 };
 use crate::analysis::check::Who;
 use crate::analysis::history::History;
@@ -138,13 +139,13 @@ fn combined(mut set: Vec<Incident>, history: &History<'_>) -> Option<Incident> {
 /// consumer fetches less often.
 fn harm(incident: &Incident) -> Vec<Option<i64>> {
     use IncidentKind::*;
-    let names: &[&str] = match incident.kind {
-        ConsumerLag => &["delay_ms", "peak_lag"],
-        StuckConsumer | NoProgress | StaleLeader => &["duration_ms"],
-        NewGroupSkip => &["skipped_offsets"],
-        AbortedReads => &["records"],
-        MinBytesWait => &["longest_ms"],
+    let figures: &[Figure] = match incident.kind {
+        ConsumerLag => &[Figure::DelayMs, Figure::PeakLag],
+        StuckConsumer | NoProgress | StaleLeader => &[Figure::DurationMs],
+        NewGroupSkip => &[Figure::SkippedOffsets],
+        AbortedReads => &[Figure::Records],
+        MinBytesWait => &[Figure::LongestMs],
         _ => &[],
     };
-    names.iter().map(|name| incident.figure(name)).collect()
+    figures.iter().map(|&figure| incident.figure(figure)).collect()
 }

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-use super::{incident::Incident, kind::IncidentKind, traffic::Traffic};
+use super::{figure::Figure, incident::Incident, kind::IncidentKind, traffic::Traffic};
 use crate::analysis::check::evidence::{Evidence, FieldRef};
 use crate::protocol::event::{MILLISECOND, MINUTE, SECOND, counted, duration};
 use crate::protocol::schema::ApiKey;
@@ -55,7 +55,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             ),
             advice: advice(traffic, &exchanges).to_owned(),
             scope: traffic.scope(&exchanges),
-            figures: vec![("producer_ids", n_ids as i64), ("duration_ms", span / MILLISECOND)],
+            figures: vec![
+                (Figure::ProducerIds, n_ids as i64),
+                (Figure::DurationMs, span / MILLISECOND),
+            ],
             ..Incident::new(IncidentKind::ProducerLeak, format!("host {host}"), evidence)
         }
     });

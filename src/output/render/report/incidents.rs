@@ -387,7 +387,7 @@ fn incident_json<'e>(
     let Scope { topics, groups, transactional_ids, brokers, .. } = &incident.scope;
     let figures = incident.figures.iter();
     let figures: Map<String, Json> =
-        figures.map(|&(name, value)| (name.to_owned(), value.into())).collect();
+        figures.map(|&(figure, value)| (figure.name().to_owned(), value.into())).collect();
     let symptoms = incident.symptoms.iter();
     let symptoms: Vec<Json> =
         symptoms.map(|seen| incident_json(seen, &seen.message(), places, extent)).collect();

@@ -9,7 +9,9 @@ use foldhash::HashSet;
 use super::{group, incident};
 use crate::analysis::check::{
     evidence::{SegmentRef, Sign},
-    incidents::{incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic},
+    incidents::{
+        figure::Figure, incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic,
+    },
 };
 use crate::analysis::history::{
     Absence,
@@ -88,9 +90,11 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&TcpConnection<'_>]) -> Option<Inc
         Outcome::Server(Close::Reset) => "got a reset",
         _ => "got a FIN",
     };
-    let mut figures =
-        vec![("connections", connections.len() as i64), ("survived_idle_ms", lower / MILLISECOND)];
-    figures.extend(upper.map(|upper| ("failed_idle_ms", upper / MILLISECOND)));
+    let mut figures = vec![
+        (Figure::Connections, connections.len() as i64),
+        (Figure::SurvivedIdleMs, lower / MILLISECOND),
+    ];
+    figures.extend(upper.map(|upper| (Figure::FailedIdleMs, upper / MILLISECOND)));
     let library = traffic.library(connections.iter().map(|connection| connection.n));
     Some(Incident {
         summary: format!(

@@ -6,7 +6,8 @@ use super::{group, incident};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef, SegmentRef},
     incidents::{
-        incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
+        figure::Figure, incident::Incident, kind::IncidentKind, phrases::list, settings::Setting,
+        traffic::Traffic,
     },
 };
 use crate::analysis::history::{
@@ -148,7 +149,7 @@ fn of_client(traffic: &Traffic<'_>, all: &[&TcpConnection<'_>]) -> Option<Incide
         advice,
         scope,
         evidence,
-        figures: vec![("records", records), ("connections", connections.len() as i64)],
+        figures: vec![(Figure::Records, records), (Figure::Connections, connections.len() as i64)],
         ..incident(traffic, IncidentKind::LostRecords, &connections, |connection| {
             (connection.failure(), String::new())
         })

@@ -3,7 +3,7 @@
 use super::{group, incident};
 use crate::analysis::check::{
     evidence::{FieldRef, Pointer},
-    incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
+    incidents::{figure::Figure, incident::Incident, kind::IncidentKind, traffic::Traffic},
 };
 use crate::analysis::history::endings::{Reason, TcpConnection};
 use crate::protocol::event::counted;
@@ -62,9 +62,9 @@ fn of_host(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]) -> Option<
             connections.iter().map(|connection| size(connection)).max()?,
         ),
         figures: vec![
-            ("connections", connections.len() as i64),
-            ("rejected_bytes", rejected.into()),
-            ("accepted_bytes", accepted.into()),
+            (Figure::Connections, connections.len() as i64),
+            (Figure::RejectedBytes, rejected.into()),
+            (Figure::AcceptedBytes, accepted.into()),
         ],
         primary: connections.iter().position(|connection| size(connection) == rejected),
         ..incident

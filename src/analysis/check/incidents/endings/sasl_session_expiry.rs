@@ -3,6 +3,7 @@
 
 use super::incident;
 use crate::analysis::check::incidents::{
+    figure::Figure,
     incident::{Incident, RecordHarm},
     kind::IncidentKind,
     traffic::Traffic,
@@ -59,8 +60,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -
              token expires"
         ),
         figures: vec![
-            ("connections", connections.len() as i64),
-            ("session_lifetime_ms", lifetime / MILLISECOND),
+            (Figure::Connections, connections.len() as i64),
+            (Figure::SessionLifetimeMs, lifetime / MILLISECOND),
         ],
         records,
         ..incident(traffic, IncidentKind::SaslSessionExpiry, &connections, |connection| {

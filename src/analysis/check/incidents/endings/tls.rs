@@ -3,7 +3,9 @@
 use super::{group, incident};
 use crate::analysis::check::{
     evidence::SegmentRef,
-    incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
+    incidents::{
+        figure::Figure, incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic,
+    },
 };
 use crate::analysis::history::endings::{
     MAX_WELL_KNOWN_PORT, Reason, TcpConnection, TlsCause, TlsFailure,
@@ -111,8 +113,8 @@ fn of_cause(traffic: &Traffic<'_>, connections: &[&TcpConnection<'_>]) -> Option
         };
         (segment, failure.to_string())
     });
-    let mut figures = vec![("connections", connections.len() as i64)];
-    figures.extend(clearest.alert.map(|alert| ("alert", alert.description.into())));
+    let mut figures = vec![(Figure::Connections, connections.len() as i64)];
+    figures.extend(clearest.alert.map(|alert| (Figure::Alert, alert.description.into())));
     let basis = match clearest.alert {
         Some(_) => "",
         None => " (inferred from record sizes and the close)",

@@ -7,7 +7,9 @@ use std::collections::HashMap;
 use super::evidence::{MIN_SETTLED, library, scope};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
-    incidents::{incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic},
+    incidents::{
+        figure::Figure, incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic,
+    },
 };
 use crate::analysis::history::groups::{AssignmentTarget, Event, Group, GroupEventKind, Member};
 use crate::protocol::event::{Text, counted};
@@ -113,7 +115,7 @@ fn two_owners(
         ),
         advice: "replace or upgrade the assignor of the group's leader, which computed this"
             .to_owned(),
-        figures: vec![("partitions", shared.len() as i64)],
+        figures: vec![(Figure::Partitions, shared.len() as i64)],
         ..incident(traffic, IncidentKind::BrokenGuarantee, group, &partitions)
             .naming(second.cite(traffic)?)
     })
@@ -142,7 +144,7 @@ fn not_subscribed(
             "subscribe all members to the same topics, or give each application its own group{}",
             library.mention(" with ", Setting::GroupId),
         ),
-        figures: vec![("partitions", n_partitions as i64)],
+        figures: vec![(Figure::Partitions, n_partitions as i64)],
         ..incident(traffic, IncidentKind::InconsistentAssignors, group, partitions)
             .naming(first.cite(traffic)?)
     })

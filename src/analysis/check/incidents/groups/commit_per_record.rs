@@ -7,6 +7,7 @@ use foldhash::HashMap;
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         libraries::Library,
@@ -192,9 +193,9 @@ fn incident(traffic: &Traffic<'_>, group: &str, clients: &[Vec<Commit>]) -> Opti
         ),
         scope,
         figures: vec![
-            ("commits", n_commits as i64),
-            ("records", n_records),
-            ("duration_ms", span / MILLISECOND),
+            (Figure::Commits, n_commits as i64),
+            (Figure::Records, n_records),
+            (Figure::DurationMs, span / MILLISECOND),
         ],
         ..Incident::new(IncidentKind::CommitPerRecord, subject, evidence)
     })

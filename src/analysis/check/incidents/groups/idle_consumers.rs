@@ -7,7 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::evidence::{MIN_SETTLED, REBALANCE_NOTICE, scope};
 use crate::analysis::check::{
     evidence::FieldRef,
-    incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
+    incidents::{
+        figure::Figure, incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic,
+    },
 };
 use crate::analysis::history::groups::{Event, Group, GroupEventKind, GroupKind, Member};
 use crate::protocol::event::{MILLISECOND, Text, counted, duration};
@@ -125,10 +127,10 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
         scope: scope(group, members()),
         primary: idle.iter().position(|&(.., time)| time == longest),
         figures: vec![
-            ("idle_members", idle.len() as i64),
-            ("members", n_members as i64),
-            ("partitions", n_partitions as i64),
-            ("duration_ms", longest / MILLISECOND),
+            (Figure::IdleMembers, idle.len() as i64),
+            (Figure::Members, n_members as i64),
+            (Figure::Partitions, n_partitions as i64),
+            (Figure::DurationMs, longest / MILLISECOND),
         ],
         ..Incident::new(
             IncidentKind::IdleConsumers,

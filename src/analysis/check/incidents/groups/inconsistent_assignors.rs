@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         phrases::list,
@@ -98,7 +99,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             advice: advice.to_owned(),
             primary: exchanges.iter().position(|exchange| is_unsupported(&exchange)),
             scope,
-            figures: vec![("failed_requests", exchanges.len() as i64)],
+            figures: vec![(Figure::FailedRequests, exchanges.len() as i64)],
             ..Incident::new(
                 IncidentKind::InconsistentAssignors,
                 Text::named("group", &group.id),

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         requests::wording::clients,
@@ -122,8 +123,8 @@ fn incident(traffic: &Traffic<'_>, group: String, commits: &[Exchange]) -> Optio
         ),
         scope,
         figures: vec![
-            ("failed_requests", commits.len() as i64),
-            ("duration_ms", span / MILLISECOND),
+            (Figure::FailedRequests, commits.len() as i64),
+            (Figure::DurationMs, span / MILLISECOND),
         ],
         ..Incident::new(IncidentKind::NonMemberCommits, subject, commits.iter().map(cite).collect())
     })

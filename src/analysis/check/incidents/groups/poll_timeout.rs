@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::evidence::{REBALANCE_NOTICE, consequences, departure, leave, library, scope, silence};
 use crate::analysis::check::incidents::{
+    figure::Figure,
     incident::Incident,
     kind::IncidentKind,
     phrases::{alternatives, list},
@@ -47,9 +48,9 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         summary += &format!(", rejoining up to {} later", duration(absence));
     }
     let figures = [
-        ("timeouts", Some(timeouts.len() as i64)),
-        ("max_poll_interval_ms", interval_ms),
-        ("max_absence_ms", absence.map(|nanos| nanos / MILLISECOND)),
+        (Figure::Timeouts, Some(timeouts.len() as i64)),
+        (Figure::MaxPollIntervalMs, interval_ms),
+        (Figure::MaxAbsenceMs, absence.map(|nanos| nanos / MILLISECOND)),
     ];
 
     // The consumer's late commit fails when it resumes, and its return is another rebalance.

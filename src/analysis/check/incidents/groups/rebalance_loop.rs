@@ -10,6 +10,7 @@ use crate::analysis::check::{
     Who,
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         libraries::Library,
@@ -65,9 +66,9 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         who: Some(most_frequent(triggers.map(sender))),
         primary: rebalances.iter().position(has_main_cause),
         figures: vec![
-            ("rebalances", rebalances.len() as i64),
-            ("duration_ms", span / MILLISECOND),
-            ("unowned_partitions", n_unowned as i64),
+            (Figure::Rebalances, rebalances.len() as i64),
+            (Figure::DurationMs, span / MILLISECOND),
+            (Figure::UnownedPartitions, n_unowned as i64),
         ],
         explained_exchanges: consequences(
             traffic,

@@ -11,8 +11,8 @@ use crate::analysis::check::{
     Who,
     evidence::{Evidence, FieldRef},
     incidents::{
-        incident::Incident, kind::IncidentKind, libraries::Library, phrases::alternatives,
-        settings::Setting, traffic::Traffic,
+        figure::Figure, incident::Incident, kind::IncidentKind, libraries::Library,
+        phrases::alternatives, settings::Setting, traffic::Traffic,
     },
 };
 use crate::analysis::history::{
@@ -68,9 +68,9 @@ pub(super) fn incident(
         Period::new(wait.period.start, wait.period.end.saturating_add(REBALANCE_NOTICE))
     });
     let figures = [
-        ("waits", Some(waits.len() as i64)),
-        ("longest_ms", Some(longest.duration() / MILLISECOND)),
-        ("session_timeout_ms", member.and_then(|member| member.session_timeout_ms)),
+        (Figure::Waits, Some(waits.len() as i64)),
+        (Figure::LongestMs, Some(longest.duration() / MILLISECOND)),
+        (Figure::SessionTimeoutMs, member.and_then(|member| member.session_timeout_ms)),
     ];
     let awaited = waits.iter().filter_map(|wait| group.members.get(wait.member?));
     let incident = Incident {

@@ -8,6 +8,7 @@ use super::evidence::{
     REBALANCE_NOTICE, consequences, departure, library, scope, session_timeout_setting, silence,
 };
 use crate::analysis::check::incidents::{
+    figure::Figure,
     incident::Incident,
     kind::IncidentKind,
     libraries::Library,
@@ -129,9 +130,9 @@ pub(super) fn incident(
         departure(traffic, eviction.n, name + format!(" was evicted after {silence} of silence"))
     });
     let figures = [
-        ("timeouts", Some(evictions.len() as i64)),
-        ("session_timeout_ms", timeout_ms),
-        ("max_silence_ms", Some(longest / MILLISECOND)),
+        (Figure::Timeouts, Some(evictions.len() as i64)),
+        (Figure::SessionTimeoutMs, timeout_ms),
+        (Figure::MaxSilenceMs, Some(longest / MILLISECOND)),
     ];
     Some(Incident {
         summary: format!(

@@ -6,6 +6,7 @@ use super::connections::{TcpConnection, broker_names, canonical, outcome};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::{Impact, IncidentKind},
         phrases::list,
@@ -298,10 +299,10 @@ fn span(exchanges: &[Exchange]) -> i64 {
     ends.map_or(0, |(first, last)| last.time().saturating_sub(first.time()))
 }
 
-fn figures(n_addresses: usize, n_failed: usize, elapsed: i64) -> Vec<(&'static str, i64)> {
+fn figures(n_addresses: usize, n_failed: usize, elapsed: i64) -> Vec<(Figure, i64)> {
     vec![
-        ("addresses", n_addresses as i64),
-        ("failed_attempts", n_failed as i64),
-        ("duration_ms", elapsed / MILLISECOND),
+        (Figure::Addresses, n_addresses as i64),
+        (Figure::FailedAttempts, n_failed as i64),
+        (Figure::DurationMs, elapsed / MILLISECOND),
     ]
 }

@@ -12,6 +12,7 @@ use super::connections::{
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef, Sign},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::{Impact, IncidentKind},
         phrases::list,
@@ -170,12 +171,12 @@ fn incident(
         ),
         scope,
         figures: vec![
-            ("stalls", stuck.len() as i64),
-            ("connections", connections.len() as i64),
-            ("lost_ms", total / MILLISECOND),
-            ("longest_ms", longest / MILLISECOND),
-            ("lost_segment_bytes", smallest.into()),
-            ("passed_segment_bytes", passed.into()),
+            (Figure::Stalls, stuck.len() as i64),
+            (Figure::Connections, connections.len() as i64),
+            (Figure::LostMs, total / MILLISECOND),
+            (Figure::LongestMs, longest / MILLISECOND),
+            (Figure::LostSegmentBytes, smallest.into()),
+            (Figure::PassedSegmentBytes, passed.into()),
         ],
         impact: Impact::Outage,
         primary: stuck.iter().position(|stuck| stuck.len == smallest),

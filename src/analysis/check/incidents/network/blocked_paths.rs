@@ -8,6 +8,7 @@ use std::{
 
 use super::connections::{TcpConnection, cluster_of, outcome, path_name, scope_of};
 use crate::analysis::check::incidents::{
+    figure::Figure,
     incident::Incident,
     kind::{Impact, IncidentKind},
     phrases::list,
@@ -125,12 +126,12 @@ fn incident(traffic: &Traffic<'_>, paths: &[&Episode<'_>]) -> Option<Incident> {
         advice,
         scope: scope_of(traffic, &connections),
         figures: vec![
-            ("stalls", periods.len() as i64),
-            ("connections", connections.len() as i64),
-            ("lost_ms", lengths().fold(0, i64::saturating_add) / MILLISECOND),
-            ("longest_ms", lengths().max()? / MILLISECOND),
-            ("failed_attempts", attempts.len() as i64),
-            ("duration_ms", whole.length() / MILLISECOND),
+            (Figure::Stalls, periods.len() as i64),
+            (Figure::Connections, connections.len() as i64),
+            (Figure::LostMs, lengths().fold(0, i64::saturating_add) / MILLISECOND),
+            (Figure::LongestMs, lengths().max()? / MILLISECOND),
+            (Figure::FailedAttempts, attempts.len() as i64),
+            (Figure::DurationMs, whole.length() / MILLISECOND),
         ],
         impact: if may_be_planned { Impact::Waste } else { Impact::Outage },
         periods,

@@ -12,6 +12,7 @@ use super::{
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::{Incident, Scope},
         kind::IncidentKind,
         mechanism::lacks_replicas,
@@ -109,8 +110,10 @@ fn incident(traffic: &Traffic<'_>, outage: &Episode<'_>, sole_witness: Option<Ip
     let subject = broker_name(node, &list(&outage.servers));
     let (interrupted, attempts) = (of_clients(&outage.interrupted), of_clients(&outage.attempts));
     let (n_interrupted, n_attempts) = (interrupted.len(), attempts.len());
-    let mut figures =
-        vec![("lost_connections", n_interrupted as i64), ("failed_attempts", n_attempts as i64)];
+    let mut figures = vec![
+        (Figure::LostConnections, n_interrupted as i64),
+        (Figure::FailedAttempts, n_attempts as i64),
+    ];
     let mut symptoms = Vec::new();
     let waiting = outage.silence.as_ref().map_or(&[][..], |silence| &silence.waiting);
     if !waiting.is_empty() {
@@ -124,7 +127,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Episode<'_>, sole_witness: Option<Ip
         symptoms.push(format!("{attempts} {}", outcome(&outage.attempts)));
     }
     let downtime = outage.recovered.map(|time| time - outage.start);
-    figures.extend(downtime.map(|nanos| ("downtime_ms", nanos / MILLISECOND)));
+    figures.extend(downtime.map(|nanos| (Figure::DowntimeMs, nanos / MILLISECOND)));
     let what = match sole_witness {
         Some(host) => format!("was unreachable from {host}"),
         None if outage.silence.is_some() => "stopped answering".to_owned(),
@@ -138,7 +141,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Episode<'_>, sole_witness: Option<Ip
     let how_long = match downtime {
         None => String::new(),
         Some(nanos) => {
-            figures.push(("min_downtime_ms", certain.length() / MILLISECOND));
+            figures.push((Figure::MinDowntimeMs, certain.length() / MILLISECOND));
             if !outage.shows_start() {
                 format!(" for at least {}", duration(certain.length()))
             } else if nanos > certain.length() {
@@ -172,8 +175,8 @@ fn incident(traffic: &Traffic<'_>, outage: &Episode<'_>, sole_witness: Option<Ip
         };
         summary +=
             &format!("; clients saw a new leader for {partitions} after {}", duration(elapsed));
-        figures.push(("leader_moves", n_moved as i64));
-        figures.push(("failover_ms", elapsed / MILLISECOND));
+        figures.push((Figure::LeaderMoves, n_moved as i64));
+        figures.push((Figure::FailoverMs, elapsed / MILLISECOND));
         let leader = last.to.id;
         let partition = &last.partition;
         let detail = format!("Metadata names broker {leader} as the leader of ");

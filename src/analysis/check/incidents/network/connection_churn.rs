@@ -6,6 +6,7 @@ use super::connections::{Connections, TcpConnection, scope_of};
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         settings::Setting,
@@ -158,10 +159,10 @@ pub(in crate::analysis::check::incidents) fn describe(
         duration(median),
     );
     incident.figures = vec![
-        ("connections", connections.len() as i64),
-        ("requests", n_requests as i64),
-        ("duration_ms", elapsed / MILLISECOND),
-        ("median_lifetime_ms", median / MILLISECOND),
+        (Figure::Connections, connections.len() as i64),
+        (Figure::Requests, n_requests as i64),
+        (Figure::DurationMs, elapsed / MILLISECOND),
+        (Figure::MedianLifetimeMs, median / MILLISECOND),
     ];
     let lookups = exchanges().filter(|exchange| exchange.api_key() == ApiKey::METADATA);
     let bytes: u64 = lookups.filter_map(|it| it.response).map(|it| u64::from(it.size)).sum();
@@ -174,6 +175,6 @@ pub(in crate::analysis::check::incidents) fn describe(
             bytes as f64 / 1e6,
             if percent == "0" { "under 1" } else { &percent },
         );
-        incident.figures.push(("metadata_bytes", bytes as i64));
+        incident.figures.push((Figure::MetadataBytes, bytes as i64));
     }
 }

@@ -20,6 +20,7 @@ use crate::analysis::check::{
     Who,
     evidence::{Evidence, SegmentRef, Sign},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::{Impact, IncidentKind},
         phrases::{list_of, occasions},
@@ -356,10 +357,10 @@ fn incident(
         scope,
         who: is_client_at_fault.then(|| Who::of(connections.iter().map(|it| it.client(traffic)))),
         figures: vec![
-            ("stalls", n as i64),
-            ("connections", connections.len() as i64),
-            ("lost_ms", total / MILLISECOND),
-            ("longest_ms", longest / MILLISECOND),
+            (Figure::Stalls, n as i64),
+            (Figure::Connections, connections.len() as i64),
+            (Figure::LostMs, total / MILLISECOND),
+            (Figure::LongestMs, longest / MILLISECOND),
         ],
         primary: delays.iter().position(|delay| delay.nanos() == longest),
         periods: delays.iter().map(Delay::period).collect(),

@@ -7,7 +7,9 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use super::connections::{TcpConnection, scope_of};
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef, Sign},
-    incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
+    incidents::{
+        figure::Figure, incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic,
+    },
 };
 use crate::analysis::history::{defaults::RETRY_BACKOFF, endings::Reason, periods::Period};
 use crate::protocol::event::{MILLISECOND, counted, duration};
@@ -109,9 +111,9 @@ fn incident(traffic: &Traffic<'_>, kind: IncidentKind, failed: &[Failed<'_>]) ->
         advice: fixes.into_iter().collect::<Vec<_>>().join("; "),
         scope,
         figures: vec![
-            ("connections", failed.len() as i64),
-            ("duration_ms", elapsed / MILLISECOND),
-            ("longest_wait_ms", longest_wait / MILLISECOND),
+            (Figure::Connections, failed.len() as i64),
+            (Figure::DurationMs, elapsed / MILLISECOND),
+            (Figure::LongestWaitMs, longest_wait / MILLISECOND),
         ],
         periods: vec![Period::new(start, end)],
         explained_connections: connections.iter().map(|connection| connection.n).collect(),

@@ -8,6 +8,7 @@ use foldhash::{HashMap, HashSet};
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
+        figure::Figure,
         incident::{Incident, Scope},
         kind::IncidentKind,
         phrases::list_partitions,
@@ -189,8 +190,8 @@ fn incident(
             ..Scope::default()
         },
         figures: vec![
-            ("partitions", partitions.len() as i64),
-            ("duration_ms", longest.period.length() / MILLISECOND),
+            (Figure::Partitions, partitions.len() as i64),
+            (Figure::DurationMs, longest.period.length() / MILLISECOND),
         ],
         ..Incident::new(IncidentKind::OfflinePartition, subject, evidence)
     };

@@ -6,7 +6,8 @@ use super::connections::{Connections, TcpConnection, scope_of};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef, SegmentRef, Sign},
     incidents::{
-        incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
+        figure::Figure, incident::Incident, kind::IncidentKind, phrases::list, settings::Setting,
+        traffic::Traffic,
     },
 };
 use crate::analysis::history::endings::{Mismatch, Reason};
@@ -104,7 +105,7 @@ fn incident(
                 .mention(", by setting ", Setting::Security),
         ),
         scope,
-        figures: vec![("connections", connections.len() as i64)],
+        figures: vec![(Figure::Connections, connections.len() as i64)],
         explained_connections: connections.iter().map(|connection| connection.n).collect(),
         ..Incident::new(IncidentKind::SecurityMismatch, subject, evidence.collect())
     }

@@ -20,6 +20,7 @@ use super::{
 use crate::analysis::check::{
     evidence::Evidence,
     incidents::{
+        figure::Figure,
         incident::{Circumstance, Incident},
         kind::IncidentKind,
         phrases::occasions,
@@ -304,10 +305,10 @@ fn incident(
         },
         scope: traffic.scope(delays.iter().map(|delay| &delay.exchange)),
         figures: vec![
-            ("requests", delays.len() as i64),
-            ("unanswered", n_open as i64),
-            ("duration_ms", total / MILLISECOND),
-            ("longest_ms", longest / MILLISECOND),
+            (Figure::Requests, delays.len() as i64),
+            (Figure::Unanswered, n_open as i64),
+            (Figure::DurationMs, total / MILLISECOND),
+            (Figure::LongestMs, longest / MILLISECOND),
         ],
         end: delays.iter().map(|delay| delay.period.end).max(),
         primary: delays.iter().position(|delay| delay.exchange.n == worst.exchange.n),

@@ -5,6 +5,7 @@ use super::{
     delays::Delay,
     transfer_time::{Cause, TransferTime},
 };
+use crate::analysis::check::incidents::figure::Figure;
 use crate::analysis::check::incidents::{settings::Setting, traffic::Traffic};
 use crate::analysis::history::waits::WaitPart;
 use crate::protocol::event::{MILLISECOND, SECOND, duration, rounded_size};
@@ -132,13 +133,13 @@ impl SlowTransfer {
         }
     }
 
-    pub(super) fn figures(&self) -> [(&'static str, i64); 4] {
+    pub(super) fn figures(&self) -> [(Figure, i64); 4] {
         let ms = |cause| self.time.part(cause) / MILLISECOND;
         [
-            ("message_bytes", self.message.size.into()),
-            ("sender_idle_ms", ms(Cause::SenderIdle)),
-            ("window_full_ms", ms(Cause::WindowFull) + ms(Cause::WindowClosed)),
-            ("loss_ms", ms(Cause::Loss)),
+            (Figure::MessageBytes, self.message.size.into()),
+            (Figure::SenderIdleMs, ms(Cause::SenderIdle)),
+            (Figure::WindowFullMs, ms(Cause::WindowFull) + ms(Cause::WindowClosed)),
+            (Figure::LossMs, ms(Cause::Loss)),
         ]
     }
 

@@ -6,7 +6,8 @@ use super::evidence::{Citations, Shown, n_records, share};
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
-        incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
+        figure::Figure, incident::Incident, kind::IncidentKind, phrases::list, settings::Setting,
+        traffic::Traffic,
     },
 };
 use crate::analysis::history::offsets::{Consumer, Offsets};
@@ -60,7 +61,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                 "read only committed records{}, which also makes it wait for open transactions",
                 traffic.library_of(&incident).mention(" with ", Setting::ReadCommitted),
             ),
-            figures: vec![("records", n_aborted)],
+            figures: vec![(Figure::Records, n_aborted)],
             share: share(n_aborted, n_delivered),
             ..incident
         }

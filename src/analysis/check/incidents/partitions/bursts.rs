@@ -7,6 +7,7 @@ use foldhash::{HashMap, HashSet};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         traffic::{ClientKey, Traffic},
@@ -157,9 +158,9 @@ pub(in crate::analysis::check::incidents) fn incident(
         scope: traffic.scope(&distinct),
         periods,
         figures: vec![
-            ("requests", requests as i64),
-            ("duration_ms", duration / MILLISECOND),
-            ("requests_per_second", per_second),
+            (Figure::Requests, requests as i64),
+            (Figure::DurationMs, duration / MILLISECOND),
+            (Figure::RequestsPerSecond, per_second),
         ],
         ..Incident::new(kind, client.text(), evidence)
     };

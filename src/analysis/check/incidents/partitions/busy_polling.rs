@@ -6,6 +6,7 @@ use super::bursts::{self, Request};
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         settings::Setting,
@@ -89,8 +90,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             load.per_second,
         );
         incident.advice = advice;
-        incident.figures.push(("max_wait_ms", max_wait_ms));
-        incident.figures.push(("min_bytes", min_bytes));
+        incident.figures.push((Figure::MaxWaitMs, max_wait_ms));
+        incident.figures.push((Figure::MinBytes, min_bytes));
         let topics = polled.get(&client).into_iter().flatten();
         incident.scope.topics.extend(topics.map(|&topic| topic.to_owned()));
         incidents.push(incident);

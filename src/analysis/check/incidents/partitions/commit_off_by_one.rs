@@ -8,6 +8,7 @@ use super::evidence::{Citations, Shown, by_consumer, n_records};
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
+        figure::Figure,
         incident::{Incident, RecordHarm},
         kind::IncidentKind,
         traffic::Traffic,
@@ -70,7 +71,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             ),
             advice: "commit the offset of the next record, which is that of the last one plus one"
                 .to_owned(),
-            figures: vec![("commits", tally.n_short as i64), ("records", repeated)],
+            figures: vec![(Figure::Commits, tally.n_short as i64), (Figure::Records, repeated)],
             records: RecordHarm::of_jumps(0, repeated),
             share: tally.n_short as f64 / tally.n_commits as f64,
             ..tally.evidence.incident(traffic, offsets, kind, subject, Some(group))

@@ -15,8 +15,8 @@ use super::{
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
-        groups::idle_consumers, incident::Incident, kind::IncidentKind, phrases::list_partitions,
-        traffic::Traffic,
+        figure::Figure, groups::idle_consumers, incident::Incident, kind::IncidentKind,
+        phrases::list_partitions, traffic::Traffic,
     },
 };
 use crate::analysis::history::{
@@ -334,13 +334,13 @@ fn lag(
             .unwrap_or_else(|| advice(traffic, consumer, &affected).to_owned()),
         scope,
         figures: vec![
-            ("partitions", affected.len() as i64),
-            ("initial_lag", from),
-            ("peak_lag", to),
-            ("duration_ms", period / MILLISECOND),
-            ("delay_ms", delay / MILLISECOND),
-            ("produced_per_second", produced),
-            ("consumed_per_second", consumed),
+            (Figure::Partitions, affected.len() as i64),
+            (Figure::InitialLag, from),
+            (Figure::PeakLag, to),
+            (Figure::DurationMs, period / MILLISECOND),
+            (Figure::DelayMs, delay / MILLISECOND),
+            (Figure::ProducedPerSecond, produced),
+            (Figure::ConsumedPerSecond, consumed),
         ],
         absences: other_commits.collect(),
         ..Incident::new(IncidentKind::ConsumerLag, consumer.text(), evidence).naming(worst?.1)

@@ -8,6 +8,7 @@ use super::{consumer_lag::Lag, evidence::quoted_key};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::{Impact, IncidentKind},
         traffic::Traffic,
@@ -158,14 +159,14 @@ fn incident(offsets: &Offsets<'_>, skew: &Skew, lag: &Incident) -> Incident {
         counted(skew.n_others + 1, "partition"),
     );
     let mut figures = vec![
-        ("partition", skew.partition.index.into()),
-        ("partitions", skew.n_others as i64 + 1),
-        ("records", skew.n_records),
-        ("share_percent", share),
+        (Figure::Partition, skew.partition.index.into()),
+        (Figure::Partitions, skew.n_others as i64 + 1),
+        (Figure::Records, skew.n_records),
+        (Figure::SharePercent, share),
     ];
     if let Some(DominantKey { quoted, percent, .. }) = &skew.key {
         summary += &format!("; {percent}% of those sampled have the key {quoted}");
-        figures.push(("key_percent", *percent as i64));
+        figures.push((Figure::KeyPercent, *percent as i64));
     }
     let subject = Text::named("topic", offsets.reader.topic(skew.partition));
     let incident = Incident {

@@ -5,7 +5,9 @@ use foldhash::{HashMap, HashSet};
 use super::bursts;
 use crate::analysis::check::{
     evidence::FieldRef,
-    incidents::{incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic},
+    incidents::{
+        figure::Figure, incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic,
+    },
 };
 use crate::protocol::event::{duration, times};
 use crate::protocol::schema::{ApiKey, error_codes::*};
@@ -79,7 +81,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             // The topics of the cluster say nothing about whom the storm affects.
             incident.scope.topics.clear();
         }
-        incident.figures.push(("response_bytes", bytes));
+        incident.figures.push((Figure::ResponseBytes, bytes));
         Some(incident)
     });
     incidents.collect()

@@ -6,6 +6,7 @@ use super::evidence::{Citations, Shown, n_records, share};
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         settings::Setting,
@@ -150,11 +151,11 @@ fn incident(
             library.mention(" in ", Setting::FetchMaxWait),
         ),
         figures: vec![
-            ("requests", held.n_fetches as i64),
-            ("records", held.n_records),
-            ("longest_ms", held.longest / MILLISECOND),
-            ("min_bytes", min_bytes),
-            ("max_wait_ms", held.max_wait_ms),
+            (Figure::Requests, held.n_fetches as i64),
+            (Figure::Records, held.n_records),
+            (Figure::LongestMs, held.longest / MILLISECOND),
+            (Figure::MinBytes, min_bytes),
+            (Figure::MaxWaitMs, held.max_wait_ms),
         ],
         share: share(held.n_records, held.n_delivered),
         ..incident

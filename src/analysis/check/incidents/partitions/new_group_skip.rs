@@ -7,6 +7,7 @@ use foldhash::HashMap;
 
 use super::evidence::{Citations, nothing_between, share, skipped_records};
 use crate::analysis::check::incidents::{
+    figure::Figure,
     incident::{Incident, RecordHarm},
     kind::IncidentKind,
     phrases::list,
@@ -154,7 +155,7 @@ fn incident(
             "keep the same group id{} across restarts, so that it resumes at its committed offsets",
             library.mention(" in ", Setting::GroupId),
         ),
-        figures: vec![("ranges", skips.len() as i64), ("skipped_offsets", skipped.most)],
+        figures: vec![(Figure::Ranges, skips.len() as i64), (Figure::SkippedOffsets, skipped.most)],
         records: RecordHarm::Lost,
         absences: vec![nothing_between(traffic, before.end, run.start)],
         share: share(skipped.most, covered),

@@ -6,6 +6,7 @@ use super::evidence::{
     Citations, Shown, by_consumer, distances, n_offsets, nothing_between, skipped_records,
 };
 use crate::analysis::check::incidents::{
+    figure::Figure,
     incident::{Incident, RecordHarm},
     kind::IncidentKind,
     traffic::Traffic,
@@ -111,9 +112,9 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                      stores the offsets"
                     .to_owned(),
                 figures: vec![
-                    ("duration_ms", longest / MILLISECOND),
-                    ("skipped_offsets", skipped),
-                    ("rewound_offsets", rewound),
+                    (Figure::DurationMs, longest / MILLISECOND),
+                    (Figure::SkippedOffsets, skipped),
+                    (Figure::RewoundOffsets, rewound),
                 ],
                 records: RecordHarm::of_jumps(skipped, rewound),
                 absences: absence

@@ -13,6 +13,7 @@ use super::{
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
+        figure::Figure,
         incident::{Incident, RecordHarm},
         kind::IncidentKind,
         requests::wording::clients,
@@ -180,10 +181,10 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
     incident.absences =
         jump.into_iter().map(|(_, jump)| nothing_between(traffic, jump.from, jump.to)).collect();
     incident.figures = vec![
-        ("failed_requests", n_failed as i64),
-        ("partitions", partitions.len() as i64),
-        ("skipped_offsets", skipped),
-        ("rewound_offsets", rewound),
+        (Figure::FailedRequests, n_failed as i64),
+        (Figure::Partitions, partitions.len() as i64),
+        (Figure::SkippedOffsets, skipped),
+        (Figure::RewoundOffsets, rewound),
     ];
     let subjects = [Subject::Partition(offsets.identity(partition))];
     Some(incident.after_last_change(traffic, &subjects, first.time))

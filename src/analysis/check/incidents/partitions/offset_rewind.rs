@@ -6,7 +6,9 @@
 use std::collections::HashSet;
 
 use super::evidence::{Citations, Shown, by_consumer, n_offsets, share};
-use crate::analysis::check::incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic};
+use crate::analysis::check::incidents::{
+    figure::Figure, incident::Incident, kind::IncidentKind, traffic::Traffic,
+};
 use crate::analysis::history::{
     Subject,
     offsets::{ConsumerProgress, JumpCause, Offsets, Position, latest},
@@ -138,7 +140,7 @@ fn report(traffic: &Traffic<'_>, group: &str, rewinds: &[Rewind]) -> Option<Inci
         evidence.incident(traffic, offsets, IncidentKind::OffsetRewind, subject, Some(group));
     let label = offsets.label(first.partition);
     incident.summary = format!("{what} {}", times(rewinds.len()));
-    incident.figures = vec![("rewinds", rewinds.len() as i64)];
+    incident.figures = vec![(Figure::Rewinds, rewinds.len() as i64)];
     if first.kind == RewindKind::Vanished {
         incident.summary += &format!("; the first was offset {} of {label}", first.from.offset);
     } else {
@@ -151,7 +153,7 @@ fn report(traffic: &Traffic<'_>, group: &str, rewinds: &[Rewind]) -> Option<Inci
             first.from.offset,
             first.to.offset,
         );
-        incident.figures.push(("max_rewound_offsets", furthest));
+        incident.figures.push((Figure::MaxRewoundOffsets, furthest));
     }
     incident.advice = advice.to_owned();
     let subjects = [Subject::Partition(offsets.identity(first.partition))];

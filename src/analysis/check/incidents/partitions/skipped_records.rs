@@ -8,6 +8,7 @@ use super::{
     offset_rewind::VANISHED_OFFSET_ADVICE,
 };
 use crate::analysis::check::incidents::{
+    figure::Figure,
     incident::{Incident, RecordHarm},
     kind::IncidentKind,
     settings::Setting,
@@ -84,7 +85,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             "{remedy}; to read the records, reset the group to the earlier offset \
              (kafka-consumer-groups.sh --reset-offsets), which repeats those after them"
         );
-        incident.figures = vec![("ranges", skips.len() as i64), ("skipped_offsets", skipped.most)];
+        incident.figures =
+            vec![(Figure::Ranges, skips.len() as i64), (Figure::SkippedOffsets, skipped.most)];
         incident.records = RecordHarm::Lost;
         let subjects = [Subject::Partition(offsets.identity(partition))];
         Some(incident.after_last_change(traffic, &subjects, to.time))

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         phrases::{list, list_partitions},
@@ -198,9 +199,9 @@ fn incident(
             .to_owned(),
         scope,
         figures: vec![
-            ("requests", stale.len() as i64),
-            ("partitions", partitions.len() as i64),
-            ("duration_ms", longest / MILLISECOND),
+            (Figure::Requests, stale.len() as i64),
+            (Figure::Partitions, partitions.len() as i64),
+            (Figure::DurationMs, longest / MILLISECOND),
         ],
         explained_exchanges: rejected.copied().collect(),
         ..Incident::new(IncidentKind::StaleLeader, client.text(), stale.into_values().collect())

@@ -7,7 +7,7 @@ use foldhash::HashMap;
 use super::evidence::{Citations, Shown, by_consumer, is_mask, nothing_between, quoted_key};
 use crate::analysis::check::{
     evidence::FieldRef,
-    incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
+    incidents::{figure::Figure, incident::Incident, kind::IncidentKind, traffic::Traffic},
 };
 use crate::analysis::history::{
     groups::{Group, GroupAnalysis, GroupEventKind},
@@ -153,11 +153,11 @@ fn incident(
         );
     }
     let mut figures = vec![
-        ("partitions", stalls.len() as i64),
-        ("partition", partition.index.into()),
-        ("offset", first.offset),
-        ("attempts", fetch_runs.len() as i64),
-        ("duration_ms", period / MILLISECOND),
+        (Figure::Partitions, stalls.len() as i64),
+        (Figure::Partition, partition.index.into()),
+        (Figure::Offset, first.offset),
+        (Figure::Attempts, fetch_runs.len() as i64),
+        (Figure::DurationMs, period / MILLISECOND),
     ];
     let codec = suspect.as_ref().and_then(|suspect| suspect.codec);
     // Where a group starts over says nothing about how far it got.
@@ -167,7 +167,7 @@ fn incident(
         evidence.name(*n, partition, Shown::Own(field.clone()), detail);
         let n = traffic.session.cited_exchange(*n);
         summary += &format!("; the record at offset {offset} (exchange {n}) {description}");
-        figures.push(("record_offset", *offset));
+        figures.push((Figure::RecordOffset, *offset));
     } else if let Some(codec) = codec {
         summary += &format!("; it received a {codec} batch");
     }

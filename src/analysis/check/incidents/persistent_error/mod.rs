@@ -9,6 +9,7 @@ mod remedies;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
+    figure::Figure,
     incident::{Incident, retain_worst},
     kind::IncidentKind,
     requests::{creations, wording::clients},
@@ -130,9 +131,9 @@ fn incident(traffic: &Traffic<'_>, api: ApiKey, episodes: &[Episode]) -> Option<
         advice: remedy.advice,
         scope,
         figures: vec![
-            ("error_code", code.0.into()),
-            ("failed_requests", failed.len() as i64),
-            ("duration_ms", span / MILLISECOND),
+            (Figure::ErrorCode, code.0.into()),
+            (Figure::FailedRequests, failed.len() as i64),
+            (Figure::DurationMs, span / MILLISECOND),
         ],
         absences: gave_up.filter_map(|episode| no_retry(traffic, episode)).collect(),
         ..Incident::new(

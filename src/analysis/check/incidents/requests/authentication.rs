@@ -10,7 +10,8 @@ use super::{
     wording::{clients, quoted},
 };
 use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
+    figure::Figure, incident::Incident, kind::IncidentKind, phrases::list, settings::Setting,
+    traffic::Traffic,
 };
 use crate::analysis::history::{
     ErrorClass,
@@ -202,7 +203,8 @@ fn report(
                                 Kafka 4 refuses the SCRAM nonce of earlier releases";
         }
     }
-    incident.figures = vec![("error_code", code.into()), ("failed_requests", n_failed as i64)];
+    incident.figures =
+        vec![(Figure::ErrorCode, code.into()), (Figure::FailedRequests, n_failed as i64)];
     incident.with_refused_field(traffic)
 }
 

@@ -10,6 +10,7 @@ use super::{
     wording::{api_name, clients, named},
 };
 use crate::analysis::check::incidents::{
+    figure::Figure,
     incident::{Incident, retain_worst},
     kind::IncidentKind,
     phrases::list,
@@ -118,6 +119,7 @@ fn report(traffic: &Traffic<'_>, client: Text, code: i16, streaks: &[Streak<'_>]
         "grant the client's principal an ACL for these operations on {resource} \
          (kafka-acls.sh --add), or check that it logs in as the intended user"
     );
-    incident.figures = vec![("error_code", code.into()), ("failed_requests", n_failed as i64)];
+    incident.figures =
+        vec![(Figure::ErrorCode, code.into()), (Figure::FailedRequests, n_failed as i64)];
     incident.with_refused_field(traffic)
 }

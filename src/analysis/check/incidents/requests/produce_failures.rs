@@ -12,6 +12,7 @@ use super::{
     wording::{clients, epoch_advice, general_advice, named, quoted},
 };
 use crate::analysis::check::incidents::{
+    figure::Figure,
     incident::{Incident, retain_worst},
     kind::{Impact, IncidentKind},
     libraries::Library,
@@ -293,10 +294,10 @@ fn report(
         quoted(message),
     );
     incident.figures = vec![
-        ("error_code", code.into()),
-        ("failed_requests", n_failed as i64),
-        ("requests", n_requests as i64),
-        ("duration_ms", lasted / MILLISECOND),
+        (Figure::ErrorCode, code.into()),
+        (Figure::FailedRequests, n_failed as i64),
+        (Figure::Requests, n_requests as i64),
+        (Figure::DurationMs, lasted / MILLISECOND),
     ];
     if verdict == Verdict::Persistent {
         incident.absences.extend(absence(traffic, &streaks));

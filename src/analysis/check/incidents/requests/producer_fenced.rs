@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::wording::{clients, epoch_advice};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
-    incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
+    incidents::{figure::Figure, incident::Incident, kind::IncidentKind, traffic::Traffic},
 };
 use crate::analysis::history::transactions::{Transactional, is_epoch_error};
 use crate::protocol::event::{Text, counted, times};
@@ -114,8 +114,8 @@ fn report(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> {
         advice,
         scope,
         figures: vec![
-            ("failed_requests", rejections.len() as i64),
-            ("takeovers", takeovers.len() as i64),
+            (Figure::FailedRequests, rejections.len() as i64),
+            (Figure::Takeovers, takeovers.len() as i64),
         ],
         primary: Some(primary),
         explained_exchanges: epochs.failed_verifications.clone(),

@@ -7,6 +7,7 @@ use crate::analysis::check::{
     Who,
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         phrases::list,
@@ -127,10 +128,10 @@ fn report(
         scope: traffic.scope(throttles.iter().map(|throttle| &throttle.exchange)),
         who: Some(who),
         figures: vec![
-            ("throttled_responses", throttles.len() as i64),
-            ("throttled_ms", delay / MILLISECOND),
-            ("duration_ms", period / MILLISECOND),
-            ("max_throttle_ms", longest / MILLISECOND),
+            (Figure::ThrottledResponses, throttles.len() as i64),
+            (Figure::ThrottledMs, delay / MILLISECOND),
+            (Figure::DurationMs, period / MILLISECOND),
+            (Figure::MaxThrottleMs, longest / MILLISECOND),
         ],
         ..Incident::new(IncidentKind::Throttled, client.text(), evidence.collect())
     })

@@ -13,6 +13,7 @@ use super::{
     wording::{clients, general_advice, named, quoted},
 };
 use crate::analysis::check::incidents::{
+    figure::Figure,
     incident::{Incident, retain_worst},
     kind::IncidentKind,
     phrases::list,
@@ -118,9 +119,9 @@ fn report(
         duration(lasted),
     );
     incident.figures = vec![
-        ("error_code", code.into()),
-        ("failed_requests", n_failed as i64),
-        ("duration_ms", lasted / MILLISECOND),
+        (Figure::ErrorCode, code.into()),
+        (Figure::FailedRequests, n_failed as i64),
+        (Figure::DurationMs, lasted / MILLISECOND),
     ];
     if let Some(refusal) = refusals.last().filter(|_| partitions.is_none()) {
         incident.summary += &format!(

@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
+        figure::Figure,
         incident::{Incident, RecordHarm},
         kind::IncidentKind,
         partitions::evidence::{Citations, Shown},
@@ -147,9 +148,9 @@ fn incident(traffic: &Traffic<'_>, breaches: &[Breach]) -> Option<Incident> {
         .to_owned();
     incident.records = records;
     incident.figures = vec![
-        ("cases", breaches.len() as i64),
-        ("offset", first.at.offset),
-        ("contradicted_offset", first.other.offset),
+        (Figure::Cases, breaches.len() as i64),
+        (Figure::Offset, first.at.offset),
+        (Figure::ContradictedOffset, first.other.offset),
     ];
     if first.guarantee == Guarantee::CommitKept {
         // An OffsetCommit that the capture missed may have lowered the committed offset.

@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         libraries::Library,
@@ -119,6 +120,6 @@ fn incident(
         })
     });
     incident.absences = other_writes.collect::<Option<_>>().unwrap_or_default();
-    incident.figures = vec![("batches", duplicates.len() as i64), ("records", records)];
+    incident.figures = vec![(Figure::Batches, duplicates.len() as i64), (Figure::Records, records)];
     Some(incident)
 }

@@ -16,6 +16,7 @@ use crate::analysis::check::{
     Who,
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::{Incident, retain_worst},
         kind::IncidentKind,
         phrases::list,
@@ -352,10 +353,10 @@ fn incident(
         summary += &format!(" ({} partitions are affected)", partitions.len());
     }
     let mut figures = vec![
-        ("partitions", partitions.len() as i64),
-        ("last_stable_offset", stable),
-        ("high_watermark", high),
-        ("duration_ms", longest.duration() / MILLISECOND),
+        (Figure::Partitions, partitions.len() as i64),
+        (Figure::LastStableOffset, stable),
+        (Figure::HighWatermark, high),
+        (Figure::DurationMs, longest.duration() / MILLISECOND),
     ];
     if let Some(id) = producer.producer_id {
         summary += &if producer.has_disconnected {
@@ -363,11 +364,11 @@ fn incident(
         } else {
             format!("; the transaction belongs to producer {id}")
         };
-        figures.push(("producer_id", id));
+        figures.push((Figure::ProducerId, id));
     }
     if let Some(ms) = producer.timeout_ms {
         summary += &format!(" (timeout {})", duration(ms.saturating_mul(MILLISECOND)));
-        figures.push(("transaction_timeout_ms", ms));
+        figures.push((Figure::TransactionTimeoutMs, ms));
     }
     let advice = match (longest.is_resolved, &producer.transactional_id) {
         (true, _) => format!(

@@ -10,6 +10,7 @@ use foldhash::HashMap;
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         settings::Setting,
@@ -108,7 +109,8 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, producer: Producer) ->
     );
     incident.scope = traffic.scope(&exchanges);
     incident.share = exchanges.len() as f64 / producer.n_requests as f64;
-    incident.figures = vec![("requests", exchanges.len() as i64), ("wait_ms", wait / MILLISECOND)];
+    incident.figures =
+        vec![(Figure::Requests, exchanges.len() as i64), (Figure::WaitMs, wait / MILLISECOND)];
     Some(incident)
 }
 

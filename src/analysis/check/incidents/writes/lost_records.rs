@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         partitions::evidence::{Citations, Shown},
@@ -69,7 +70,7 @@ fn discarded(traffic: &Traffic<'_>, acks: &[&RepeatedAck]) -> Option<Incident> {
         first.partition.index,
     );
     incident.advice = format!("{RENUMBERING_ADVICE}; send the lost records again");
-    incident.figures = vec![("records", n_lost as i64), ("batches", acks.len() as i64)];
+    incident.figures = vec![(Figure::Records, n_lost as i64), (Figure::Batches, acks.len() as i64)];
     Some(incident)
 }
 
@@ -152,10 +153,10 @@ fn truncated(traffic: &Traffic<'_>, truncations: &[&Truncation]) -> Option<Incid
     };
     incident.advice = format!("{remedy}; send the lost records again");
     incident.figures = vec![
-        ("records", total),
-        ("partitions", n_partitions as i64),
-        ("from_offset", worst.reached.offset),
-        ("to_offset", worst.resumed.offset),
+        (Figure::Records, total),
+        (Figure::Partitions, n_partitions as i64),
+        (Figure::FromOffset, worst.reached.offset),
+        (Figure::ToOffset, worst.resumed.offset),
     ];
     incident.bound = bound;
     let subjects = [Subject::Partition(offsets.identity(worst.partition))];

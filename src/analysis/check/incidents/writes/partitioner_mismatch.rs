@@ -7,6 +7,7 @@ use foldhash::{HashMap, HashSet};
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         libraries::Library,
@@ -234,6 +235,7 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
         n_affected += if split.contains_key(key) { n_with_key } else { 0 };
     }
     incident.share = n_affected as f64 / n_records as f64;
-    incident.figures = vec![("keys", split.len() as i64), ("shared_keys", n_compared as i64)];
+    incident.figures =
+        vec![(Figure::Keys, split.len() as i64), (Figure::SharedKeys, n_compared as i64)];
     Some(incident.naming_exchange(there.n))
 }

@@ -3,6 +3,7 @@
 use crate::analysis::check::{
     evidence::FieldRef,
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         partitions::bursts::{self, Request},
@@ -77,8 +78,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                 .library_of(&incident)
                 .mention(", and let batches fill for 20-100 ms with ", Setting::Linger),
         );
-        incident.figures.push(("records", records as i64));
-        incident.figures.push(("request_bytes", mean_bytes as i64));
+        incident.figures.push((Figure::Records, records as i64));
+        incident.figures.push((Figure::RequestBytes, mean_bytes as i64));
         incidents.push(incident);
     }
     incidents

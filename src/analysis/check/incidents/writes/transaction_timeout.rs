@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         requests::{TRANSACTIONAL_APIS, wording::clients},
@@ -91,8 +92,10 @@ fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
         );
         incident.scope = traffic.scope(&exchanges);
         incident.scope.transactional_ids.extend(ids);
-        incident.figures =
-            vec![("failed_requests", exchanges.len() as i64), ("transaction_timeout_ms", ms)];
+        incident.figures = vec![
+            (Figure::FailedRequests, exchanges.len() as i64),
+            (Figure::TransactionTimeoutMs, ms),
+        ];
         incident.with_refused_field(traffic)
     });
     incidents.collect()
@@ -158,11 +161,11 @@ fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> 
     incident.scope.transactional_ids.insert(timeline.id.to_string());
     incident.explained_exchanges = explained;
     incident.figures = vec![
-        ("transactions", expiries.len() as i64),
-        ("records", n_records as i64),
-        ("duration_ms", longest.age / MILLISECOND),
+        (Figure::Transactions, expiries.len() as i64),
+        (Figure::Records, n_records as i64),
+        (Figure::DurationMs, longest.age / MILLISECOND),
     ];
-    incident.figures.extend(longest.timeout_ms.map(|ms| ("transaction_timeout_ms", ms)));
+    incident.figures.extend(longest.timeout_ms.map(|ms| (Figure::TransactionTimeoutMs, ms)));
     Some(incident.naming_exchange(longest.rejected.n))
 }
 

@@ -13,6 +13,7 @@ use super::{
 use crate::analysis::check::{
     evidence::Evidence,
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::{Impact, IncidentKind},
         network::connections::{TcpConnection, outcome, scope_of},
@@ -63,9 +64,11 @@ pub(super) fn detect<'a>(
             if let Some(doubt) = doubt {
                 incident.impact = Impact::Waste;
                 match doubt {
-                    Doubt::Replaced => incident.figures.push(("replaced", failed.len() as i64)),
+                    Doubt::Replaced => {
+                        incident.figures.push((Figure::Replaced, failed.len() as i64))
+                    }
                     Doubt::Early => {
-                        incident.figures.push(("before_service", failed.len() as i64));
+                        incident.figures.push((Figure::BeforeService, failed.len() as i64));
                         incident.advice =
                             "start the broker before its clients, or let them keep trying"
                                 .to_owned();
@@ -304,8 +307,8 @@ fn incident<'a>(
         targets: servers(failed).iter().map(Endpoint::to_string).collect(),
         scope: scope_of(traffic, failed),
         figures: vec![
-            ("connections", failed.len() as i64),
-            ("duration_ms", period.length() / MILLISECOND),
+            (Figure::Connections, failed.len() as i64),
+            (Figure::DurationMs, period.length() / MILLISECOND),
         ],
         periods: vec![period],
         explained_connections: failed.iter().chain(relayed).map(|it| it.n).collect(),

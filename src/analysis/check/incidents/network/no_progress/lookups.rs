@@ -8,6 +8,7 @@ use super::{MIN_DURATION, Progress, Stage};
 use crate::analysis::check::{
     evidence::{Evidence, FieldRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::{Impact, IncidentKind},
         network::connections::{TcpConnection, canonical},
@@ -137,8 +138,8 @@ fn incident(
         targets: traffic.groups_in(lookups).into_iter().chain(addresses).collect(),
         scope,
         figures: vec![
-            ("lookups", lookups.len() as i64),
-            ("duration_ms", period.length() / MILLISECOND),
+            (Figure::Lookups, lookups.len() as i64),
+            (Figure::DurationMs, period.length() / MILLISECOND),
         ],
         impact: Impact::Waste,
         absences: vec![Absence { period, client: Some(host), server: None }],

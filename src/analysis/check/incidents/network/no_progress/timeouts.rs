@@ -15,6 +15,7 @@ use super::client_of;
 use crate::analysis::check::{
     evidence::{Evidence, SegmentRef},
     incidents::{
+        figure::Figure,
         incident::Incident,
         kind::IncidentKind,
         network::connections::TcpConnection,
@@ -152,14 +153,14 @@ fn incident(
         duration(timeout),
     );
     let mut figures = vec![
-        ("connections", all.len() as i64),
-        ("duration_ms", period.length() / MILLISECOND),
-        ("timeout_ms", timeout / MILLISECOND),
+        (Figure::Connections, all.len() as i64),
+        (Figure::DurationMs, period.length() / MILLISECOND),
+        (Figure::TimeoutMs, timeout / MILLISECOND),
     ];
     let advice = if allowed > timeout {
         let field = wait_field(api);
         summary += &format!(", although {field} lets the broker take {}", duration(allowed));
-        figures.push(("allowed_ms", allowed / MILLISECOND));
+        figures.push((Figure::AllowedMs, allowed / MILLISECOND));
         format!(
             "raise the read timeout of the client, or of a proxy on its path, above {}, or lower the \
              setting behind {field}",

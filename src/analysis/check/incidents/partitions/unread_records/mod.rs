@@ -13,6 +13,7 @@ use super::{
     evidence::{Citations, Shown},
 };
 use crate::analysis::check::incidents::{
+    figure::Figure,
     groups,
     incident::{Incident, retain_worst},
     kind::{Impact, IncidentKind},
@@ -179,9 +180,9 @@ fn incident(
         incident.advice.insert_str(0, "unless the pause is intended, ");
     }
     incident.figures = vec![
-        ("partitions", partitions.len() as i64),
-        ("records", records.most),
-        ("duration_ms", period / MILLISECOND),
+        (Figure::Partitions, partitions.len() as i64),
+        (Figure::Records, records.most),
+        (Figure::DurationMs, period / MILLISECOND),
     ];
     incident.periods = waits.iter().map(|wait| wait.period).collect();
     incident.absences = absences(traffic, longest, group.members.get(longest.ownership.member)?);
