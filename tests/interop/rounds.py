@@ -16,10 +16,10 @@ from process import SetupError, exit_on_signals
 from random_rounds.faulty import judge as faulty
 from random_rounds.healthy import judge as healthy
 from random_rounds.launcher import record
-from random_rounds.storage import FAULTY, HEALTHY, KINDS, Kind, Round
+from random_rounds.storage import KINDS, Kind, Round
 from release import Release
 
-JUDGES = {HEALTHY: healthy.judge, FAULTY: faulty.judge}
+JUDGES = {"healthy": healthy.judge, "faulty": faulty.judge}
 HOME_VARIABLES = ("HOME", "XDG_CONFIG_HOME", "XDG_STATE_HOME", "XDG_CACHE_HOME", "XDG_DATA_HOME")
 
 
@@ -57,8 +57,8 @@ def _parse_arguments() -> argparse.Namespace:
     arguments = parser.parse_args()
     if not re.fullmatch(r"\d+\.\d+\.\d+", arguments.version):
         parser.error(f"expected a version such as 4.4.0, found {arguments.version!r}")
-    if not (arguments.healthy or arguments.faulty or arguments.replay):
-        parser.error("give --healthy, --faulty or --replay")
+    if not (arguments.replay or any(getattr(arguments, kind.name) for kind in KINDS)):
+        parser.error("give --healthy, --faulty, --double, --maintenance or --replay")
     return arguments
 
 
@@ -90,7 +90,7 @@ def _judge(kafscope: Kafscope, rounds: dict[Kind, list[Round]]) -> int:
     with tempfile.TemporaryDirectory() as home:
         # The user's settings and caches must not change a verdict.
         os.environ.update(dict.fromkeys(HOME_VARIABLES, home))
-        verdicts = {kind: JUDGES[kind](kafscope, each) for kind, each in rounds.items()}
+        verdicts = {kind: JUDGES[kind.package](kafscope, each) for kind, each in rounds.items()}
     for kind, each in verdicts.items():
         left_out = len(rounds[kind]) - len(each)
         remark = f" ({left_out} left out)" if left_out else ""

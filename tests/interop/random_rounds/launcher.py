@@ -1,4 +1,4 @@
-"""Builds the clients, and runs one recorder for each kind of round at the same time."""
+"""Builds the clients, and runs one recorder for each kind of round."""
 
 import os
 import shutil
@@ -12,7 +12,7 @@ from pathlib import Path
 from clients import virtual_environment
 from paths import SOURCES
 from process import Command, SetupError, run
-from random_rounds.storage import FAULTY, Kind
+from random_rounds.storage import HEALTHY, Kind
 from release import Release
 
 PACKAGE = SOURCES / "random_rounds"
@@ -36,11 +36,14 @@ def record(release: Release, seeds: Mapping[Kind, Sequence[int]]) -> Path:
         recorders = {}
         for kind, chosen in seeds.items():
             scratch = Path(stack.enter_context(tempfile.TemporaryDirectory(dir=release.directory)))
-            if kind == FAULTY:
+            if kind != HEALTHY:
                 _build_native_library(scratch)
-            module = f"random_rounds.{kind.name}.recorder"
-            arguments: Command = [release.version, directory, scratch, *map(str, chosen)]
+            module = f"random_rounds.{kind.package}.recorder"
+            arguments: Command = [kind.name, release.version, directory, scratch, *map(str, chosen)]
             recorders[kind] = stack.enter_context(_confined([python, "-m", module, *arguments]))
+            if kind != HEALTHY:
+                # Two cores suffice for only one cluster of three brokers.
+                recorders[kind].wait()
         _wait(recorders)
     return directory
 

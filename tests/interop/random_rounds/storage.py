@@ -38,9 +38,10 @@ class Round:
 
 @dataclass(frozen=True)
 class Kind:
-    """Healthy or faulty rounds. The name is also that of their package and their directory."""
+    """A kind of round. The name is also that of its option and its directory."""
 
     name: str
+    package: str  # Has the recorder and the judge.
     ledger_suffix: str
 
     def round(self, directory: Path, seed: int) -> Round:
@@ -50,17 +51,25 @@ class Kind:
         )
 
     def rounds(self, directory: Path) -> list[Round]:
-        """The rounds in a directory, or in its subdirectory for this kind, ordered by seed."""
+        """The rounds in a directory, or in its subdirectory for this kind, ordered by seed.
+
+        A directory that is not named after a kind holds healthy or faulty rounds.
+        """
+        is_named = any(kind.name == directory.name for kind in KINDS)
         if (directory / self.name).is_dir():
             directory /= self.name
+        elif self.name != (directory.name if is_named else self.package):
+            return []
         stems = (path.name.removesuffix(self.ledger_suffix) for path in directory.iterdir())
         seeds = sorted(int(stem) for stem in stems if stem.isdecimal())
         return [self.round(directory, seed) for seed in seeds]
 
 
-HEALTHY = Kind("healthy", ".ledger.json.zst")
-FAULTY = Kind("faulty", ".json.gz")
-KINDS = (HEALTHY, FAULTY)
+HEALTHY = Kind("healthy", "healthy", ".ledger.json.zst")
+FAULTY = Kind("faulty", "faulty", ".json.gz")
+DOUBLE = Kind("double", "faulty", ".json.gz")
+MAINTAINED = Kind("maintenance", "faulty", ".json.gz")
+KINDS = (HEALTHY, FAULTY, DOUBLE, MAINTAINED)
 
 
 def _read(path: Path) -> bytes:

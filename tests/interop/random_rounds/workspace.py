@@ -14,7 +14,7 @@ from pathlib import Path
 
 from kafscope import Json
 from process import Command, SetupError, run
-from random_rounds.storage import Kind
+from random_rounds.storage import KINDS, Kind
 from release import JVM_OPTIONS, Release
 from staging.network import Namespace
 
@@ -55,15 +55,16 @@ class Workspace:
         print(f"recorded {self.kind.name} round {seed}: {summary}", flush=True)
 
 
-def run_recorder(kind: Kind, record: Callable[[Workspace, Sequence[int]], None]) -> int:
+def run_recorder(record: Callable[[Workspace, Sequence[int]], None]) -> int:
     """Calls `record` in a new network namespace, and returns the exit status.
 
-    The arguments of the process, VERSION DIRECTORY SCRATCH SEED..., come from `launcher.py`.
+    The arguments of the process, KIND VERSION DIRECTORY SCRATCH SEED..., come from `launcher.py`.
     """
     if os.getpid() != 1:
         print("error: a recorder must be started by rounds.py", file=sys.stderr)
         return 2
-    version, directory, scratch, *seeds = sys.argv[1:]
+    name, version, directory, scratch, *seeds = sys.argv[1:]
+    kind = next(kind for kind in KINDS if kind.name == name)
     recordings, logs = Path(directory, kind.name), Path(directory, "logs", kind.name)
     try:
         Namespace()

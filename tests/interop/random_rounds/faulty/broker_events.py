@@ -1,4 +1,4 @@
-"""Compares the `cluster:` lines of a report and the connection endings with a round's fault."""
+"""Compares the `cluster:` lines of a report and the connection endings with a round's faults."""
 
 import re
 from collections.abc import Iterator
@@ -6,12 +6,15 @@ from pathlib import Path
 
 from kafscope import Kafscope
 from process import SetupError, run
-from random_rounds.faulty.plan import BROKERS, Fault, broker_address
+from random_rounds.faulty.plan import BROKERS, SPARE_BROKER, Fault, broker_address
 
+RESTARTED = {"restarted", "shut down", "left", "was absent"}
 UNAVAILABLE = {"was unavailable", "left", "was absent"}
 # The verbs that are true of the fault's broker. Nothing happens to any other broker.
 TRUE_VERBS = {
-    "restart": {"restarted", "shut down", "left", "was absent"},
+    "restart": RESTARTED,
+    "rolling": RESTARTED,
+    "expand": RESTARTED - {"restarted"},
     "kill-broker": UNAVAILABLE,
     "freeze-broker": UNAVAILABLE,
     "isolate-broker": UNAVAILABLE,
@@ -26,20 +29,28 @@ EVENT = re.compile(r"(?:broker (?P<node>\d+)|the broker at (?P<server>\S+)) (?P<
 CONSEQUENCES = ("fatal errors meanwhile: ", "unacknowledged records were not sent again: ")
 
 
-def false_claims(kafscope: Kafscope, capture: Path, fault: Fault) -> Iterator[str]:
-    """Yields each statement about a broker that the fault does not bear out."""
+def false_claims(kafscope: Kafscope, capture: Path, faults: list[Fault]) -> Iterator[str]:
+    """Yields each statement about a broker that the faults do not bear out."""
     for line in _cluster_lines(kafscope, capture):
         event = EVENT.match(line)
         if not event:
             raise SetupError(f"unknown line about the cluster in {capture}: {line}")
         node = int(event["node"]) if event["node"] else _node_at(event["server"])
-        if node != fault.broker or event["verb"] not in TRUE_VERBS.get(fault.kind, set()):
+        if not _is_true(event["verb"], node, faults):
             yield f"the report says: {line}"
     endings = kafscope.lines("stats", "--by", "endings", "--json", capture)
     stopped = {each["server"] for each in endings if each.get("reason") == "shutdown"}
     for server in sorted(stopped):
-        if fault.kind != "restart" or _node_at(server) != fault.broker:
+        if not _is_true("shut down", _node_at(server), faults):
             yield f"a connection to {server} is said to have ended in a controlled shutdown"
+
+
+def _is_true(verb: str, node: int | None, faults: list[Fault]) -> bool:
+    return any(
+        verb in TRUE_VERBS.get(fault.kind, set())
+        for fault in faults
+        if node in (BROKERS if fault.kind == "rolling" else [fault.broker])
+    )
 
 
 def _cluster_lines(kafscope: Kafscope, capture: Path) -> Iterator[str]:
@@ -54,4 +65,4 @@ def _cluster_lines(kafscope: Kafscope, capture: Path) -> Iterator[str]:
 
 def _node_at(server: str) -> int | None:
     host = server.rpartition(":")[0]
-    return next((node for node in BROKERS if broker_address(node) == host), None)
+    return next((node for node in (*BROKERS, SPARE_BROKER) if broker_address(node) == host), None)

@@ -1,4 +1,4 @@
-"""Compares the warnings of `kafscope check` about a faulty round with the round's ledger."""
+"""Compares the warnings of `kafscope check` with a faulty, double or maintenance round."""
 
 import json
 import re
@@ -11,7 +11,7 @@ from kafscope import Json, Kafscope
 from process import run
 from random_rounds.faulty import broker_events
 from random_rounds.faulty.ledger import Ledger
-from random_rounds.faulty.plan import broker_address
+from random_rounds.faulty.plan import MAINTENANCE, Fault, broker_address, describe
 from random_rounds.storage import Round
 from random_rounds.timing import unix_time
 from report import Difference, report
@@ -37,6 +37,7 @@ FITS = {
     "freeze-consumer": ABSENT_MEMBER | {"poll-timeout"},
     "slow-consumer": {"poll-timeout", "rebalance-wait", "unread-records", "consumer-lag"},
     "kill-transaction": {"hanging-transaction", "transaction-timeout"},
+    "wrong-password": {"auth-failures"},
 }
 # The kinds that count records, and the member of `Outcome` that has the true count.
 RECORD_COUNTS = {"lost-records": "lost", "duplicate-writes": "duplicated"}
@@ -57,7 +58,9 @@ class Point(StrEnum):
 
     NO_ALL_CLEAR = "no all-clear"
     FIRST_FITS = "the first warning fits"
+    BOTH_NAMED = "both faults are named"
     NO_FALSE_BLAME = "no false blame"
+    NO_FALSE_WARNING = "no false warning"
     TRUE_COUNTS = "no count exceeds the truth"
     TRUE_HISTORY = "no false broker event"
 
@@ -70,12 +73,12 @@ def judge(kafscope: Kafscope, rounds: Iterable[Round]) -> list[bool]:
     for each in rounds:
         ledger, warnings = Ledger(each.read_ledger()), _warnings(kafscope, each.capture)
         found = list(differences(warnings, ledger))
-        events = broker_events.false_claims(kafscope, each.capture, ledger.fault)
+        events = broker_events.false_claims(kafscope, each.capture, ledger.faults)
         found += [Difference(Point.TRUE_HISTORY, claim) for claim in events]
-        verdicts.append(report(f"faulty round {each.seed} ({ledger.fault.describe()})", found))
+        verdicts.append(report(f"round {each.seed} ({describe(ledger.faults)})", found))
         applicable.update(_applicable_points(warnings, ledger))
         failed.update({difference.subject for difference in found})
-    for point in Point:
+    for point in filter(applicable.get, Point):
         held = applicable[point] - failed[point]
         print(f"{point}: holds in {held} of the {applicable[point]} rounds to which it applies")
     return verdicts
@@ -83,13 +86,10 @@ def judge(kafscope: Kafscope, rounds: Iterable[Round]) -> list[bool]:
 
 def differences(warnings: list[Json], ledger: Ledger) -> Iterator[Difference]:
     """Yields each breach of a point, with the point as its subject."""
-    if not warnings and (harms := ledger.harms()):
-        yield Difference(Point.NO_ALL_CLEAR, f"no warning, but {'; '.join(harms)}")
-    if warnings and not _fits(warnings[0], warnings, ledger):
-        yield Difference(Point.FIRST_FITS, f"the first warning is {_quote(warnings[0])}")
-    for warning in warnings[1:]:
-        if not _fits(warning, warnings, ledger) and not _is_effect(warning, ledger):
-            yield Difference(Point.NO_FALSE_BLAME, f"it also blames {_quote(warning)}")
+    if _is_maintenance(ledger):
+        yield from _false_warnings(warnings, ledger)
+    else:
+        yield from _misdiagnoses(warnings, ledger)
     for detail in _overstated_counts(_record_claims(warnings), ledger):
         yield Difference(Point.TRUE_COUNTS, detail)
 
@@ -102,26 +102,93 @@ def _warnings(kafscope: Kafscope, capture: Path) -> list[Json]:
 
 def _applicable_points(warnings: list[Json], ledger: Ledger) -> Iterator[Point]:
     yield Point.TRUE_HISTORY
+    if _record_claims(warnings):
+        yield Point.TRUE_COUNTS
+    if _is_maintenance(ledger):
+        yield Point.NO_FALSE_WARNING
+        return
     if ledger.harms():
         yield Point.NO_ALL_CLEAR
     if warnings:
         yield from (Point.FIRST_FITS, Point.NO_FALSE_BLAME)
-    if _record_claims(warnings):
-        yield Point.TRUE_COUNTS
+    if _faults_to_name(ledger):
+        yield Point.BOTH_NAMED
+
+
+def _is_maintenance(ledger: Ledger) -> bool:
+    return all(fault.kind in MAINTENANCE for fault in ledger.faults)
+
+
+def _false_warnings(warnings: list[Json], ledger: Ledger) -> Iterator[Difference]:
+    """Maintenance is nobody's fault, so a warning may only tell of harm that the ledger has."""
+    harmed = [ledger.apps[name] for name in ledger.harms()]
+    for warning in warnings:
+        if warning["kind"] in RECORD_COUNTS:
+            continue  # Its count is judged instead.
+        is_borne_out = any(
+            app.name in warning.get("client_ids", []) or app.topic in warning.get("topics", [])
+            for app in harmed
+        )
+        if not (is_borne_out and _is_effect(warning, ledger)):
+            yield Difference(Point.NO_FALSE_WARNING, f"it warns of {_quote(warning)}")
+
+
+def _misdiagnoses(warnings: list[Json], ledger: Ledger) -> Iterator[Difference]:
+    if not warnings and (harms := ledger.harms()):
+        yield Difference(Point.NO_ALL_CLEAR, f"no warning, but {'; '.join(harms.values())}")
+    if warnings and not _fits(warnings[0], warnings, ledger):
+        yield Difference(Point.FIRST_FITS, f"the first warning is {_quote(warnings[0])}")
+    for detail in _unnamed_faults(warnings, ledger):
+        yield Difference(Point.BOTH_NAMED, detail)
+    for warning in warnings[1:]:
+        if not _fits(warning, warnings, ledger) and not _is_effect(warning, ledger):
+            yield Difference(Point.NO_FALSE_BLAME, f"it also blames {_quote(warning)}")
+
+
+def _faults_to_name(ledger: Ledger) -> list[Fault]:
+    """The faults of a double round that did harm."""
+    if len(ledger.faults) < 2:
+        return []
+    return [fault for fault in ledger.faults if ledger.harms_of(fault)]
+
+
+def _unnamed_faults(warnings: list[Json], ledger: Ledger) -> Iterator[str]:
+    """Each fault needs a warning of its own. A symptom or a count of records is not one."""
+    faults = _faults_to_name(ledger)
+    naming = [
+        {
+            index
+            for index, warning in enumerate(warnings)
+            if _names(warning, fault, warnings, ledger)
+        }
+        for fault in faults
+    ]
+    for fault, indexes in zip(faults, naming, strict=True):
+        if not indexes:
+            yield f"no warning names {fault.describe()}, but {'; '.join(ledger.harms_of(fault))}"
+    if all(naming) and len(set().union(*naming)) < len(faults):
+        yield "one warning stands for both faults"
 
 
 def _fits(finding: Json, warnings: list[Json], ledger: Ledger) -> bool:
-    """Whether a finding describes the fault and its target. Lost or duplicated records fit all."""
-    kinds = FITS[ledger.fault.kind] | RECORD_COUNTS.keys()
+    """Whether a finding names a fault, or counts the lost or duplicated records of its target."""
+    if finding["kind"] in RECORD_COUNTS:
+        return any(_names_target(finding, fault, ledger) for fault in ledger.faults)
+    return any(_names(finding, fault, warnings, ledger) for fault in ledger.faults)
+
+
+def _names(finding: Json, fault: Fault, warnings: list[Json], ledger: Ledger) -> bool:
+    """Whether a finding describes a fault and its target."""
+    kinds = FITS[fault.kind]
     has_retransmissions = any(each["kind"] == "network-stall" for each in _with_symptoms(warnings))
-    if ledger.fault.kind in ("isolate-broker", "drop-broker") and not has_retransmissions:
+    if fault.kind in ("isolate-broker", "drop-broker") and not has_retransmissions:
         # A broker that is cut off looks frozen until a client sends it something.
-        kinds.add("slow-broker")
-    return finding["kind"] in kinds and _names_target(finding, ledger)
+        kinds = kinds | {"slow-broker"}
+    return finding["kind"] in kinds and _names_target(finding, fault, ledger)
 
 
-def _names_target(finding: Json, ledger: Ledger) -> bool:
-    fault, text = ledger.fault, f"{finding['subject']}: {finding['message']}"
+def _names_target(finding: Json, fault: Fault, ledger: Ledger) -> bool:
+    text = f"{finding['subject']}: {finding['message']}"
     if fault.topic:
         return fault.topic in text or fault.topic in finding.get("topics", [])
     if fault.client:
@@ -147,13 +214,12 @@ def _names_broker(text: str, node: int) -> bool:
 
 
 def _is_effect(finding: Json, ledger: Ledger) -> bool:
-    """Whether a finding only tells of harm that the fault can have done."""
+    """Whether a finding only tells of harm that a fault can have done."""
     end = unix_time(finding.get("end_time") or finding["time"])
-    if ledger.fault.kind == "none" or end < ledger.times["fault_start"] - 1:
-        return False
+    earlier = [fault for fault in ledger.faults if fault.kind != "none" and fault.began - 1 <= end]
     if finding["kind"] == "session-timeout":
-        return ledger.fault.client is not None and _names_target(finding, ledger)
-    return finding["kind"] in EFFECTS
+        return any(fault.client and _names_target(finding, fault, ledger) for fault in earlier)
+    return bool(earlier) and finding["kind"] in EFFECTS
 
 
 def _record_claims(warnings: list[Json]) -> list[Json]:
@@ -174,7 +240,7 @@ def _overstated_counts(claims: list[Json], ledger: Ledger) -> Iterator[str]:
     drops = [claim for claim in claims if claim["kind"] == "produce-failures"]
     for name in sorted({name for claim in drops for name in claim["client_ids"]}):
         outcome = ledger.outcome(ledger.apps[name])
-        if not (outcome.failed or outcome.aborted or outcome.lost or ledger.fault.topic):
+        if not (outcome.failed or outcome.aborted or outcome.lost or ledger.has_deleted_topic):
             yield (
                 f"{name} is said to have dropped records, "
                 f"but none of its {outcome.sent} failed or is missing"

@@ -1,28 +1,51 @@
 """The hosts and the cluster of faulty rounds. The recorder's namespace routes between them."""
 
+import json
+import os
+import socket
 import time
 from collections.abc import Iterable
+from concurrent.futures import Future
 from pathlib import Path
 from typing import Any
 
 from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient
-from confluent_kafka.cimpl import NewTopic
+from confluent_kafka.admin._scram import (
+    ScramCredentialInfo,
+    ScramMechanism,
+    UserScramCredentialUpsertion,
+)
+from confluent_kafka.cimpl import NewPartitions, NewTopic
 
 from kafscope import Json
 from process import Command, run
-from random_rounds.faulty.plan import BROKERS, MAX_APPS, PARTITIONS, app_address, broker_address
+from random_rounds.faulty import sasl
+from random_rounds.faulty.plan import (
+    BROKERS,
+    MAX_APPS,
+    NAMES,
+    PARTITIONS,
+    SPARE_BROKER,
+    Topics,
+    app_address,
+    broker_address,
+)
 from random_rounds.network import Host, gateway, ip
 from random_rounds.timing import wait_until
 from random_rounds.workspace import Process, Workspace, spawn
 
 CONTROLLER = 9
+NODES = (CONTROLLER, *BROKERS, SPARE_BROKER)
 BOOTSTRAP = ",".join(f"{broker_address(node)}:9092" for node in BROKERS)
+SASL_BOOTSTRAP = ",".join(f"{broker_address(node)}:{sasl.PORT}" for node in BROKERS)
 CLIENT_BRIDGE = "clients"
 SETTINGS = {
     "controller.quorum.voters": f"{CONTROLLER}@{broker_address(CONTROLLER)}:9093",
     "controller.listener.names": "CONTROLLER",
-    "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
+    "listener.security.protocol.map": (
+        f"CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,{sasl.PROTOCOL}:{sasl.PROTOCOL}"
+    ),
     "auto.create.topics.enable": "false",
     "auto.leader.rebalance.enable": "false",
     "min.insync.replicas": 2,
@@ -41,18 +64,20 @@ SETTINGS = {
     "log.index.size.max.bytes": 40000,
 }
 SETTLE_TIMEOUT_S = 180
+SCRAM_ITERATIONS = 4096
 
 
 class Lab:
-    """Three brokers, a controller that is never harmed, and the hosts of the applications."""
+    """Three brokers and a spare, a controller that is never harmed, and the applications' hosts."""
 
     def __init__(self, workspace: Workspace) -> None:
         self.workspace = workspace
         self.hosts = _create_hosts()
+        _disable_java_dns(workspace.scratch)
         self.nodes: dict[int, Process] = {}
         self._jvm: Process | None = None
-        self._configs = {node: self._format(node) for node in (CONTROLLER, *BROKERS)}
-        for node in self._configs:
+        self._configs = {node: self._format(node) for node in NODES}
+        for node in (CONTROLLER, *BROKERS):
             self.start(node)
         self._admin: Any = AdminClient(
             {"bootstrap.servers": BOOTSTRAP, "log_level": 0, "reconnect.backoff.max.ms": 500}
@@ -64,6 +89,12 @@ class Lab:
         java = self.workspace.java("kafka.Kafka", self._configs[node])
         log = self.workspace.logs / f"node-{node}.log"
         self.nodes[node] = spawn(self.hosts[broker_address(node)].command(java), log)
+
+    def stop(self, node: int) -> None:
+        """Returns when a broker has ended its controlled shutdown."""
+        process = self.nodes.pop(node)
+        process.terminate()
+        process.wait(SETTLE_TIMEOUT_S)
 
     def java_apps(self) -> Command:
         """The command of a JVM that runs applications."""
@@ -80,24 +111,42 @@ class Lab:
         """Waits until every replica is in sync and every partition has its preferred leader."""
         wait_until("a healthy cluster", self._try_to_settle, SETTLE_TIMEOUT_S)
 
-    def create_topics(self, topics: dict[str, list[list[int]]]) -> None:
+    def create_topics(self, topics: Topics) -> None:
         """Creates topics with the given replicas for each partition."""
         new = [NewTopic(name, PARTITIONS, replica_assignment=each) for name, each in topics.items()]
-        for created in self._admin.create_topics(new).values():
-            created.result()
+        _wait_for_all(self._admin.create_topics(new))
 
     def delete_topics(self, topics: Iterable[str]) -> None:
         """Returns when the controller has deleted the topics."""
         if names := list(topics):
-            for deleted in self._admin.delete_topics(names).values():
-                deleted.result()
+            _wait_for_all(self._admin.delete_topics(names))
+
+    def grow_topics(self, topics: Iterable[str], partitions: int) -> None:
+        """Adds partitions until each topic has that many."""
+        new = [NewPartitions(name, partitions) for name in topics]
+        _wait_for_all(self._admin.create_partitions(new))
+
+    def reassign(self, topics: Topics) -> None:
+        """Moves partitions to the given replicas, and elects the preferred leaders of all."""
+        run(self._reassignment(topics), timeout_s=SETTLE_TIMEOUT_S)
+
+    def set_password(self, user: str, password: str) -> None:
+        """Creates or changes a user of SCRAM."""
+        info = ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, SCRAM_ITERATIONS)
+        change = UserScramCredentialUpsertion(user, info, password.encode())
+        _wait_for_all(self._admin.alter_user_scram_credentials([change]))
+
+    def _reassignment(self, topics: Topics) -> Command:
+        return self.workspace.java("Reassignment", BOOTSTRAP, json.dumps(topics))
 
     def _format(self, node: int) -> Path:
         address = broker_address(node)
+        own: dict[str, object]
         if node == CONTROLLER:
             own = {"process.roles": "controller", "listeners": f"CONTROLLER://{address}:9093"}
         else:
-            own = {"process.roles": "broker", "listeners": f"PLAINTEXT://{address}:9092"}
+            listeners = f"PLAINTEXT://{address}:9092,{sasl.PROTOCOL}://{address}:{sasl.PORT}"
+            own = {"process.roles": "broker", "listeners": listeners} | sasl.broker_settings(NAMES)
         return self.workspace.format_node(node, {**own, **SETTINGS})
 
     def _try_to_settle(self) -> bool:
@@ -107,11 +156,11 @@ class Lab:
                 each for topic in cluster.topics.values() for each in topic.partitions.values()
             ]
             is_in_sync = all(len(each.isrs) == len(each.replicas) for each in partitions)
-            if len(cluster.brokers) == len(BROKERS) and is_in_sync:
+            if cluster.brokers.keys() == self.nodes.keys() - {CONTROLLER} and is_in_sync:
                 if all(each.leader == each.replicas[0] for each in partitions):
                     return True
                 # A failed election is repeated with the next attempt.
-                run(self.workspace.java("PreferredElection", BOOTSTRAP), statuses=(0, 1))
+                run(self._reassignment({}), statuses=(0, 1))
         except KafkaException:
             pass  # A broker that is still starting may not answer.
         time.sleep(0.3)
@@ -130,10 +179,11 @@ def read_back(topic: str) -> list[tuple[str, int | None, int | None]]:
         "log_level": 0,
     }
     consumer = Consumer(config)
-    consumer.assign([TopicPartition(topic, each, OFFSET_BEGINNING) for each in range(PARTITIONS)])
+    partitions = consumer.list_topics(topic, timeout=30).topics[topic].partitions
+    consumer.assign([TopicPartition(topic, each, OFFSET_BEGINNING) for each in partitions])
     records = []
     ended: set[int | None] = set()
-    while len(ended) < PARTITIONS:
+    while len(ended) < len(partitions):
         if (message := consumer.poll(30)) is None:
             raise TimeoutError(f"cannot read back {topic}")
         if (error := message.error()) is None:
@@ -152,13 +202,25 @@ def filter_routed_packets(rules: Iterable[str]) -> None:
     run(["nft", "-f", "-"], stdin=f"flush ruleset\n{table}")
 
 
+def _wait_for_all(futures: dict[str, Future[None]]) -> None:
+    for future in futures.values():
+        future.result()
+
+
+def _disable_java_dns(directory: Path) -> None:
+    """With SASL, Java looks up the names of addresses, and no name server is in reach."""
+    hosts = directory / "hosts"
+    hosts.write_text(f"127.0.0.1 localhost {socket.gethostname()}\n")
+    os.environ["JAVA_TOOL_OPTIONS"] = f"-Djdk.net.hosts.file={hosts}"
+
+
 def _create_hosts() -> dict[str, Host]:
     Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
     # With this switch on, the resets of nftables bypass the bridge, and so the capture.
     bridge_filter = Path("/proc/sys/net/bridge/bridge-nf-call-iptables")
     if bridge_filter.exists():
         bridge_filter.write_text("0")
-    bridges = {f"node{node}": [broker_address(node)] for node in (*BROKERS, CONTROLLER)}
+    bridges = {f"node{node}": [broker_address(node)] for node in NODES}
     bridges[CLIENT_BRIDGE] = [app_address(index) for index in range(MAX_APPS)]
     hosts: dict[str, Host] = {}
     for bridge, addresses in bridges.items():

@@ -7,7 +7,7 @@ from itertools import pairwise
 from typing import Any
 
 from kafscope import Json
-from random_rounds.faulty.plan import App, Fault
+from random_rounds.faulty.plan import PROCESS_FAULTS, App, Fault, exposed_clients
 
 STALL_SECONDS = 10
 
@@ -34,14 +34,15 @@ class Ledger:
     """The plan, the events of the clients, and the logs as they were read back."""
 
     def __init__(self, data: Json) -> None:
-        self.fault = Fault(**data["fault"])
+        self._data = data
+        self.faults = _read_faults(data)
+        self.has_deleted_topic = any(fault.topic for fault in self.faults)
         self.apps = {app["name"]: App(**app) for app in data["apps"]}
-        self.times: dict[str, float] = data["times"]
         self._events: dict[str, list[Event]] = data["events"]
         self._copies = {
             topic: Counter(record for record, *_ in log) for topic, log in data["logs"].items()
         }
-        self._start, self._end = self.times["capture_start"], self.times["capture_end"]
+        self._start, self._end = data["times"]["capture_start"], data["times"]["capture_end"]
         self.outcomes = {name: self.outcome(app, self._end) for name, app in self.apps.items()}
 
     def outcome(self, app: App, until: float = math.inf) -> Outcome:
@@ -68,9 +69,9 @@ class Ledger:
             outcome.duplicated = sum(max(0, copies[record] - 1) for record in sent)
         return outcome
 
-    def harms(self) -> list[str]:
-        """The harm that a capture can be expected to show, with one entry for each client."""
-        harms = []
+    def harms(self) -> dict[str, str]:
+        """The harm that a capture can be expected to show, for each client that suffered any."""
+        harms = {}
         for name, outcome in self.outcomes.items():
             counts = {
                 "failed sends": outcome.failed,
@@ -83,12 +84,22 @@ class Ledger:
             if outcome.stall >= STALL_SECONDS:
                 parts.append(f"stalled {outcome.stall} s")
             if parts:
-                harms.append(f"{name} {', '.join(parts)}")
+                harms[name] = f"{name} {', '.join(parts)}"
         return harms
+
+    def harms_of(self, fault: Fault) -> list[str]:
+        """The harm of the clients that are exposed to one of the faults."""
+        exposed = exposed_clients(fault, self.faults, list(self.apps.values()))
+        ledger = self
+        if fault.kind in PROCESS_FAULTS:
+            # It stalls readers only while it lasts, so the rest of a stall is not its doing.
+            period = {"capture_start": fault.began, "capture_end": fault.ended}
+            ledger = Ledger(self._data | {"times": self._data["times"] | period})
+        return [harm for name, harm in ledger.harms().items() if name in exposed]
 
     def total(self, what: str) -> int | None:
         """All `lost` or `duplicated` records, even after the capture; None if a topic is gone."""
-        if self.fault.topic:
+        if self.has_deleted_topic:
             return None
         return sum(getattr(self.outcome(app), what) for app in self.apps.values())
 
@@ -99,10 +110,11 @@ class Ledger:
         waits = [(time, settled.get(record, self._end)) for record, time in sent.items()]
         progress = [event[0] for event in self._events[app.name] if event[1] != "error"]
         waits += pairwise([*progress, self._end])
-        if self.fault.kind == "kill-transaction" and self.fault.client == app.name:
-            # A process does not wait while it is dead.
-            killed, revived = self.times["fault_start"], self.times["fault_end"]
-            waits = [(start, end) for start, end in waits if end < killed or start > revived]
+        for fault in self.faults:
+            if fault.kind == "kill-transaction" and fault.client == app.name:
+                # A process does not wait while it is dead.
+                killed, revived = fault.began, fault.ended
+                waits = [(start, end) for start, end in waits if end < killed or start > revived]
         return max((self._captured_seconds(*wait) for wait in waits), default=0.0)
 
     def _reading_stall(self, app: App) -> float:
@@ -149,3 +161,11 @@ class Ledger:
 
     def _captured_seconds(self, start: float, end: float) -> float:
         return round(max(0.0, min(end, self._end) - max(start, self._start)), 1)
+
+
+def _read_faults(data: Json) -> list[Fault]:
+    """Also reads the ledgers that have one `fault`, and its moments among their `times`."""
+    if "faults" in data:
+        return [Fault(**fault) for fault in data["faults"]]
+    times = data["times"]
+    return [Fault(**data["fault"], began=times["fault_start"], ended=times["fault_end"])]

@@ -1,4 +1,4 @@
-"""Draws the applications and the fault of a faulty round.
+"""Draws the applications and the faults of a faulty, double or maintenance round.
 
 A seed names a plan only as long as the order of the draws stays the same.
 """
@@ -6,18 +6,27 @@ A seed names a plan only as long as the order of the draws stays the same.
 import random
 from dataclasses import dataclass, field
 
+from random_rounds.faulty import sasl
+
 BROKERS = (1, 2, 3)
+SPARE_BROKER = 4
 ROUND_SECONDS = 45
+# A double round shows this much of what follows its faults.
+AFTERMATH_SECONDS = 12
+SASL_PROBABILITY = 1 / 3
 PARTITIONS = 3
 REPLICATION_FACTOR = 3
 MAX_APPS = 5
 
-FAULTS = (
-    *("none", "restart", "election", "delete-topic"),
+CONNECTION_FAULTS = (
     *("kill-broker", "freeze-broker", "isolate-broker", "split-broker"),
     *("drop-broker", "reset-broker", "drop-client", "reset-client"),
-    *("kill-consumer", "freeze-consumer", "slow-consumer", "kill-transaction"),
 )
+PROCESS_FAULTS = ("kill-consumer", "freeze-consumer", "slow-consumer", "kill-transaction")
+FAULTS = ("none", "restart", "election", "delete-topic", *CONNECTION_FAULTS, *PROCESS_FAULTS)
+# These faults take an admin request, and last until the round ends.
+ADMIN_FAULTS = ("delete-topic", "wrong-password")
+MAINTENANCE = ("rolling", "reassign", "grow", "expand")
 NAMES = ["billing", "search", "mailer", "checkout", "pricing", "audit", "shipping"]
 # Pairs of request.timeout.ms and delivery.timeout.ms.
 TIMEOUTS = [(3000, 8000), (5000, 12000), (8000, 20000), (30000, 120000)]
@@ -28,6 +37,8 @@ GUARANTEES = [
 ]
 
 Config = dict[str, str | int | bool]
+# The replicas of each partition of each topic.
+Topics = dict[str, list[list[int]]]
 
 
 @dataclass
@@ -46,7 +57,7 @@ class App:
 
 @dataclass
 class Fault:
-    """What goes wrong and to whom. Times are seconds from the start of the round."""
+    """What goes wrong and to whom, or what an operator does. Times count from the round's start."""
 
     kind: str
     start: float
@@ -55,6 +66,9 @@ class Fault:
     client: str | None = None
     topic: str | None = None
     replies_only: bool = False  # Only the packets towards clients are dropped.
+    # The Unix times at which the recorder did cause and end it.
+    began: float = 0.0
+    ended: float = 0.0
 
     def describe(self) -> str:
         """The kind and the target, such as "drop-client billing 2"."""
@@ -67,11 +81,17 @@ class Plan:
     """Everything that a seed fixes."""
 
     seed: int
-    fault: Fault
+    faults: list[Fault]
     capture_start: float  # Above zero, the capture misses how the clients connect.
+    seconds: float = ROUND_SECONDS
+    uses_sasl: bool = False
     apps: list[App] = field(default_factory=list)
-    # The replicas of each partition of each topic.
-    topics: dict[str, list[list[int]]] = field(default_factory=dict)
+    topics: Topics = field(default_factory=dict)
+
+
+def describe(faults: list[Fault]) -> str:
+    """The kinds and targets, such as "kill-broker 2 and slow-consumer billing"."""
+    return " and ".join(fault.describe() for fault in faults)
 
 
 def broker_address(node: int) -> str:
@@ -84,12 +104,89 @@ def app_address(index: int) -> str:
     return f"10.1.0.{11 + index}"
 
 
-def draw(seed: int) -> Plan:
-    """Three to five applications, of which the first produces and the second consumes."""
+def draw_faulty(seed: int) -> Plan:
+    """One fault, or none."""
     rng = random.Random(seed)
     start = round(rng.uniform(9, 14), 1)
     length = round(rng.uniform(4, 24), 1)
-    plan = Plan(seed, Fault(_fault_kind(seed), start, length), capture_start=rng.choice([0, 4]))
+    return _draw_plan(rng, seed, [Fault(_fault_kind(seed), start, length)])
+
+
+def draw_double(seed: int) -> Plan:
+    """A fault of connections and one of an application or topic, which overlap in time.
+
+    The clients are drawn again until each fault exposes some, and none is exposed to both.
+    """
+    rng = random.Random(f"double/{seed}")
+    uses_sasl = rng.random() < SASL_PROBABILITY
+    others = [*PROCESS_FAULTS, *(ADMIN_FAULTS if uses_sasl else ["delete-topic"])]
+    kinds = rng.sample([rng.choice(CONNECTION_FAULTS), rng.choice(others)], 2)
+    # An admin request comes first, because a broken broker might not answer it.
+    kinds.sort(key=lambda kind: kind not in ADMIN_FAULTS)
+    while True:
+        plan = _draw_plan(rng, seed, [_long_fault(rng, kind) for kind in kinds])
+        first, second = plan.faults
+        one, other = (exposed_clients(each, plan.faults, plan.apps) for each in plan.faults)
+        is_same_victim = first.client and first.client == second.client
+        if one and other and one.isdisjoint(other) and not is_same_victim:
+            break
+    delay = rng.choice([0, rng.uniform(0, first.length)])
+    if first.kind in ADMIN_FAULTS:
+        delay += 1
+    second.start = round(first.start + delay, 1)
+    end = max(fault.start + fault.length for fault in plan.faults)
+    plan.seconds = max(ROUND_SECONDS, end + AFTERMATH_SECONDS)
+    if uses_sasl:
+        _add_logins(rng, plan)
+    return plan
+
+
+def draw_maintenance(seed: int) -> Plan:
+    """Consecutive seeds take turns through the kinds of maintenance."""
+    rng = random.Random(f"maintenance/{seed}")
+    kind = MAINTENANCE[seed % len(MAINTENANCE)]
+    plan = _draw_plan(rng, seed, [_long_fault(rng, kind)])
+    if kind == "reassign":
+        # With a replica on every broker, there would be nowhere to move one.
+        plan.topics = {name: [each[:-1] for each in old] for name, old in plan.topics.items()}
+    elif kind == "grow":
+        # By default, clients would learn of the new partitions only after five minutes.
+        for app in plan.apps:
+            is_java = app.library == "java"
+            setting = "metadata.max.age.ms" if is_java else "topic.metadata.refresh.interval.ms"
+            app.config[setting] = rng.choice([5000, 10000, 20000])
+    if rng.random() < SASL_PROBABILITY:
+        _add_logins(rng, plan)
+    return plan
+
+
+def exposed_clients(fault: Fault, faults: list[Fault], apps: list[App]) -> set[str]:
+    """The clients whose harm is put down to one of a round's faults.
+
+    A broker's fault can harm anybody, so it gets the clients that the other fault leaves.
+    """
+    if fault.topic:
+        return {app.name for app in apps if app.topic == fault.topic}
+    if not fault.client:
+        others = (exposed_clients(each, faults, apps) for each in faults if each is not fault)
+        return {app.name for app in apps}.difference(*others)
+    victim = next(app for app in apps if app.name == fault.client)
+    if group := victim.config.get("group.id"):
+        return {app.name for app in apps if app.config.get("group.id") == group}
+    # A killed producer neither waits nor fails.
+    exposed = set() if fault.kind == "kill-transaction" else {victim.name}
+    peers = [app for app in apps if app.topic == victim.topic and app is not victim]
+    if "transactional.id" in victim.config and any(app.role == "producer" for app in peers):
+        # Its open transaction holds back the records of the other producer.
+        exposed |= {
+            app.name for app in peers if app.config.get("isolation.level") == "read_committed"
+        }
+    return exposed
+
+
+def _draw_plan(rng: random.Random, seed: int, faults: list[Fault]) -> Plan:
+    """Three to five applications, of which the first produces and the second consumes."""
+    plan = Plan(seed, faults, capture_start=rng.choice([0, 4]))
     roles = ["producer", "consumer"]
     roles += rng.choices(roles, k=rng.randint(1, MAX_APPS - 2))
     groups: dict[str, Config] = {}
@@ -99,8 +196,14 @@ def draw(seed: int) -> Plan:
             _add_producer(rng, plan, name, library)
         else:
             _add_consumer(rng, plan, name, library, groups)
-    _choose_target(rng, plan)
+    for fault in faults:
+        _choose_target(rng, plan, fault)
     return plan
+
+
+def _long_fault(rng: random.Random, kind: str) -> Fault:
+    """A fault that outlasts every session timeout."""
+    return Fault(kind, round(rng.uniform(11, 15), 1), round(rng.uniform(12, 24), 1))
 
 
 def _fault_kind(seed: int) -> str:
@@ -111,7 +214,7 @@ def _fault_kind(seed: int) -> str:
 
 def _add_producer(rng: random.Random, plan: Plan, name: str, library: str) -> None:
     topic = f"{rng.choice(['orders', 'payments'])}-{plan.seed}"
-    is_victim = not plan.apps and plan.fault.kind == "kill-transaction"
+    is_victim = not plan.apps and any(each.kind == "kill-transaction" for each in plan.faults)
     is_transactional = rng.random() < 0.25 or is_victim
     request_ms, delivery_ms = rng.choice(TIMEOUTS)
     acks, is_idempotent = rng.choice(GUARANTEES)
@@ -164,8 +267,7 @@ def _add_consumer(
     plan.apps.append(App(name, address, library, "consumer", topic, config, commit=commit))
 
 
-def _choose_target(rng: random.Random, plan: Plan) -> None:
-    fault = plan.fault
+def _choose_target(rng: random.Random, plan: Plan, fault: Fault) -> None:
     if fault.kind in ("restart", "election") or fault.kind.endswith("-broker"):
         fault.broker = rng.choice(BROKERS)
     elif fault.kind.endswith("-client"):
@@ -181,4 +283,17 @@ def _choose_target(rng: random.Random, plan: Plan) -> None:
         fault.client = plan.apps[0].name
     elif fault.kind == "delete-topic":
         fault.topic = rng.choice(list(plan.topics))
+    elif fault.kind == "wrong-password":
+        fault.client = rng.choice(plan.apps).name
+    elif fault.kind == "expand":
+        fault.broker = SPARE_BROKER
     fault.replies_only = fault.kind.startswith("drop-") and rng.random() < 0.3
+
+
+def _add_logins(rng: random.Random, plan: Plan) -> None:
+    plan.uses_sasl = True
+    locked_out = [fault.client for fault in plan.faults if fault.kind == "wrong-password"]
+    for app in plan.apps:
+        # Only a SCRAM password can be changed while the brokers run.
+        mechanism = "SCRAM-SHA-256" if app.name in locked_out else rng.choice(sasl.MECHANISMS)
+        app.config |= sasl.client_settings(app.library, app.name, mechanism)

@@ -1,4 +1,4 @@
-"""Records faulty rounds: runs the applications of a plan, and injects its fault."""
+"""Records faulty, double and maintenance rounds: runs a plan's applications, and its faults."""
 
 import json
 import os
@@ -7,17 +7,37 @@ import sys
 import threading
 import time
 from collections.abc import Sequence
-from contextlib import ExitStack
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, suppress
 from dataclasses import asdict
 
-from random_rounds.faulty.lab import BOOTSTRAP, CLIENT_BRIDGE, Lab, filter_routed_packets, read_back
+from random_rounds.faulty import maintenance, sasl
+from random_rounds.faulty.lab import (
+    BOOTSTRAP,
+    CLIENT_BRIDGE,
+    SASL_BOOTSTRAP,
+    Lab,
+    filter_routed_packets,
+    read_back,
+)
 from random_rounds.faulty.ledger import Event, Ledger
-from random_rounds.faulty.plan import ROUND_SECONDS, App, Fault, Plan, broker_address, draw
+from random_rounds.faulty.plan import (
+    MAINTENANCE,
+    App,
+    Fault,
+    Plan,
+    broker_address,
+    describe,
+    draw_double,
+    draw_faulty,
+    draw_maintenance,
+)
 from random_rounds.network import tcpdump
-from random_rounds.storage import FAULTY
+from random_rounds.storage import DOUBLE, FAULTY, MAINTAINED
 from random_rounds.timing import sleep_until, wait_until
 from random_rounds.workspace import Process, Workspace, python, run_recorder, spawn, submit
 
+DRAWS = {FAULTY: draw_faulty, DOUBLE: draw_double, MAINTAINED: draw_maintenance}
 CAPTURE = ("-i", CLIENT_BRIDGE, "--immediate-mode", "-B", "32768", "tcp")
 CLIENT_NETWORK = "10.1.0.0/24"
 SERVER_NETWORK = "10.2.0.0/16"
@@ -25,6 +45,9 @@ WHOLE_NETWORK = "10.0.0.0/8"
 # These faults send a signal to a client.
 SIGNALLED = ("kill-consumer", "freeze-consumer", "kill-transaction")
 STOP_TIMEOUT_S = 5
+TRANSACTION_WAIT_S = 10
+# The capture goes on for this long after a fault that ended later than planned.
+MIN_AFTERMATH_SECONDS = 7
 
 
 def record(workspace: Workspace, seeds: Sequence[int]) -> None:
@@ -32,7 +55,7 @@ def record(workspace: Workspace, seeds: Sequence[int]) -> None:
     lab = Lab(workspace)
     RoundRecorder(lab, _warm_up_plan()).warm_up()
     for seed in seeds:
-        RoundRecorder(lab, draw(seed)).record()
+        RoundRecorder(lab, DRAWS[workspace.kind](seed)).record()
 
 
 class RoundRecorder:
@@ -64,11 +87,14 @@ class RoundRecorder:
         """Plays the plan, and saves its capture and its ledger."""
         lab, plan = self._lab, self._plan
         lab.create_topics(plan.topics)
+        if plan.uses_sasl:
+            for app in plan.apps:
+                lab.set_password(app.name, sasl.PASSWORD)
         time.sleep(0.7)
         self._play()
         self._stop()
         lab.settle()
-        kept = [topic for topic in plan.topics if topic != plan.fault.topic]
+        kept = sorted(plan.topics.keys() - {fault.topic for fault in plan.faults})
         machine = {"overslept": round(self._overslept, 2), "load": round(os.getloadavg()[0], 1)}
         ledger = asdict(plan) | {
             "times": self._times,
@@ -79,7 +105,7 @@ class RoundRecorder:
         }
         lab.delete_topics(kept)
         ledger["outcomes"] = {name: asdict(each) for name, each in Ledger(ledger).outcomes.items()}
-        lab.workspace.save(plan.seed, self._pcap, ledger, plan.fault.describe())
+        lab.workspace.save(plan.seed, self._pcap, ledger, describe(plan.faults))
 
     def _play(self) -> None:
         plan = self._plan
@@ -93,9 +119,9 @@ class RoundRecorder:
             if plan.capture_start:
                 sleep_until(start + plan.capture_start)
                 self._start_capture(stack)
-            sleep_until(start + plan.fault.start)
-            self._inject(plan.fault)
-            sleep_until(start + ROUND_SECONDS)
+            with ThreadPoolExecutor() as threads:
+                list(threads.map(self._inject, plan.faults))
+            sleep_until(max(start + plan.seconds, time.time() + MIN_AFTERMATH_SECONDS))
             self._mark("capture_end")
 
     def _watch_machine(self) -> None:
@@ -111,14 +137,15 @@ class RoundRecorder:
 
     def _launch(self, app: App, life: str = "a") -> None:
         """Starts an application. A Java one has its own JVM only if it is to get a signal."""
-        host, fault = self._lab.hosts[app.address], self._plan.fault
+        host, plan = self._lab.hosts[app.address], self._plan
         log = self._directory / f"{app.name}.log"
         if app.library != "java":
             self._processes[app.name] = spawn(host.command(python("faulty.app")), log)
-        elif fault.kind in SIGNALLED and fault.client == app.name:
+        elif any(fault.kind in SIGNALLED and fault.client == app.name for fault in plan.faults):
             self._processes[app.name] = spawn(self._lab.java_apps(), log)
+        servers = SASL_BOOTSTRAP if plan.uses_sasl else BOOTSTRAP
         job = asdict(app) | {
-            "config": app.config | {"bootstrap.servers": BOOTSTRAP, "client.id": app.name},
+            "config": app.config | {"bootstrap.servers": servers, "client.id": app.name},
             "namespace": host.namespace,
             "prefix": f"{app.name}/{life}",
             "journal": str(self._directory / f"{app.name}.jsonl"),
@@ -128,49 +155,61 @@ class RoundRecorder:
         submit(self._processes.get(app.name, self._jvm), job)
 
     def _inject(self, fault: Fault) -> None:
-        """Causes the fault, waits for its length, and ends it."""
+        """Causes the fault at its time, waits for its length, and ends it."""
+        sleep_until(self._times["start"] + fault.start)
         if fault.kind == "kill-transaction":
-            is_open = ["begin", "sent", "acked"]
-            wait_until("a transaction", lambda: self._event_names(self._victim())[-3:] == is_open)
-        start = self._mark("fault_start")
+            self._wait_for_transaction(self._victim(fault))
+        fault.began = time.time()
         match fault.kind:
             case "none":
                 pass
-            case "election":
-                config = {"bootstrap.servers": BOOTSTRAP}
-                submit(self._jvm, {"role": "election", "broker": fault.broker, "config": config})
+            case kind if kind in ("election", *MAINTENANCE):
+                maintenance.perform(self._lab, fault, self._plan.topics)
             case "delete-topic":
                 self._lab.delete_topics([str(fault.topic)])
+            case "wrong-password":
+                self._lab.set_password(str(fault.client), f"new-{sasl.PASSWORD}")
             case "restart" | "kill-broker" | "kill-consumer" | "kill-transaction":
-                process = self._target_process()
+                process = self._target_process(fault)
                 process.send_signal(signal.SIGTERM if fault.kind == "restart" else signal.SIGKILL)
                 process.wait()
-                sleep_until(start + fault.length)
+                sleep_until(fault.began + fault.length)
                 if fault.broker:
                     self._lab.start(fault.broker)
                 else:
-                    self._launch(self._victim(), life="b")
+                    self._launch(self._victim(fault), life="b")
             case "freeze-broker" | "freeze-consumer":
-                self._target_process().send_signal(signal.SIGSTOP)
+                self._target_process(fault).send_signal(signal.SIGSTOP)
                 time.sleep(fault.length)
-                self._target_process().send_signal(signal.SIGCONT)
+                self._target_process(fault).send_signal(signal.SIGCONT)
             case "slow-consumer":
                 pause = self._directory / f"{fault.client}.pause"
                 pause.touch()
                 time.sleep(fault.length)
                 pause.unlink()
             case _:
+                # A plan has at most one fault that filters packets.
                 filter_routed_packets(self._packet_rules(fault))
                 time.sleep(fault.length)
                 filter_routed_packets([])
-        self._mark("fault_end")
+        fault.ended = time.time()
 
-    def _victim(self) -> App:
-        return next(app for app in self._plan.apps if app.name == self._plan.fault.client)
+    def _wait_for_transaction(self, producer: App) -> None:
+        """Waits until one has a record in the log, unless the other fault prevents that."""
 
-    def _target_process(self) -> Process:
-        broker = self._plan.fault.broker
-        return self._lab.nodes[broker] if broker else self._processes[self._victim().name]
+        def is_open() -> bool:
+            return self._event_names(producer)[-3:] == ["begin", "sent", "acked"]
+
+        with suppress(TimeoutError):
+            wait_until("a transaction", is_open, TRANSACTION_WAIT_S)
+
+    def _victim(self, fault: Fault) -> App:
+        return next(app for app in self._plan.apps if app.name == fault.client)
+
+    def _target_process(self, fault: Fault) -> Process:
+        if fault.broker:
+            return self._lab.nodes[fault.broker]
+        return self._processes[self._victim(fault).name]
 
     def _packet_rules(self, fault: Fault) -> list[str]:
         near = broker_address(fault.broker) if fault.broker else SERVER_NETWORK
@@ -179,7 +218,7 @@ class RoundRecorder:
         elif fault.kind == "split-broker":
             far = SERVER_NETWORK
         else:
-            far = self._victim().address if fault.client else CLIENT_NETWORK
+            far = self._victim(fault).address if fault.client else CLIENT_NETWORK
         resets = fault.kind.startswith("reset-")
         action = "meta l4proto tcp reject with tcp reset" if resets else "drop"
         replies = f"ip saddr {near} ip daddr {far} {action}"
@@ -218,14 +257,14 @@ class RoundRecorder:
 
 def _warm_up_plan() -> Plan:
     """Java clients without a fault. The seed is negative, and the first one uses transactions."""
-    plan = draw(-1)
-    while plan.fault.kind != "kill-transaction":
-        plan = draw(plan.seed - 1)
-    plan.fault = Fault("none", 0, 0)
+    plan = draw_faulty(-1)
+    while plan.faults[0].kind != "kill-transaction":
+        plan = draw_faulty(plan.seed - 1)
+    plan.faults = []
     for app in plan.apps:
         app.library = "java"
     return plan
 
 
 if __name__ == "__main__":
-    sys.exit(run_recorder(FAULTY, record))
+    sys.exit(run_recorder(record))

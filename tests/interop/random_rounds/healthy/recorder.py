@@ -19,7 +19,6 @@ from kafscope import Json
 from process import Command, Service
 from random_rounds.healthy.plan import BROKER, HOSTS, JAVA_HOST, App, draw
 from random_rounds.network import Host, ip, tcpdump
-from random_rounds.storage import HEALTHY
 from random_rounds.workspace import Process, Workspace, python, run_recorder, spawn, submit
 from release import JAVA
 
@@ -213,4 +212,4 @@ class Lab:
 
 
 if __name__ == "__main__":
-    sys.exit(run_recorder(HEALTHY, record))
+    sys.exit(run_recorder(record))

@@ -6,22 +6,14 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -29,7 +21,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * Runs the Java applications of faulty rounds, each in a thread on its own host. The jobs and their
- * events are those of faulty/app.py, and one more job moves leaders.
+ * events are those of faulty/app.py.
  */
 public final class FaultyApp {
     private static final int RECORDS_PER_TRANSACTION = 4;
@@ -56,10 +48,6 @@ public final class FaultyApp {
     private static native int enter(String namespace);
 
     private void run() {
-        if (text("role").equals("election")) {
-            moveLeaders();
-            return;
-        }
         if (enter(text("namespace")) != 0) {
             throw new IllegalStateException("cannot enter " + text("namespace"));
         }
@@ -162,32 +150,6 @@ public final class FaultyApp {
         } catch (KafkaException error) {
             log("error", "commit: " + name(error));
         }
-    }
-
-    /** Makes the next replica the preferred leader wherever the broker leads, and elects it. */
-    private void moveLeaders() {
-        try (var admin = Admin.create(config)) {
-            var moves = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
-            var names = admin.listTopics().names().get();
-            for (var topic : admin.describeTopics(names).allTopicNames().get().values()) {
-                for (var partition : topic.partitions()) {
-                    if (partition.leader().id() == job.get("broker").asInt()) {
-                        var moved = new TopicPartition(topic.name(), partition.partition());
-                        moves.put(moved, Optional.of(rotate(partition.replicas())));
-                    }
-                }
-            }
-            admin.alterPartitionReassignments(moves).all().get();
-            admin.electLeaders(ElectionType.PREFERRED, moves.keySet()).all().get();
-        } catch (ExecutionException | InterruptedException error) {
-            throw new IllegalStateException(error);
-        }
-    }
-
-    private static NewPartitionReassignment rotate(List<Node> replicas) {
-        var ids = new ArrayList<>(replicas.stream().map(Node::id).toList());
-        Collections.rotate(ids, -1);
-        return new NewPartitionReassignment(ids);
     }
 
     private boolean isRunning() {
