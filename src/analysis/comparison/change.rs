@@ -57,6 +57,8 @@ pub(crate) struct Change {
     pub(crate) what: What,
     /// The client ids that it concerns, or that cause most of it. A `*` stands for a generated part.
     pub(crate) clients: Vec<String>,
+    /// The ids for which those stand.
+    pub(crate) client_ids: Vec<String>,
     /// Their hosts, likewise.
     pub(crate) hosts: Vec<IpAddr>,
     /// The numbers of the exchanges that show it.

@@ -19,10 +19,11 @@ type Host = Option<IpAddr>;
 /// The clients that only one side has, the busiest first. One that sends a request now and then is
 /// missing from many periods, and is left out.
 pub(super) fn arrivals_and_departures(
+    profiles: &[Profile<'_>; 2],
     all: &Usages<'_>,
     names: &ClientNames<'_>,
-    n_exchanges: [usize; 2],
 ) -> Vec<Change> {
+    let n_exchanges = profiles.each_ref().map(Profile::n_exchanges);
     let clients = grouped(all, |usage| names.of(usage.client_id));
     let mut changes = Vec::from_iter(clients.into_iter().filter_map(|(id, usages)| {
         let (side, exchanges) = (When::only(&usages)?, exchanges(&usages));
@@ -30,9 +31,11 @@ pub(super) fn arrivals_and_departures(
         let is_notable =
             n_own >= MIN_EVENTS || n_own as f64 >= MIN_SHARE * *side.of(&n_exchanges) as f64;
         let hosts = BTreeSet::from_iter(side.of(&usages).iter().filter_map(|usage| usage.host));
-        is_notable.then(|| Change {
+        let is_absent = !side.other().of(profiles).client_ids.contains(id);
+        (is_notable && is_absent).then(|| Change {
             what: What::Client { side },
             clients: vec![id.to_owned()],
+            client_ids: Vec::new(),
             hosts: hosts.into_iter().collect(),
             exchanges,
         })
@@ -82,6 +85,7 @@ pub(super) fn configurations(
         Change {
             what: What::Configuration(items),
             clients: ids.into_iter().map(str::to_owned).collect(),
+            client_ids: Vec::new(),
             hosts: Vec::from_iter(BTreeSet::from_iter(clients.iter().filter_map(|it| it.1))),
             exchanges: exchanges(&own),
         }

@@ -2,8 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Two ids whose generated parts are shorter, such as `orders-v1` and `orders-v2`, were chosen by people.
+/// Shorter generated parts, as in `orders-v1` and `orders-v2`, may have been chosen by people.
 const MIN_GENERATED_LEN: usize = 5;
+
+/// So many ids that differ only in a short number come from a counter, as Java's `producer-17` does.
+const MIN_COUNTED_IDS: usize = 10;
 
 /// By client id, the pattern that stands for it, such as `console-consumer-*`.
 pub(super) struct ClientNames<'a>(BTreeMap<&'a str, String>);
@@ -17,7 +20,7 @@ impl<'a> ClientNames<'a> {
         }
         families.retain(|pattern, ids| {
             let is_generated = |id: &&str| id.len() + 1 >= pattern.len() + MIN_GENERATED_LEN;
-            ids.len() > 2 || ids.len() == 2 && ids.iter().all(is_generated)
+            ids.len() >= MIN_COUNTED_IDS || ids.len() >= 2 && ids.iter().all(is_generated)
         });
         let names =
             families.iter().flat_map(|(name, ids)| ids.iter().map(|&id| (id, name.clone())));
@@ -27,24 +30,33 @@ impl<'a> ClientNames<'a> {
     pub(super) fn of<'n>(&'n self, id: &'n str) -> &'n str {
         self.0.get(id).map_or(id, String::as_str)
     }
+
+    /// The ids for which `name` stands.
+    pub(super) fn ids(&self, name: &str) -> Vec<String> {
+        let folded = self.0.iter().filter(|(_, pattern)| *pattern == name);
+        let ids = Vec::from_iter(folded.map(|(&id, _)| id.to_owned()));
+        if ids.is_empty() { vec![name.to_owned()] } else { ids }
+    }
 }
 
-/// The id with a `*` for each run of words that have a digit. Such a run includes the parts of a UUID
-/// and the suffix of a Kubernetes pod, which has no vowel, even if they have no digit.
+/// The id with a `*` for each run of generated words, such as a UUID or the suffix of a Kubernetes pod,
+/// which has no vowel. A word such as `orders12` keeps its letters.
 fn pattern(id: &str) -> String {
     let is_separator = |c: char| !c.is_alphanumeric();
     let mut pattern = String::new();
     for part in id.split_inclusive(is_separator) {
         let word = part.trim_end_matches(is_separator);
-        let run = pattern.strip_suffix(is_separator).filter(|start| start.ends_with('*'));
-        let is_random = word.len() >= 4
-            && (word.chars().all(|c| c.is_ascii_hexdigit())
-                || !word.contains(['a', 'e', 'i', 'o', 'u']));
+        let stem = word.trim_end_matches(|c: char| c.is_ascii_digit());
+        let is_hex = word.chars().all(|c| c.is_ascii_hexdigit());
+        let is_random = word.len() >= 4 && (is_hex || !word.contains(['a', 'e', 'i', 'o', 'u']));
         let has_digit = word.contains(|c: char| c.is_ascii_digit());
+        let is_generated =
+            has_digit && (is_random || stem.is_empty() || stem.contains(char::is_numeric));
+        let run = pattern.strip_suffix(is_separator).filter(|start| start.ends_with('*'));
         match run.map(str::len) {
-            Some(len) if has_digit || is_random => pattern.truncate(len),
-            None if has_digit => pattern.push('*'),
-            _ => pattern.push_str(word),
+            Some(len) if is_generated || is_random => pattern.truncate(len),
+            None if is_generated => pattern.push('*'),
+            _ => pattern.extend([stem, if has_digit { "*" } else { "" }]),
         }
         pattern.push_str(part.strip_prefix(word).unwrap_or_default());
     }
@@ -62,6 +74,8 @@ mod tests {
             ("producer-tx-2339420b-face-488d-82c1-590e0bea1766-0", "producer-tx-*"),
             ("cart-7d9f8b6c5-xkqzw-StreamThread-1-consumer", "cart-*-StreamThread-*-consumer"),
             ("sarama", "sarama"),
+            ("orders12-w-3", "orders*-w-*"),
+            ("ck-lz4", "ck-lz*"),
             ("caf\u{e9}.1.", "caf\u{e9}.*."),
         ] {
             assert_eq!(pattern(id), expected);
@@ -75,5 +89,6 @@ mod tests {
         let names = ClientNames::new(sides.map(BTreeSet::from));
         let found = ["job-48213", "job-77777", "orders-v1"].map(|id| names.of(id));
         assert_eq!(found, ["job-*", "job-77777", "orders-v1"]);
+        assert_eq!(names.ids("job-*"), ["job-48213", "job-90011"]);
     }
 }

@@ -11,9 +11,11 @@ use std::{
 
 use foldhash::{HashMap, quality::FixedState};
 
-use crate::analysis::history::ExchangeFilter;
+use crate::analysis::history::{ExchangeFilter, fields::fields};
 use crate::protocol::schema::{ApiKey, Direction};
-use crate::source::session::{Entity, Exchange, Index, Kind, Session};
+use crate::source::session::{
+    Entity, Exchange, Index, Kind, PartitionReader, PartitionRules, Session,
+};
 
 /// A client id on one host.
 struct Client<'a> {
@@ -72,9 +74,17 @@ fn align<'d>(
     // Nothing shows what a response without its request answers.
     matching.set_aside(|it| it.is_orphan);
     matching.pair_by(|_, it| it.request);
-    matching.pair_by(|is_first, it| {
+    let capture_of = |is_first, digest: &Digest| {
         let (session, index, _) = if is_first { first } else { second };
-        index.exchange(it.n as usize).map(|exchange| subjects(session, index, &exchange))
+        Some((session, index, index.exchange(digest.n as usize)?))
+    };
+    matching.pair_by(|is_first, it| {
+        let (session, index, exchange) = capture_of(is_first, it)?;
+        Some((subjects(session, index, &exchange), partitions(session, &exchange)))
+    });
+    matching.pair_by(|is_first, it| {
+        capture_of(is_first, it)
+            .map(|(session, index, exchange)| subjects(session, index, &exchange))
     });
     // Names may be generated for each run. With an extra request, the order would only be a guess.
     let [one, other] = &matching.unpaired;
@@ -111,9 +121,25 @@ fn clients<'a>(session: &Session, index: &'a Index, keep: ExchangeFilter<'_>) ->
 
 /// The topics, groups and transactional ids that an exchange is about.
 fn subjects(session: &Session, index: &Index, exchange: &Exchange) -> u64 {
-    let topics = BTreeSet::from_iter(index.topics(exchange));
+    // The response to a request for all topics names those that exist.
+    let request = if exchange.api_key() == ApiKey::METADATA {
+        fields(session, exchange, Direction::Request)
+    } else {
+        None
+    };
+    let topics = match &request {
+        Some(request) => request.rows("Topics").filter_map(|topic| topic.text("Name")).collect(),
+        None => BTreeSet::from_iter(index.topics(exchange)),
+    };
     let ids = [Entity::Group, Entity::TransactionalId].map(|it| session.entity_ids(exchange, it));
     FixedState::default().hash_one((topics, ids))
+}
+
+/// The indexes of the partitions in a request.
+fn partitions(session: &Session, exchange: &Exchange) -> u64 {
+    let mut reader = PartitionReader::new(session, PartitionRules::default());
+    let rows = &reader.read(exchange, Direction::Request).rows;
+    FixedState::default().hash_one(BTreeSet::from_iter(rows.iter().map(|row| row.partition.index)))
 }
 
 /// The bytes of a message apart from its size and correlation id.

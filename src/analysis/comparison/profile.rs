@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, net::IpAddr};
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use crate::analysis::check::Entry;
 use crate::analysis::history::{
@@ -41,6 +41,10 @@ pub(super) struct Profile<'a> {
     /// Sorted by client id, host and API.
     pub(super) usages: Vec<Usage<'a>>,
     pub(super) statements: Vec<Statement<'a>>,
+    /// Those of all exchanges in the period, whatever the filter.
+    pub(super) client_ids: HashSet<&'a str>,
+    /// The share of the exchanges that lack bytes or their response.
+    pub(super) incomplete_share: f64,
 }
 
 /// The requests of one API from one client id on one host.
@@ -97,7 +101,18 @@ impl<'a> Profile<'a> {
                 }));
             }
         }
-        Profile { period, usages, statements }
+        let (mut ids, mut n_selected, mut n_incomplete) = (HashSet::default(), 0_u32, 0);
+        for exchange in index.exchanges().filter(|exchange| period.contains(exchange.time())) {
+            ids.insert(exchange.client_id);
+            if (side.keep)(&exchange) {
+                let is_unanswered = exchange.answered && exchange.response.is_none();
+                n_selected += 1;
+                n_incomplete += u32::from(is_unanswered || !exchange.is_fully_captured());
+            }
+        }
+        let client_ids = ids.into_iter().flatten().map(|id| index.name(id)).collect();
+        let incomplete_share = f64::from(n_incomplete) / f64::from(n_selected.max(1));
+        Profile { period, usages, statements, client_ids, incomplete_share }
     }
 
     pub(super) fn n_exchanges(&self) -> usize {

@@ -83,6 +83,7 @@ fn change(
     let change = Change {
         what: What::Figures { api, is_total, is_partial, shifts },
         clients: clients.into_iter().map(str::to_owned).collect(),
+        client_ids: Vec::new(),
         hosts: hosts.into_iter().flatten().collect(),
         exchanges: exchanges(usages),
     };

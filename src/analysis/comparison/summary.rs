@@ -12,11 +12,10 @@ use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Index};
 
 /// The fields whose values a client or broker makes up, although neither type nor role says so.
-const GENERATED_FIELDS: [&str; 10] = [
+const GENERATED_FIELDS: [&str; 9] = [
     "correlation_id",
     "ClientHost",
     "ClusterId",
-    "Leader",
     "MemberId",
     "ProducerId",
     "producer_id",
@@ -201,5 +200,7 @@ fn is_generated(tree: &Tree, id: NodeId) -> bool {
         && (has_role
             || matches!(value, Value::Uuid(_))
             || matches!(node.meaning, Meaning::Time(_))
+            // That of a group is a member id, and that of a partition a broker.
+            || node.name == "Leader" && matches!(value, Value::String(..))
             || GENERATED_FIELDS.contains(&node.name))
 }

@@ -21,9 +21,15 @@ pub(crate) const MIN_RATE_PERIOD: i64 = 10 * SECOND;
 /// Healthy clients get an error that they recover from now and then.
 const MIN_TRANSIENT_ERRORS: usize = 5;
 
+/// By how much the shares of incomplete exchanges of two sides may differ.
+const MAX_INCOMPLETE_EXCESS: f64 = 0.1;
+
 pub(crate) struct TrafficComparison {
     pub(crate) periods: [Period; 2],
     pub(crate) n_exchanges: [usize; 2],
+    /// The side that lacks so much more of its messages that it may hide a warning or an error code. None
+    /// is then reported for being absent there.
+    pub(crate) incomplete: Option<When>,
     /// In the order of [`What`], and then the largest first.
     pub(crate) changes: Vec<Change>,
 }
@@ -44,10 +50,23 @@ pub(crate) fn compare_traffic(sides: [Side<'_>; 2]) -> Result<TrafficComparison,
     let has_rates = periods.iter().all(|period| period.length() >= MIN_RATE_PERIOD);
     let mut changes = warnings::changes(sides, &names);
     changes.extend(error_codes(&all, &names));
+    let incomplete = When::BOTH.into_iter().find(|side| {
+        let [own, other] = [*side, side.other()].map(|side| side.of(&profiles).incomplete_share);
+        own - other > MAX_INCOMPLETE_EXCESS
+    });
+    changes.retain(|change| match change.what {
+        What::Warning { side, .. } | What::ErrorCode { side, .. } => {
+            Some(side.other()) != incomplete
+        }
+        _ => true,
+    });
     changes.extend(rates::changes(&all, &names, seconds, has_rates));
-    changes.extend(clients::arrivals_and_departures(&all, &names, n_exchanges));
+    changes.extend(clients::arrivals_and_departures(&profiles, &all, &names));
     changes.extend(clients::configurations(&profiles, &all, &names));
-    Ok(TrafficComparison { periods, n_exchanges, changes })
+    for change in &mut changes {
+        change.client_ids = change.clients.iter().flat_map(|name| names.ids(name)).collect();
+    }
+    Ok(TrafficComparison { periods, n_exchanges, incomplete, changes })
 }
 
 /// The error codes that only one side has, the new and frequent ones first.
@@ -73,6 +92,7 @@ fn error_codes(all: &Usages<'_>, names: &ClientNames<'_>) -> Vec<Change> {
         let change = Change {
             what: What::ErrorCode { side, code, apis },
             clients: ids.into_iter().map(str::to_owned).collect(),
+            client_ids: Vec::new(),
             hosts: Vec::from_iter(BTreeSet::from_iter(usages().filter_map(|usage| usage.host))),
             exchanges: sides.each_ref().map(|own| own.iter().map(|&(_, n)| n).collect()),
         };

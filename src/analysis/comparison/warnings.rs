@@ -43,7 +43,10 @@ pub(super) fn changes(sides: [Side<'_>; 2], names: &ClientNames<'_>) -> Vec<Chan
             !others
                 .any(|other| other.kind == warning.kind && !other.about.is_disjoint(&warning.about))
         };
-        let own = side.of(&active).iter().filter_map(|family| family.iter().find(is_own));
+        // A symptom can be new, but it has not gone while its cause lasts.
+        let n_candidates = side.pick([1, usize::MAX]);
+        let families = side.of(&active).iter();
+        let own = families.filter_map(|family| family.iter().take(n_candidates).find(is_own));
         changes.extend(own.map(|warning| warning.change(side)));
     }
     changes
@@ -94,7 +97,9 @@ impl<'e> Warning<'e> {
             subject: subject.clone(),
             summary: &incident.summary,
             about,
-            is_wider: !periods.iter().all(|&own| own.overlaps(period)),
+            is_wider: periods.iter().any(|&own| {
+                !own.overlaps(period) || own.length() - own.intersection(period).length() > MAX_LEAD
+            }),
             who: incident.who(),
             evidence: incident.evidence(),
         })
@@ -110,6 +115,7 @@ impl<'e> Warning<'e> {
         Change {
             what: What::Warning { side, severity, kind, subject, summary, is_wider },
             clients: ids.into_iter().collect(),
+            client_ids: Vec::new(),
             hosts: hosts.into_iter().collect(),
             exchanges,
         }

@@ -141,7 +141,7 @@ fn each_difference_is_stated_once_and_error_codes_come_first() {
         "values",
         "  ~ CreateTopics response Topics[].NumPartitions, 50 times, first in exchanges 1 and 1: 1 -> 2 \
          for Name \"t0\"",
-        "50 values of a kind that differs in every run: TopicId",
+        "50 values of a kind that differs in every run: TopicId; --all lists them",
         "50 of 100 messages differ",
     ];
     assert_eq!((Vec::from_iter(run.stdout.lines()), run.status), (expected.into(), 1));
@@ -187,5 +187,35 @@ fn a_filter_applies_to_both_captures_and_the_status_follows_the_part() {
     assert_eq!(status(&["--only", "traffic", "--filter", "api == 'Fetch'"]), 2);
     assert!(
         lines(&diff([&first, &second], &["--json"])).iter().all(|it| it["type"] == "difference")
+    );
+}
+
+#[test]
+fn writes_are_paired_by_their_partitions() {
+    let [first, second] = [(100, &[2, 0][..]), (200, &[1, 2, 0])].map(|(timeout, partitions)| {
+        let mut traffic = Traffic::new();
+        for index in partitions {
+            let topic = json!({"Name": "orders", "PartitionData": [{"Index": index}]});
+            let request = json!({"Acks": 1, "TimeoutMs": timeout, "TopicData": [topic]});
+            traffic.exchange(1, "app", ("Produce", 9), &request, &json!({}));
+        }
+        traffic
+    });
+    let found = lines(&diff([&first, &second], &["--json", "--request"]));
+    let paths = Json::from_iter(found.iter().map(|line| line["path"].clone()));
+    assert_eq!(paths, json!(["TimeoutMs", "TimeoutMs", null]));
+}
+
+#[test]
+fn an_error_code_has_not_gone_from_a_capture_without_responses() {
+    let (mut first, mut second) = (Traffic::new(), Traffic::new());
+    for _ in 0..5 {
+        create(&mut first, 1, "admin", "a/b", json!({"ErrorCode": 17}));
+        second.ask(1, "admin", CREATE, &json!({"Topics": [{"Name": "a/b"}]}));
+    }
+    let text = diff([&first, &second], &["--only", "traffic"]).stdout;
+    assert!(
+        text.contains("the side after lacks many responses") && !text.contains("  - "),
+        "{text}"
     );
 }

@@ -79,6 +79,8 @@ pub(super) fn run(
         if selected.into_iter().all(has_traffic) {
             captures.print_traffic(selected, filter, output)?;
             output.line("")?;
+        } else {
+            output.note("the traffic is not compared, because a capture has no selected requests");
         }
     }
     let pairs = pair_exchanges(selected).into_iter().map(|numbers| {

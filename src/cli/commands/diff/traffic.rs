@@ -21,7 +21,7 @@ use crate::cli::{
     },
 };
 use crate::output::render::{
-    changes::{ReportStyle, change_json, rates_caveat, traffic_text},
+    changes::{ReportStyle, caveats, change_json, traffic_text},
     fitted_width,
 };
 use crate::source::session::{Exchange, Index, Session};
@@ -107,7 +107,7 @@ pub(super) fn print(
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     if args.json {
-        rates_caveat(comparison).iter().for_each(|caveat| output.note(caveat));
+        caveats(comparison).iter().for_each(|caveat| output.note(caveat));
         comparison.changes.iter().try_for_each(|change| output.json(&change_json(change)))?;
     } else {
         let style = report_style(args, output);

@@ -13,7 +13,7 @@ use crate::analysis::comparison::{Change, Side, TrafficComparison, What, When, c
 use crate::analysis::history::{focus::Focus, infer_topic_names, periods::Period};
 use crate::analysis::model::escape_str;
 use crate::analysis::query::{Filter, Matches};
-use crate::output::render::changes::{ChangeText, change_json, rates_caveat, side_text};
+use crate::output::render::changes::{ChangeText, caveats, change_json, side_text};
 use crate::protocol::event::{Text, counted};
 use crate::source::session::{Exchange, Session};
 
@@ -103,7 +103,7 @@ fn table(comparison: &TrafficComparison, names: [&str; 2], own_sides: &[When]) -
         ],
         rows: comparison.changes.iter().map(|change| row(change, own_sides)).collect(),
         preface: When::BOTH.map(heading).into(),
-        note: rates_caveat(comparison),
+        note: caveats(comparison).into_iter().reduce(|all, caveat| all + "; " + &caveat),
         placeholder: "no change in the traffic beyond its usual variation".to_owned(),
         ..TableData::default()
     }

@@ -61,7 +61,10 @@ pub(crate) fn message_summary_text(
     if !summary.generated.is_empty() {
         let n: usize = summary.generated.values().sum();
         let names = most_frequent(summary.generated.iter().map(|(name, &n)| (n, name.clone())));
-        below.push(format!("{} of a kind that differs in every run: {names}", counted(n, "value")));
+        below.push(format!(
+            "{} of a kind that differs in every run: {names}; --all lists them",
+            counted(n, "value")
+        ));
     }
     below.push(total);
     let legend = "messages: - is only in the first capture, and + only in the second".to_owned();

@@ -7,5 +7,5 @@ mod traffic_json;
 
 pub(crate) use messages::{difference_example, message_summary_text};
 pub(crate) use sections::ReportStyle;
-pub(crate) use traffic::{ChangeText, rates_caveat, side_text, traffic_text};
+pub(crate) use traffic::{ChangeText, caveats, side_text, traffic_text};
 pub(crate) use traffic_json::change_json;

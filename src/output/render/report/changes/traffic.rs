@@ -121,11 +121,19 @@ pub(crate) fn side_text(comparison: &TrafficComparison, side: When) -> String {
     )
 }
 
-/// Why no rates are compared, if a side is too short for them.
-pub(crate) fn rates_caveat(comparison: &TrafficComparison) -> Option<String> {
+/// What is not compared, and why.
+pub(crate) fn caveats(comparison: &TrafficComparison) -> Vec<String> {
     let is_short = comparison.periods.iter().any(|period| period.length() < MIN_RATE_PERIOD);
     let seconds = MIN_RATE_PERIOD / SECOND;
-    is_short.then(|| format!("no rates are compared, because a side is shorter than {seconds} s"))
+    let rates = format!("no rates are compared, because a side is shorter than {seconds} s");
+    let incomplete = comparison.incomplete.map(|side| {
+        format!(
+            "the side {} lacks many responses or bytes, so a warning or error code that it does not \
+             show is no change",
+            side.name()
+        )
+    });
+    is_short.then_some(rates).into_iter().chain(incomplete).collect()
 }
 
 /// Writes the changes. `names` are the escaped names of two captures.
@@ -139,7 +147,7 @@ pub(crate) fn traffic_text(
         let name = names.as_ref().map(|names| format!("{}, ", side.of(names))).unwrap_or_default();
         format!("{}: {name}{}", side.name(), side_text(comparison, side))
     }));
-    above.extend(rates_caveat(comparison));
+    above.extend(caveats(comparison));
     let mut sections = SECTIONS.map(|title| Section { title, items: Vec::new() });
     let [warnings, rates, clients] = &mut sections;
     for change in &comparison.changes {

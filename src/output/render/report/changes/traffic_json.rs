@@ -52,7 +52,7 @@ pub(crate) fn change_json(change: &Change) -> Json {
         }
     };
     let rest = json!({
-        "client_ids": change.clients,
+        "client_ids": change.client_ids,
         "hosts": change.hosts,
         "before": before,
         "after": after,
