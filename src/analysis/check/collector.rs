@@ -235,9 +235,10 @@ impl Findings {
             _ => return None,
         };
         let code = self.by_subject.get(&key.subject).and_then(|about| about.error_code);
-        defect
-            .map(|&idx| Cause::Finding(idx))
-            .or_else(|| self.incidents.cause(evidence, severity, code).map(Cause::Incident))
+        let is_response = matches!(kind, Kind::ErrorResponse | Kind::UnexpectedResponse);
+        let answered = if is_response { evidence.time } else { None };
+        let incident = || self.incidents.cause(evidence, severity, code, answered);
+        defect.map(|&idx| Cause::Finding(idx)).or_else(|| incident().map(Cause::Incident))
     }
 
     fn nearby_bad_request(&self, evidence: &Evidence) -> Option<&usize> {

@@ -1,5 +1,4 @@
-//! Checks each exchange for a missing, unexpected or slow response, error codes, and an unknown API
-//! or version.
+//! Checks each exchange for a missing, unexpected or slow response, and for error codes.
 
 use std::{
     collections::{HashMap, HashSet},
@@ -13,7 +12,7 @@ use super::{
     evidence::{Evidence, FieldRef, SegmentRef},
     findings::Kind,
     incidents::quoted,
-    messages::Diagnoser,
+    unknown_apis::UnknownApis,
 };
 use crate::analysis::history::{
     ExchangeFilter, History,
@@ -25,7 +24,7 @@ use crate::analysis::history::{
 };
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{
-    ApiKey, ApiProperty, Catalogue, Direction, error_codes::INVALID_TOPIC_EXCEPTION,
+    ApiKey, ApiProperty, Direction, error_codes::INVALID_TOPIC_EXCEPTION,
 };
 use crate::source::session::{
     Close, Connection, Endpoint, Exchange, Index, Kind as ExchangeKind, Status,
@@ -43,7 +42,7 @@ pub(super) fn check(
 ) {
     let History { session, index, endings, .. } = *history;
     let activity = Activity::of(history);
-    let mut diagnoser = Diagnoser::new(session);
+    let mut unknown_apis = UnknownApis::new(session, index);
     let mut deadlines = Deadlines::default();
     for exchange in index.exchanges() {
         // Exchanges that the filter drops still delay the ones after them.
@@ -51,7 +50,7 @@ pub(super) fn check(
         if !keep(&exchange) {
             continue;
         }
-        check_api_known(&exchange, &mut diagnoser, findings);
+        unknown_apis.check(&exchange, findings);
         if let Some(due) = due
             && let Some(connection) = endings.connection(exchange.connection)
         {
@@ -444,36 +443,4 @@ fn has_byte_swapped_id(index: &Index, response: &Exchange) -> bool {
             && request.response.is_none()
             && request.correlation_id == response.correlation_id.swap_bytes()
     })
-}
-
-/// Reports a request whose API key or version has no definition.
-fn check_api_known(exchange: &Exchange, diagnoser: &mut Diagnoser<'_>, findings: &mut Findings) {
-    let Some((key, version)) = exchange.api else {
-        return;
-    };
-    let mut explain = |detail| diagnoser.explain(detail, exchange, Direction::Request);
-    let definition = Catalogue::current().api(ApiKey(key), Direction::Request);
-    let Some(definition) = definition else {
-        let evidence = Evidence::field(exchange, FieldRef::identity(exchange), String::new());
-        let (kind, subject) = (Kind::UnknownApi, ApiKey(key).to_string());
-        let detail = "no known Kafka release has this API key";
-        if exchange.has_private_api() {
-            let detail = || format!("{detail}, but the broker answered it");
-            findings.add(Severity::Note, kind, subject, evidence, detail);
-        } else {
-            findings.add(Severity::Warning, kind, subject, evidence, || explain(detail.to_owned()));
-        }
-        return;
-    };
-    if !definition.ever.contains(version) {
-        let subject = format!("{} {version}", ApiKey(key));
-        let kind = Kind::UnknownVersion;
-        findings.add(
-            Severity::Warning,
-            kind,
-            subject,
-            Evidence::field(exchange, FieldRef::request(&["request_api_version"]), String::new()),
-            || explain(format!("known versions are {}", definition.ever)),
-        );
-    }
 }

@@ -33,6 +33,7 @@ mod segment;
 mod senders;
 pub(crate) mod timeline;
 mod tolerated;
+mod unknown_apis;
 mod verdicts;
 mod version_refusals;
 mod who;

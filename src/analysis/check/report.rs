@@ -13,6 +13,7 @@ use super::{
 };
 use crate::analysis::history::{History, periods::Period};
 use crate::protocol::event::{Text, counted};
+use crate::protocol::schema::ApiKey;
 
 /// What a report says if it has no notable entry. That is not proof of health.
 pub(crate) const QUIET: &str = "no known incident";
@@ -112,8 +113,18 @@ impl Entry {
 
     /// What fixes a finding that is not an incident, if that is known.
     pub(crate) fn defect_advice(&self) -> Option<&'static str> {
-        let advice = "upgrade the client, or configure it for a newer Kafka release";
-        matches!(&self.root, Root::Finding(finding) if finding.removed.is_some()).then_some(advice)
+        const OF_ZOOKEEPER_MODE: [ApiKey; 4] = [
+            ApiKey::LEADER_AND_ISR,
+            ApiKey::STOP_REPLICA,
+            ApiKey::UPDATE_METADATA,
+            ApiKey::CONTROLLED_SHUTDOWN,
+        ];
+        let Root::Finding(Finding { removed: Some(removed), .. }) = &self.root else { return None };
+        Some(if removed.versions.iter().any(|(api, ..)| OF_ZOOKEEPER_MODE.contains(api)) {
+            "migrate the cluster from ZooKeeper to KRaft before upgrading it to Kafka 4"
+        } else {
+            "upgrade the client, or configure it for a newer Kafka release"
+        })
     }
 
     /// The number of occurrences, which can exceed those that were kept.

@@ -17,8 +17,8 @@ pub(crate) struct ErrorTexts {
 impl ErrorCode {
     /// The texts for this code in a response of `api` that has the ErrorMessage `message`.
     pub(crate) fn texts(self, api: ApiKey, message: Option<&str>) -> ErrorTexts {
-        // The checks are those of `KafkaApis.handleApiVersionsRequest`.
         match (api, self.0) {
+            // The checks are those of `KafkaApis.handleApiVersionsRequest`.
             (ApiKey::API_VERSIONS, INVALID_REQUEST) => ErrorTexts {
                 meaning: "The request's ClientSoftwareName or ClientSoftwareVersion is invalid, \
                           or it has only one of ClusterId and NodeId.",
@@ -29,6 +29,11 @@ impl ErrorCode {
                 meaning: "The request's ClusterId and NodeId are not those of this node.",
                 advice: "Send null and -1 until Metadata has given them; if it has, reconnect \
                          through bootstrap.servers.",
+            },
+            (ApiKey::CONSUMER_GROUP_HEARTBEAT, GROUP_ID_NOT_FOUND) => ErrorTexts {
+                meaning: "The group does not exist, or is of another type and cannot become a \
+                          consumer group.",
+                advice: "Correct what ErrorMessage names, or use another group id.",
             },
             _ => {
                 let has_reason = message.is_some_and(|message| message != WITHHELD_REASON);

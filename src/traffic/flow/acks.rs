@@ -1,6 +1,8 @@
 //! Times how long one end's data takes to be acknowledged. The peer's kernel sends acknowledgments
 //! whatever its application is doing, so they measure the network beyond the capture point.
 
+use std::ops::RangeInclusive;
+
 use super::half_stream::seq_precedes;
 
 /// Below the shortest delayed-ACK timer (40 ms in Linux), allowing for timer granularity.
@@ -20,6 +22,9 @@ pub(crate) struct Acks {
     pub(crate) has_bare: bool,
     /// In time order.
     pub(crate) late: Vec<LateAck>,
+    /// The periods from a bare ACK whose sequence number showed lost data until that data was
+    /// captured, in time order.
+    pub(crate) recoveries: Vec<RangeInclusive<i64>>,
     /// When the data was sent that is still unacknowledged.
     pub(crate) outstanding_since: Option<i64>,
     /// The sequence number after the segment that was sent then.

@@ -138,6 +138,8 @@ struct SenderState {
     released: Option<i64>,
     /// Its last segment, if that had no payload: time, acknowledgment number and end of the header.
     bare_ack: Option<(i64, u32, FileOffset)>,
+    /// When a bare ACK first showed that it had sent more than was captured.
+    ahead_since: Option<i64>,
     /// The first unacknowledged data that its segments skipped: when, and the sequence numbers.
     hole: Option<(i64, u32, u32)>,
 }
@@ -349,7 +351,11 @@ impl TimelineRecorder {
     fn record_bare_ack(&mut self, segment: &Segment, from: End, capture: &impl Receiver) {
         let (time, ack) = (segment.payload.time, segment.ack);
         let current = (time, ack, segment.payload.place);
-        let previous = self.senders.of_mut(from).bare_ack.replace(current);
+        let sender = self.senders.of_mut(from);
+        if sender.next.is_some_and(|next| seq_precedes(next, segment.seq)) {
+            sender.ahead_since.get_or_insert(time);
+        }
+        let previous = sender.bare_ack.replace(current);
         // Only a window update or the reply to a probe repeats an acknowledgment this late, so the
         // earlier header is rarely read.
         if let Some((then, previous_ack, place)) = previous
@@ -393,6 +399,12 @@ impl TimelineRecorder {
         }
         let next = sender.next.replace(end);
         let is_in_order = next == Some(segment.seq);
+        if let Some(since) = sender.ahead_since.take()
+            && is_in_order
+            && time.saturating_sub(since) >= MIN_ACK_DELAY
+        {
+            self.timeline.acks.of_mut(from).recoveries.push(since..=time);
+        }
         if let Some(next) = next.filter(|&next| seq_precedes(next, segment.seq)) {
             let is_acked = |hole_end| sender.acked.is_some_and(|ack| !seq_precedes(ack, hole_end));
             let open = sender.hole.filter(|&(.., hole_end)| !is_acked(hole_end));

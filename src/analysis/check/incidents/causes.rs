@@ -4,6 +4,9 @@
 //! code. It must then cite most of the effect's exchanges or connections, or share a [`Place`] with
 //! it while it lasts. For example, if a broker is down from 10 s to 40 s, the failed writes of its
 //! producers from 11 s to 41 s are a symptom of the outage. When in doubt, both remain findings.
+//!
+//! A cause comes before its effect. An effect is dated by its onset, and not by its evidence: an
+//! eviction begins when the member falls silent, although its error may come a minute later.
 
 use std::{
     cmp::Reverse,
@@ -23,10 +26,7 @@ use crate::analysis::history::{
     defaults::{AUTO_COMMIT_INTERVAL, REQUEST_TIMEOUT, RETRY_BACKOFF_MAX},
     periods::{Period, Periods},
 };
-use crate::protocol::{
-    event::{MILLISECOND, Severity},
-    explain::ErrorCode,
-};
+use crate::protocol::{event::Severity, explain::ErrorCode};
 
 /// How far outside the period of its cause a symptom may lie. Clients notice a recovery only at
 /// their next retry, at most `retry.backoff.max.ms` or `reconnect.backoff.max.ms` later.
@@ -85,10 +85,7 @@ impl Incident {
     fn active_periods(&self) -> Vec<Period> {
         use IncidentKind::{BrokerUnavailable, ConsumerLag, HotPartition};
         if !self.periods.is_empty() {
-            // A poll timeout shows when the member drops out, but it has not read since its last poll.
-            let interval_ms = self.figure(Figure::MaxPollIntervalMs).unwrap_or(0).max(0);
-            let lead = interval_ms.saturating_mul(MILLISECOND);
-            let extended = |it: Period| Period::new(it.start.saturating_sub(lead), it.end);
+            let extended = |it: Period| Period::new(it.start.saturating_sub(self.lead), it.end);
             return self.periods().into_iter().map(extended).collect();
         }
         let is_continuous = self.kind.has(Property::Lasting)
@@ -97,6 +94,16 @@ impl Incident {
         let times = Vec::from_iter(self.evidence.iter().filter_map(|piece| piece.time));
         let runs = times.chunk_by(|&a, &b| is_continuous || b.saturating_sub(a) <= MAX_PAUSE);
         runs.filter_map(|run| Some(Period::new(*run.first()?, *run.last()?))).collect()
+    }
+
+    /// When its harm began. The first tenth of its events is ignored, because healthy traffic also
+    /// has a few such events, such as Metadata requests.
+    fn onset(&self) -> Option<i64> {
+        if self.periods.is_empty() {
+            return self.evidence.get(self.evidence.len() / 10)?.time;
+        }
+        let periods = self.active_periods();
+        periods.get(periods.len() / 10).map(|period| period.start)
     }
 
     /// The clients, groups, transactional ids and partitions that the incident affects.
@@ -279,13 +286,15 @@ fn is_cause(cause: &Incident, periods: &Periods, effect: &Incident, overlap: &Ov
             |time: i64| is_active(time.saturating_sub(MAX_NOTICE - PERIOD_MARGIN), time);
         return is_cited || *has_place && times.any(is_noticed);
     }
-    // The first tenth of an effect's evidence is ignored when dating its start, because healthy
-    // traffic also has a few such events, such as Metadata requests.
-    let onset_idx = evidence.len() / 10;
-    let onset = evidence.get(onset_idx).and_then(|piece| piece.time);
+    let Some(onset) = effect.onset() else { return is_cited };
     let starts_in_time = cause.kind.has(Property::ShowsLate)
-        || onset.is_some_and(|time| is_active(time, time.saturating_add(MAX_LEAD - PERIOD_MARGIN)));
-    if !starts_in_time && !cited.contains(&onset_idx) {
+        || is_active(onset, onset.saturating_add(MAX_LEAD - PERIOD_MARGIN));
+    // A cause that is not under way at the onset must cite that moment, or be older.
+    let first_idx = evidence.len() / 10;
+    let cites_onset = cited.contains(&first_idx)
+        && (is_active(i64::MIN, onset)
+            || evidence.get(first_idx).and_then(|it| it.time) <= onset.checked_add(PERIOD_MARGIN));
+    if !starts_in_time && !cites_onset {
         return false;
     }
     let is_concurrent = |time| *has_place && starts_in_time && periods.contains(time);
@@ -299,11 +308,10 @@ fn is_cause(cause: &Incident, periods: &Periods, effect: &Incident, overlap: &Ov
     if matches!(kind, IncidentKind::ConsumerLag | IncidentKind::UnreadRecords) {
         return *has_place && covers_half(periods, effect);
     }
-    // A long wait names no cause of its own, and is dated by its start.
-    if kind == IncidentKind::LongWait && *has_place {
-        let waits = effect.active_periods();
-        let is_explained = |wait: &&Period| is_active(wait.start, wait.end);
-        return is_cited || waits.iter().filter(is_explained).count() * 2 > waits.len();
+    if !effect.periods.is_empty() && *has_place {
+        let own = effect.active_periods();
+        let is_explained = |period: &&Period| is_active(period.start, period.end);
+        return is_cited || own.iter().filter(is_explained).count() * 2 > own.len();
     }
     let explained = evidence
         .iter()
@@ -323,17 +331,33 @@ fn covers_half(periods: &Periods, effect: &Incident) -> bool {
 #[derive(Debug, Default)]
 pub(in crate::analysis::check) struct Causes(HashMap<Place<'static>, Vec<Explanation>>);
 
-/// The index and severity of a root cause, and the kind of its part that cites the place.
-type Explanation = (usize, Severity, IncidentKind);
+/// A root cause, and its part that cites a place.
+#[derive(Debug)]
+struct Explanation {
+    root_idx: usize,
+    severity: Severity,
+    kind: IncidentKind,
+    /// The earliest time of a response that it explains.
+    since: i64,
+}
 
 impl Causes {
     pub(in crate::analysis::check) fn of(incidents: &[Incident]) -> Causes {
         let mut causes = Causes::default();
-        for (idx, root) in incidents.iter().enumerate() {
+        for (root_idx, root) in incidents.iter().enumerate() {
             // Small batches cite ordinary writes, and cause neither an error nor a missing message.
             for incident in root.with_symptoms().filter(|it| it.kind != IncidentKind::TinyBatches) {
+                let start = incident.active_periods().first().map_or(i64::MIN, |it| it.start);
                 for place in incident.citations() {
-                    causes.0.entry(place).or_default().push((idx, root.severity(), incident.kind));
+                    causes.0.entry(place).or_default().push(Explanation {
+                        root_idx,
+                        severity: root.severity(),
+                        kind: incident.kind,
+                        since: match place {
+                            Place::Connection(_) => start.saturating_sub(PERIOD_MARGIN),
+                            _ => i64::MIN,
+                        },
+                    });
                 }
             }
         }
@@ -341,18 +365,22 @@ impl Causes {
     }
 
     /// The index of the first incident that explains an occurrence of a finding, which may be about
-    /// an error `code`. A symptom is never listed under a less severe incident.
+    /// an error `code`, or about a response that came at the time `answered`. A symptom is never listed
+    /// under a less severe incident.
     pub(in crate::analysis::check) fn cause(
         &self,
         evidence: &Evidence,
         severity: Severity,
         code: Option<ErrorCode>,
+        answered: Option<i64>,
     ) -> Option<usize> {
         let places = [evidence.n.map(Place::Exchange), evidence.connection.map(Place::Connection)];
         let causes = places.into_iter().flatten().filter_map(|place| self.0.get(&place)).flatten();
-        let eligible = causes.filter(|(_, cause_severity, kind)| {
-            *cause_severity >= severity && code.is_none_or(|code| kind.can_produce(code.0, true))
+        let eligible = causes.filter(|cause| {
+            cause.severity >= severity
+                && code.is_none_or(|code| cause.kind.can_produce(code.0, true))
+                && answered.is_none_or(|time| cause.since <= time)
         });
-        eligible.map(|&(idx, ..)| idx).min()
+        eligible.map(|cause| cause.root_idx).min()
     }
 }

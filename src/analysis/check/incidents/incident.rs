@@ -45,6 +45,8 @@ pub(crate) struct Incident {
     pub(super) primary: Option<usize>,
     /// The periods in which the incident did harm. If empty, the times of the evidence are used.
     pub(super) periods: Vec<Period>,
+    /// How long before each of `periods` the harm began unseen, as when a member stops polling.
+    pub(super) lead: i64,
     /// When the incident ended, if that is later than the time of its last evidence.
     pub(super) end: Option<i64>,
     /// Until when it may have gone on unseen: clients stop trying a broker long before it is back.
@@ -125,6 +127,7 @@ impl Incident {
             evidence,
             primary: None,
             periods: Vec::new(),
+            lead: 0,
             end: None,
             latest_end: None,
             impact: kind.impact(),

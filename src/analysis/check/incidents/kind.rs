@@ -41,7 +41,7 @@ incident_kinds! {
         .causes(&[BrokerUnavailable])
         .shares(NO_ACCESS_EFFECTS),
     AuthFailures => row("auth-failures", Outage)
-        .causes(&[BrokerUnavailable])
+        .causes(&[BrokerUnavailable, SessionTimeout, RebalanceWait])
         .shares(NO_ACCESS_EFFECTS),
     SaslSessionExpiry => row("sasl-session-expiry", Outage)
         .causes(&[IdleTimeout])
@@ -120,11 +120,11 @@ incident_kinds! {
         .causes(&[PollTimeout, SessionTimeout])
         .shares(FAILED_MEMBER_EFFECTS),
     PollTimeout => row("poll-timeout", Failure)
-        .with(&[Recurring, ShowsLate])
+        .with(&[Recurring])
         .causes(&[SessionTimeout])
         .shares(FAILED_MEMBER_EFFECTS),
     SessionTimeout => row("session-timeout", Failure)
-        .with(&[Recurring, ShowsLate])
+        .with(&[Recurring])
         .shares(FAILED_MEMBER_EFFECTS),
     NonMemberCommits => row("non-member-commits", Failure)
         .causes(&[NoCommits, SkippedRecords, OffsetRewind]),
@@ -134,7 +134,6 @@ incident_kinds! {
         .causes(&[RebalanceWait])
         .shares(BLOCKED_CLIENT_EFFECTS),
     RebalanceWait => row("rebalance-wait", Failure)
-        .with(&[ShowsLate])
         .shares(BLOCKED_CLIENT_EFFECTS),
     SkippedRecords => row("skipped-records", Failure)
         .with(&[Discontinuity, LosesRecords])

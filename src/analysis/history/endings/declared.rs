@@ -23,6 +23,8 @@ struct SaslSession {
     served: i64,
     /// If the broker closed the connection on a request: the SASL session's age, and the time.
     refused: Option<(i64, i64)>,
+    /// The age of the SASL session when the client sent the first request that got no response.
+    unanswered: Option<i64>,
 }
 
 /// Marks the connections to one server that ended on an expired SASL session or unsupported
@@ -39,7 +41,7 @@ pub(super) fn explain(session: &Session, connections: &mut [TcpConnection<'_>]) 
 }
 
 /// Whether an ApiVersions response lists a version of an API; `None` if the response lists no APIs.
-pub(super) fn offers(response: &Fields, key: i16, version: i16) -> Option<bool> {
+pub(crate) fn offers(response: &Fields, key: i16, version: i16) -> Option<bool> {
     let mut apis = response.rows("ApiKeys").peekable();
     apis.peek()?;
     Some(apis.any(|api| {
@@ -96,8 +98,11 @@ fn expiries(session: &Session, connections: &[TcpConnection<'_>]) -> Vec<Option<
         let sasl = sasl.as_ref()?;
         let declared = of_connection.or(of_listener);
         let lifetime = declared.or(inferred).filter(|&lifetime| lifetime > 0)?;
-        (sasl.served <= lifetime && sasl.refused?.0 >= lifetime)
-            .then_some(Reason::SessionExpired { lifetime, is_declared: declared.is_some() })
+        (sasl.served <= lifetime && sasl.refused?.0 >= lifetime).then_some(Reason::SessionExpired {
+            lifetime,
+            is_declared: declared.is_some(),
+            was_queued: sasl.unanswered.is_some_and(|age| age < lifetime - MAX_REACTION),
+        })
     };
     sessions.iter().zip(&lifetimes).map(reason).collect()
 }
@@ -114,8 +119,13 @@ impl SaslSession {
         let answered = connection
             .exchanges()
             .rfind(|exchange| exchange.request.is_some() && exchange.response.is_some());
+        let is_unanswered = |exchange: &Exchange| {
+            Some(exchange.n) > answered.map(|last| last.n) && exchange.answered
+        };
+        let next = connection.exchanges().find(is_unanswered);
         Some(SaslSession {
             login,
+            unanswered: next.map(|exchange| exchange.time().saturating_sub(login.time())),
             served: answered.map_or(0, |exchange| exchange.time().saturating_sub(accepted.time)),
             refused: refusal_time(connection).map(|time| (time.saturating_sub(login.time()), time)),
         })

@@ -22,6 +22,7 @@ pub(crate) use brokers::{Brokers, Standing};
 pub(crate) use connection::{
     TcpConnection, broker_test, connections_to_brokers, is_kafka_address, is_kafka_name,
 };
+pub(crate) use declared::offers;
 pub(crate) use failure::ConnectionFailure;
 pub(crate) use mismatch::{MAX_WELL_KNOWN_PORT, Mismatch};
 pub(crate) use reasons::{Reason, is_removed, is_unsupported};

@@ -34,6 +34,8 @@ pub(crate) enum Reason {
     SessionExpired {
         lifetime: i64,
         is_declared: bool,
+        /// The request was sent in time, but the broker read it late.
+        was_queued: bool,
     },
     /// The broker closed the connection to reject a Produce request with `acks=0`.
     RefusedWrite,

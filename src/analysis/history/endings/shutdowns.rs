@@ -74,7 +74,11 @@ pub(super) fn explain<'t>(
             continue;
         }
         let failed = connection.never_connected().then_some(connection.tcp.start);
-        let time = connection.server_close().map(|(time, _)| time).or(failed);
+        // Only connections with a response date a stop, so an idle one may be closed just before it.
+        let is_idle =
+            connection.last_heard().is_none() && connection.last_unacknowledged().is_none();
+        let margin = if is_idle { SPREAD } else { 0 };
+        let time = connection.server_close().map(|(time, _)| time + margin).or(failed);
         let earlier = shutdowns.partition_point(|stop| Some(stop.time) <= time);
         // A connection that was opened before the broker returned ended because of the shutdown,
         // even if the capture shows only a later reset.

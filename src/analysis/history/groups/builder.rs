@@ -78,6 +78,10 @@ impl GroupBuilder {
         Some(members.len() - 1)
     }
 
+    pub(super) fn known_member(&self, id: &str) -> Option<usize> {
+        self.by_id.get(id).copied()
+    }
+
     /// Notes whether a heartbeat was accepted. A refused join makes no member, but an earlier one stays.
     pub(super) fn admit(&mut self, heartbeat: &GroupExchange<'_>, is_join: bool) {
         let id = heartbeat.member_id();

@@ -5,16 +5,16 @@
 //! epoch 2, which A's join caused. The next epoch is then 4, and carries out the joins of B and C.
 
 use super::{
-    Assigned, GroupEventKind, Holdup, JoinRequest, MAX_INITIAL_EPOCH, Member, MemberWait, Moment,
-    Trigger,
+    Assigned, Group, GroupEventKind, Holdup, JoinRequest, MAX_INITIAL_EPOCH, Member, MemberWait,
+    Moment, Trigger,
     assignment::{tasks, topic_partitions},
     builder::{GroupBuilder, NoteLeave},
     change::Change,
     exchange::GroupExchange,
     patterns::Patterns,
 };
-use crate::analysis::history::{fields::Fields, periods::Period};
-use crate::protocol::event::SECOND;
+use crate::analysis::history::{defaults::MIN_SESSION_TIMEOUT, fields::Fields, periods::Period};
+use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::explain::Cluster;
 use crate::protocol::schema::{ApiKey, error_codes::UNKNOWN_MEMBER_ID};
 use crate::source::session::Exchange;
@@ -55,12 +55,18 @@ pub(super) fn read(
     if epoch >= JOIN_EPOCH {
         group.admit(heartbeat, epoch == JOIN_EPOCH);
     }
+    if epoch == JOIN_EPOCH {
+        note_unannounced_eviction(group, heartbeat);
+    }
     let member_idx = group.sender(heartbeat.member_id(), heartbeat);
     let (mut change, mut was_member) = (None, false);
     if let Some((member, idx)) = group.member_mut(member_idx).zip(member_idx) {
         was_member = member.epoch.is_some() || former_join.is_some();
         let earlier = former_join.unwrap_or_else(|| member.joins.last().cloned());
         let has_left = member.left.is_some();
+        if epoch < JOIN_EPOCH && heartbeat.errors.contains(&UNKNOWN_MEMBER_ID) {
+            member.refused_leave = Some(exchange.n);
+        }
         update_member(member, request, exchange, epoch);
         let subscriptions = member.joins.last().zip(earlier);
         if subscriptions.is_some_and(|(now, before)| now.changes_subscription(&before)) {
@@ -110,6 +116,25 @@ pub(super) fn read(
     member_idx
 }
 
+/// Dates the eviction of a member that joins again without having left. If its coordinator has failed
+/// since, no error may tell of the eviction, but an epoch without a cause does: one that this
+/// coordinator began after the member had missed its heartbeats.
+fn note_unannounced_eviction(group: &mut GroupBuilder, join: &GroupExchange<'_>) -> Option<()> {
+    let member_idx = group.known_member(join.member_id())?;
+    let Group { members, epochs, .. } = &mut group.group;
+    let member = members.get_mut(member_idx).filter(|it| it.left.is_none() && !it.has_gaps)?;
+    let (heard, interval) = member.last_heartbeat.take()?;
+    let earliest = heard.time.saturating_add(MIN_SESSION_TIMEOUT.max(interval.saturating_mul(2)));
+    let server = |n: u32| join.index.exchange(n as usize).map(|exchange| exchange.server());
+    let mut later = epochs.iter().rev().take_while(|epoch| epoch.start >= earliest);
+    let eviction = later.find(|it| it.changes.is_empty() && server(it.n) == server(heard.n))?;
+    if member.silence_before_eviction.is_none_or(|(_, silence)| silence.start > eviction.start) {
+        member.silence_before_eviction =
+            Some((eviction.n, Period::new(heard.time, eviction.start)));
+    }
+    Some(())
+}
+
 /// Notes an accepted request that creates or deletes topics, or adds partitions to them.
 pub(super) fn change_topics(
     group: &mut GroupBuilder,
@@ -149,6 +174,8 @@ pub(super) fn answer(
     let mut from = (sent > JOIN_EPOCH).then_some(sent);
     if let Some(entry) = group.member_mut(member) {
         record_status(entry, member, response, moment);
+        let interval_ms = response.int("HeartbeatIntervalMs").unwrap_or(0);
+        entry.last_heartbeat = Some((moment, interval_ms.saturating_mul(MILLISECOND)));
         from = entry.epoch.or(from);
     }
     let to = response.int("MemberEpoch").unwrap_or(JOIN_EPOCH);

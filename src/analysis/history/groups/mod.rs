@@ -144,6 +144,11 @@ pub struct Member {
     /// The first exchange in which the coordinator rejected the member as evicted, and the period
     /// from the member's previous response to that request.
     pub(crate) silence_before_eviction: Option<(u32, Period)>,
+    /// The last heartbeat that a consumer, share or Streams coordinator accepted from it: the time of
+    /// the response, and the interval in nanoseconds that this asked for.
+    last_heartbeat: Option<(Moment, i64)>,
+    /// The last exchange in which it tried to leave, but had been evicted already.
+    refused_leave: Option<u32>,
     /// The member's requests to join or to change its subscription, in time order.
     joins: Vec<JoinRequest>,
     /// The times at which the member committed offsets that differ from its previous commit.

@@ -1,7 +1,7 @@
 //! Finds members whose application did not poll within `max.poll.interval.ms`.
 //!
 //! Only Java's classic consumer gives a poll timeout as its reason for leaving. Other consumers
-//! leave without a reason, or stop sending heartbeats if they are static, and join again at their
+//! leave without a reason, or just stop sending heartbeats, and join again at their
 //! next poll. A consumer that was closed does not come back on the same connection or with the same
 //! member id. If there is no next poll, a pause in the consumer's fetches may show the stall. A
 //! member's poll interval is the rebalance timeout that it announced.
@@ -39,7 +39,7 @@ pub(crate) enum PollTimeoutSign {
     Stated,
     /// The member stalled and left without a reason.
     Left,
-    /// A static member stalled, stopped sending heartbeats and came back.
+    /// The member stalled, stopped sending heartbeats and came back.
     Paused,
     /// The member kept its session alive but did not rejoin before a rebalance timed out.
     MissedRebalance,
@@ -59,9 +59,9 @@ pub(super) fn poll_timeouts(group: &Group) -> Vec<PollTimeout> {
             timeouts.push(timeout);
         }
     }
-    timeouts.extend(
-        (0..group.members.len()).filter_map(|member_idx| search.of_static_member(member_idx)),
-    );
+    timeouts.extend((0..group.members.len()).filter_map(|member_idx| {
+        search.of_static_member(member_idx).or_else(|| search.of_late_leave(member_idx))
+    }));
     timeouts.sort_by_key(|timeout| timeout.time);
     timeouts
 }
@@ -149,6 +149,26 @@ impl<'g> PollTimeoutSearch<'g> {
             && self.has_stalled(member, member.last, CLASSIC_HEARTBEAT_INTERVAL + TOLERANCE);
         let sign = PollTimeoutSign::Paused;
         has_timed_out.then(|| self.timeout(member_idx, member, Moment::new(member.last, n), sign))
+    }
+
+    /// Finds a poll timeout of librdkafka in a consumer group (KIP-848). It stops its heartbeats when
+    /// the poll interval ends, and leaves only at the next poll, by when it may have been evicted. A
+    /// frozen process also leaves late, but its commits stop together with its heartbeats.
+    fn of_late_leave(&self, member_idx: usize) -> Option<PollTimeout> {
+        let member = self.group.members.get(member_idx)?;
+        let (n, silence) = member.silence_before_eviction?;
+        let (_, heartbeat_interval) = member.last_heartbeat?;
+        let moment = Moment::new(silence.start, n);
+        let timeout = self.timeout(member_idx, member, moment, PollTimeoutSign::Paused);
+        let interval = nanos(timeout.interval_ms?);
+        let idle = silence.start - last_progress(member, silence.end)?;
+        // The last heartbeat precedes the end of the interval, and an automatic commit may follow the
+        // last poll.
+        let least =
+            interval.saturating_sub(heartbeat_interval).saturating_sub(AUTO_COMMIT_INTERVAL);
+        let most = interval.saturating_add(AUTO_COMMIT_INTERVAL + TOLERANCE);
+        (member.refused_leave == Some(n) && (least.max(interval / 2)..=most).contains(&idle))
+            .then_some(timeout)
     }
 
     fn timeout(

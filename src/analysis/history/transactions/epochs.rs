@@ -38,6 +38,8 @@ pub(crate) struct Epochs {
     instances: Vec<ProducerInstance>,
     /// When each epoch was last used in an EndTxn or InitProducerId request that succeeded.
     last_accepted: HashMap<ProducerIdAndEpoch, i64>,
+    /// When each epoch was first rejected with a fatal error.
+    first_fatal: HashMap<ProducerIdAndEpoch, i64>,
     /// By connection, when a new producer that still waits for its epoch first asked for it.
     first_attempts: HashMap<u32, i64>,
 }
@@ -64,10 +66,12 @@ pub(crate) struct ProducerInstance {
 }
 
 impl Epochs {
-    /// The producer with a higher epoch that had started by the time a request was rejected.
+    /// The producer with a higher epoch that had started by the time a request was rejected. One that
+    /// started after the epoch's first fatal error only replaced its holder.
     pub(crate) fn fenced_by(&self, rejection: &EpochRejection) -> Option<&ProducerInstance> {
-        let n_started =
-            self.instances.partition_point(|instance| instance.first_attempt <= rejection.answered);
+        let first_fatal = self.first_fatal.get(&rejection.producer).copied();
+        let ended = rejection.answered.min(first_fatal.unwrap_or(i64::MAX));
+        let n_started = self.instances.partition_point(|instance| instance.first_attempt <= ended);
         self.instances.get(n_started.checked_sub(1)?).filter(|latest| {
             latest.producer.id == rejection.producer.id
                 && latest.producer.epoch > rejection.producer.epoch
@@ -125,6 +129,11 @@ impl Epochs {
 
     pub(super) fn finish(&mut self) {
         self.instances.sort_by_key(|instance| instance.first_attempt);
+        let mut first_fatal = HashMap::new();
+        for rejection in self.rejections.iter().filter(|rejection| self.is_fatal(rejection)) {
+            first_fatal.entry(rejection.producer).or_insert(rejection.answered);
+        }
+        self.first_fatal = first_fatal;
     }
 }
 

@@ -122,6 +122,17 @@ impl Wait {
             split.until(WaitPart::Network, end);
         }
 
+        // A response that the path lost left the broker at an unknown time before it was missed.
+        let recoveries =
+            timeline.map(|tcp| &tcp.acks.of(connection.client_end().other()).recoveries);
+        if let Some(recoveries) = recoveries
+            && let Ok(idx) = recoveries.binary_search_by_key(&end, |period| *period.end())
+            && let Some(recovery) = recoveries.get(idx)
+        {
+            split.until(WaitPart::Unknown, *recovery.start());
+            split.until(WaitPart::Network, end);
+        }
+
         // The remaining time is the broker's only if no uncaptured exchange can have delayed the
         // request.
         let is_turn_known = match previous {

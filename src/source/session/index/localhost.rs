@@ -17,6 +17,7 @@ use crate::protocol::schema::ApiKey;
 const MAX_EXAMINED: u32 = 8;
 
 /// How long a client takes from a lookup to its connection to the broker, in a process that is starting.
+/// A producer takes longer if it has nothing to write yet.
 const MAX_BOOTSTRAP: i64 = 3 * SECOND;
 
 /// A client id is given as in an index row.
@@ -41,7 +42,8 @@ struct Loopback {
     client_id: u32,
     /// The time of its last examined request.
     asked: i64,
-    is_followed: bool,
+    /// How much later a connection to the advertised address followed.
+    pause: Option<i64>,
 }
 
 impl Localhost {
@@ -60,7 +62,7 @@ impl Localhost {
             client.uses_ipv4_loopback |= source.is_ipv4();
             let loopback = self.connections.entry(n).or_insert_with(|| {
                 client.unfollowed.push(n);
-                Loopback { client_id, asked: time, is_followed: false }
+                Loopback { client_id, asked: time, pause: None }
             });
             loopback.asked = time;
         } else if source == connection.server.addr && !source.is_loopback() {
@@ -69,9 +71,12 @@ impl Localhost {
                 client.own_addresses.push(source);
             }
             if connection.from_start && connection.n_exchanges == 1 {
+                let latest = client.unfollowed.last().copied();
                 for earlier in client.unfollowed.drain(..) {
                     if let Some(loopback) = self.connections.get_mut(&earlier) {
-                        loopback.is_followed = time.saturating_sub(loopback.asked) <= MAX_BOOTSTRAP;
+                        let pause = time.saturating_sub(loopback.asked);
+                        let is_followed = pause <= MAX_BOOTSTRAP || Some(earlier) == latest;
+                        loopback.pause = is_followed.then_some(pause);
                     }
                 }
             }
@@ -86,8 +91,10 @@ impl Localhost {
         }
         let Some(loopback) = self.connections.get(&n) else { return source };
         let Some(client) = self.clients.get(&loopback.client_id) else { return source };
+        // A program that keeps asking is not one that waits for its first record.
         if let [own] = client.own_addresses[..]
-            && loopback.is_followed
+            && let Some(pause) = loopback.pause
+            && (pause <= MAX_BOOTSTRAP || connection.n_exchanges <= MAX_EXAMINED)
             && connection.apis.keys().all(|key| ApiKey(key).is_start_up())
         {
             return own;

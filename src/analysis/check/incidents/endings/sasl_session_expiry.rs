@@ -37,7 +37,15 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -
     let has_reauthenticated = connections.iter().any(|connection| {
         connection.exchanges().filter(|it| it.api_key() == ApiKey::SASL_HANDSHAKE).count() > 1
     });
-    let (behaviour, remedy) = if has_reauthenticated {
+    let was_queued = connections.iter().all(|connection| {
+        matches!(connection.ending.reason, Some(Reason::SessionExpired { was_queued: true, .. }))
+    });
+    let (behaviour, remedy) = if was_queued {
+        (
+            "sent a request in time, but the broker was still busy with the one before",
+            "find what delayed the broker's previous response",
+        )
+    } else if has_reauthenticated {
         (
             "authenticated again, but did not get a session that lasted",
             "log in with a fresh token or ticket before the old one expires",
@@ -49,7 +57,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -
              their session ends",
         )
     };
-    Some(Incident {
+    let expiries = Incident {
         summary: format!(
             "brokers closed {} because {cause}; the client {behaviour}, so its next \
              request failed each time{consequence}",
@@ -70,12 +78,13 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &[TcpConnection<'_>]) -
                 "closed on the first request after the session expired".to_owned(),
             )
         })
-    })
+    };
+    Some(expiries.note_if(was_queued && !has_unacknowledged))
 }
 
 fn lifetime(connection: &TcpConnection<'_>) -> Option<(i64, bool)> {
     match connection.ending.reason? {
-        Reason::SessionExpired { lifetime, is_declared } => Some((lifetime, is_declared)),
+        Reason::SessionExpired { lifetime, is_declared, .. } => Some((lifetime, is_declared)),
         _ => None,
     }
 }

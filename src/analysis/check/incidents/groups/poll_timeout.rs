@@ -88,6 +88,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
                 Period::new(timeout.time, timeout.time.saturating_add(timeout.absence.unwrap_or(0)))
             })
             .collect(),
+        lead: interval_ms.unwrap_or(0).max(0).saturating_mul(MILLISECOND),
         explained_exchanges,
         awaits_topic: timeouts.iter().all(|timeout| awaits_topic(traffic, timeout)),
         ..Incident::new(IncidentKind::PollTimeout, subject, evidence.collect())

@@ -80,6 +80,7 @@ pub(super) fn incident(
         who: Some(Who::of(awaited.map(sender))),
         figures: figures.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
         periods: waits.iter().map(|wait| wait.period).collect(),
+        lead: member.map_or(0, |member| longest.period.start.saturating_sub(member.last).max(0)),
         absences: absence(traffic, longest, member).into_iter().collect(),
         explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(

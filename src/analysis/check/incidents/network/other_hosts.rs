@@ -18,7 +18,7 @@ const MIN_SPEEDUP: i64 = 4;
 
 pub(super) struct OtherHosts<'c, 'a> {
     traffic: &'c Traffic<'a>,
-    /// For each server and API with a delay, the sorted response times and the numbers of its
+    /// For each server and API that a delay is compared with, the sorted response times and the numbers of its
     /// successful exchanges.
     responses: HashMap<(Endpoint, ApiKey), Vec<(i64, u32)>>,
 }
@@ -27,7 +27,7 @@ impl<'c, 'a> OtherHosts<'c, 'a> {
     pub(super) fn of(traffic: &'c Traffic<'a>, delays: &[Delay]) -> Self {
         let mut responses: HashMap<_, Vec<(i64, u32)>> = delays
             .iter()
-            .map(|delay| ((delay.server, delay.exchange.api_key()), Vec::new()))
+            .flat_map(|delay| compared_apis(delay).map(|api| ((delay.server, api), Vec::new())))
             .collect();
         for exchange in traffic.index.exchanges() {
             if let Some(response) = exchange.response
@@ -44,25 +44,34 @@ impl<'c, 'a> OtherHosts<'c, 'a> {
     }
 
     /// The host that had all the `delays`, if in the middle of the longest one its broker promptly
-    /// answered the same kind of request from another host.
+    /// answered a comparable request from another host.
     pub(super) fn lone_sufferer(&self, delays: &[&Delay]) -> Option<IpAddr> {
         let host = sole(delays.iter().map(|delay| delay.host))?;
         let worst = delays.iter().max_by_key(|delay| delay.period.length())?;
         let middle = worst.middle();
-        let responses = self.responses.get(&(worst.server, worst.exchange.api_key()))?;
-        let n_earlier = responses.partition_point(|&(time, _)| time < middle.start);
         let max_latency = worst.period.length() / MIN_SPEEDUP;
         let is_counterexample = |exchange: Exchange| {
             exchange.request.is_some_and(|request| canonical(request.source.addr) != host)
                 && exchange.latency().is_some_and(|latency| latency <= max_latency)
-                && RequestClass::of(self.traffic.session, &exchange) == worst.class
+                && (exchange.api_key() != worst.exchange.api_key()
+                    || RequestClass::of(self.traffic.session, &exchange) == worst.class)
         };
-        responses
-            .iter()
-            .skip(n_earlier)
-            .take_while(|&&(time, _)| time <= middle.end)
+        compared_apis(worst)
+            .filter_map(|api| self.responses.get(&(worst.server, api)))
+            .flat_map(|responses| {
+                let n_earlier = responses.partition_point(|&(time, _)| time < middle.start);
+                responses.iter().skip(n_earlier).take_while(|&&(time, _)| time <= middle.end)
+            })
             .filter_map(|&(_, n)| self.traffic.index.exchange(n as usize))
             .any(is_counterexample)
             .then_some(host)
     }
+}
+
+/// The APIs whose prompt responses clear a broker of a delay. A Fetch that is answered late may have
+/// waited for the disk, but one that is never answered is compared with writes too.
+fn compared_apis(delay: &Delay) -> impl Iterator<Item = ApiKey> {
+    let api = delay.exchange.api_key();
+    let is_lost_fetch = api == ApiKey::FETCH && delay.exchange.response.is_none();
+    std::iter::once(api).chain(is_lost_fetch.then_some(ApiKey::PRODUCE))
 }

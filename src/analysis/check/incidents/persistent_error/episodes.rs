@@ -165,8 +165,31 @@ fn judge(traffic: &Traffic<'_>, attempts: &[Attempt<'_>]) -> Option<Verdict> {
     if has_recovered && outlasts(unresolved) {
         return Some(Verdict::Brief);
     }
-    let is_final = run.next_success.is_none() && !run.may_have_succeeded && stops_application(last);
-    (is_final && silence >= MIN_FINAL_SILENCE).then_some(Verdict::GaveUp)
+    let may_be_final =
+        silence >= MIN_FINAL_SILENCE && !run.may_have_succeeded && stops_application(last);
+    let failed = traffic.index.exchange(last.n as usize)?;
+    (may_be_final && (run.next_success.is_none() || is_last_join(traffic, &failed)))
+        .then_some(Verdict::GaveUp)
+}
+
+/// Whether a consumer did not join its group, by either protocol, after it was `refused` a join. Other
+/// consumers may have its client id, so only a join on its connection or soon afterwards is its own.
+fn is_last_join(traffic: &Traffic<'_>, refused: &Exchange) -> bool {
+    let is_join = |exchange: &Exchange| {
+        exchange.api_key() == ApiKey::JOIN_GROUP
+            || traffic.request(exchange).is_some_and(|it| it.int("MemberEpoch") == Some(0))
+    };
+    let is_own = |later: &Exchange| {
+        later.n > refused.n
+            && traffic.client(later) == traffic.client(refused)
+            && (later.connection == refused.connection
+                || later.time().saturating_sub(refused.time()) < MIN_FINAL_SILENCE)
+    };
+    let apis = [ApiKey::JOIN_GROUP, ApiKey::CONSUMER_GROUP_HEARTBEAT];
+    let mut requests = apis.into_iter().flat_map(|api| traffic.of_api(api));
+    apis.contains(&refused.api_key())
+        && is_join(refused)
+        && !requests.any(|it| it.is_accepted() && is_own(&it) && is_join(&it))
 }
 
 /// One refusal has not stopped an application that goes on to use the API for other topics.
@@ -190,6 +213,7 @@ fn drop_unless_stopped(traffic: &Traffic<'_>, api: ApiKey, episodes: &mut Vec<Ep
     episodes.retain(|episode| {
         let goes_on = |last: &Exchange| {
             last_accepted.get(&(sender(last), episode.owner.clone())) >= Some(&last.time())
+                && !is_last_join(traffic, last)
         };
         episode.verdict != Verdict::GaveUp || !episode.exchanges.last().is_some_and(goes_on)
     });

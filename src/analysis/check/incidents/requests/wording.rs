@@ -69,7 +69,7 @@ pub(crate) fn timestamp_unit(timestamp: i64, now: i64) -> Option<&'static str> {
 /// Quotes a broker's error message for the end of a summary, shortened if it is long. A redacted one
 /// has no words.
 pub(crate) fn quoted(message: Option<&str>) -> String {
-    const MAX_CHARS: usize = 120;
+    const MAX_CHARS: usize = 500;
     let Some(message) = message.filter(|text| text.contains(char::is_alphanumeric)) else {
         return String::new();
     };

@@ -116,7 +116,13 @@ fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> 
                     transaction.and_then(|open| expiry(traffic, timeline, open, event.n, failure));
                 is_aborted = expiry.is_some();
                 explained.extend(is_aborted.then_some(failure.last));
-                expiries.extend(expiry);
+                // A request that TCP held up may be rejected after the next producer has started.
+                let counted = expiries.last().map(|last| last.transaction);
+                if counted.zip(transaction).is_some_and(|(a, b)| std::ptr::eq(a, b)) {
+                    explained.push(event.n);
+                } else {
+                    expiries.extend(expiry);
+                }
             }
             TransactionEventKind::Initialised { .. } | TransactionEventKind::Ended { .. } => {
                 is_aborted = false;

@@ -82,7 +82,7 @@ pub(crate) fn versions_table(
         columns: COLUMNS.to_vec(),
         rows: rows.collect(),
         note: Some(
-            note + " A client sends the newest version that both it and its broker support.",
+            note + " Most clients send the newest version that both sides support; Sarama's are capped by Config.Version.",
         ),
         ..AccountTable::default()
     }

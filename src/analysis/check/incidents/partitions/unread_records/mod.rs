@@ -209,6 +209,8 @@ fn state(
         _ => ("the partitions are", "them"),
     };
     let n = traffic.session.cited_exchange(wait.ownership.n);
+    let owner = owners.group().members.get(wait.ownership.member);
+    let eviction = owner.and_then(|member| member.silence_before_eviction);
     match wait.obstacle {
         Obstacle::Unassigned => format!("{they_are} not assigned to any member"),
         Obstacle::NoMembers => format!(
@@ -216,15 +218,15 @@ fn state(
         ),
         Obstacle::SilentOwner => format!(
             "{they_are} still assigned to {clients}, which {} (its last request is exchange {n})",
-            groups::evidence::describe_silence(
-                traffic,
-                owners.group().members.get(wait.ownership.member)
-            ),
+            groups::evidence::describe_silence(traffic, owner),
         ),
         Obstacle::Rebalance => match awaited(traffic, owners.group(), wait) {
             Some(member) => format!("a rebalance is waiting for {}", member.client()),
             None => format!("{clients} is waiting for a rebalance to end (exchange {n})"),
         },
+        Obstacle::NotFetched if eviction.is_some_and(|(_, it)| it.overlaps(wait.period)) => {
+            format!("{they_are} assigned to {clients}, which fell silent until it was evicted")
+        }
         Obstacle::NotFetched if wait.is_unstarted => format!(
             "{they_are} assigned to {clients}, which stays in the group but has not fetched {them} \
              since that assignment{}",
@@ -244,7 +246,8 @@ fn state(
             let errors = exchange(traffic, failed).map(|fetch| traffic.index.sent_errors(&fetch));
             let code = errors.and_then(|errors| ErrorCode(*errors.first()?).name());
             let outcome = match code {
-                Some(name) => format!("fail with {name}"),
+                Some(name) if wait.has_failed_early => format!("fail with {name}"),
+                Some(name) => format!("bring nothing until one fails with {name}"),
                 None => "get responses that it never acknowledges".to_owned(),
             };
             format!("{they_are} assigned to {clients}, whose fetches {outcome} (exchange {n})")

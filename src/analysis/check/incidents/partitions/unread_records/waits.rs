@@ -59,6 +59,8 @@ pub(super) struct Wait {
     /// Whether the owner may have paused on purpose: it resumed by itself, or set the whole topic
     /// aside while it read others.
     pub(super) may_be_intended: bool,
+    /// Whether a fetch had failed before the last part of the wait.
+    pub(super) has_failed_early: bool,
     /// Whether the group went on reading afterwards.
     pub(super) has_ended: bool,
     /// Whether the wait ended before [`MIN_RESOLVED_WAIT`].
@@ -249,6 +251,9 @@ impl<'s> UnreadSearch<'s> {
             observed_ends: [first, last],
             records: log.count(position..last.offset),
             failure: failure.filter(|_| obstacle == Obstacle::FailedFetches),
+            has_failed_early: self
+                .last_failure(partition, Period::new(pause.period.start, middle.end))
+                .is_some(),
             may_be_intended: obstacle == Obstacle::NotFetched && (has_resumed || is_set_aside),
             has_ended: pause.resumed_at.is_some(),
             is_brief: !is_final && period.length() < MIN_RESOLVED_WAIT,
@@ -326,6 +331,7 @@ impl<'s> UnreadSearch<'s> {
             observed_ends: [first, last],
             records,
             failure: None,
+            has_failed_early: false,
             may_be_intended: resumed.is_some(),
             has_ended: resumed.is_some(),
             is_brief: false,
