@@ -27,7 +27,9 @@ mod survival;
 mod symptoms;
 mod throughput;
 mod topology;
+mod two_faults;
 mod verdicts;
+mod versions;
 mod who;
 mod writes;
 

@@ -394,8 +394,9 @@ fn a_connection_on_loopback_joins_another_address_only_if_it_bootstraps_that() {
         socket
     };
     let mut random = Random(5);
-    for _ in 0..24 {
-        let [does_work, is_followed, is_soon] = [(); 3].map(|()| random.below(2) == 0);
+    for _ in 0..64 {
+        let [does_work, is_followed, is_soon, keeps_asking] =
+            [(); 4].map(|()| random.below(2) == 0);
         let mut net = Network::new();
         open(&mut net, broker);
         let mut socket = open(&mut net, local);
@@ -404,7 +405,10 @@ fn a_connection_on_loopback_joins_another_address_only_if_it_bootstraps_that() {
             open(&mut net, broker);
         }
         net.exchange(&mut socket, if does_work { ("Heartbeat", 3) } else { METADATA }, &json!({}));
-        let is_one = is_followed && is_soon && !does_work;
+        for _ in 0..if keeps_asking { 12 } else { 0 } {
+            net.exchange(&mut socket, METADATA, &json!({}));
+        }
+        let is_one = is_followed && (is_soon || !keeps_asking) && !does_work;
         assert_eq!(accounts(&net.file).len(), if is_one { 1 } else { 2 });
     }
 }

@@ -308,9 +308,12 @@ fn is_cause(cause: &Incident, periods: &Periods, effect: &Incident, overlap: &Ov
     if matches!(kind, IncidentKind::ConsumerLag | IncidentKind::UnreadRecords) {
         return *has_place && covers_half(periods, effect);
     }
+    // The cause must last until shortly before a period ends, unless that is a wait without a cause.
     if !effect.periods.is_empty() && *has_place {
+        let reach = if kind == IncidentKind::LongWait { i64::MAX } else { MAX_LEAD };
         let own = effect.active_periods();
-        let is_explained = |period: &&Period| is_active(period.start, period.end);
+        let is_explained =
+            |it: &&Period| is_active(it.start.max(it.end.saturating_sub(reach)), it.end);
         return is_cited || own.iter().filter(is_explained).count() * 2 > own.len();
     }
     let explained = evidence

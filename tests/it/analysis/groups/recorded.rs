@@ -109,7 +109,8 @@ fn a_client_whose_join_was_refused_is_no_member() {
     assert!(groups.iter().all(|line| line["event"] != "gone"), "{groups:#?}");
     assert_eq!(values(&groups, "group", "members")[0].as_array().unwrap().len(), 3);
     let report = run("check --all", "refused-upgrade").stdout;
-    assert!(report.contains("the broker says \"Cannot upgrade classic group"), "{report}");
+    assert!(report.contains("warning [persistent-error]"), "{report}");
+    assert!(report.contains("default assignor before re-attempting the upgrade.\""), "{report}");
     assert!(!report.contains("session-timeout"), "{report}");
 }
 

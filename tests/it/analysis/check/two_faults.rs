@@ -1,0 +1,167 @@
+//! A cause comes before its effect, and a later fault hides nothing.
+
+use std::{collections::BTreeSet, fs, time::Duration};
+
+use jiff::Timestamp;
+use serde_json::Value as Json;
+
+use crate::support::{
+    capture_builder::lines, program::kafscope, random::Random, recording::Recording, sweep,
+};
+
+/// Recordings in which a group has a fault of its own.
+const OF_GROUPS: [&str; 8] = [
+    "two-faults/slow-handler",
+    "two-faults/frozen-handler",
+    "two-faults/earlier-eviction",
+    "two-faults/unannounced-eviction",
+    "two-faults/killed-together",
+    "two-faults/blocked-and-killed",
+    "faults/killed-consumer",
+    "faults/killed-member",
+];
+
+/// Recordings in which a broker or the network fails.
+const OF_BROKERS: [&str; 8] = [
+    "two-faults/replaced-producer",
+    "two-faults/lost-response",
+    "two-faults/hung-fetch",
+    "faults/split-broker",
+    "faults/isolated-broker",
+    "faults/reset-client",
+    "faults/frozen-broker",
+    "faults/blocked-client",
+];
+
+/// How long before its cause the first event of a symptom may lie.
+const MARGIN: Duration = Duration::from_secs(5);
+
+fn read(name: &str) -> Recording {
+    let file = fs::File::open(format!("tests/data/{name}.pcap.zst")).unwrap();
+    Recording::of_pcap(&zstd::decode_all(file).unwrap())
+}
+
+fn findings(recording: &Recording) -> Vec<Json> {
+    lines(&kafscope(&["check", "--json", "-"], recording.to_pcap()))
+}
+
+/// The warnings that are no symptoms.
+fn warnings(recording: &Recording) -> Vec<Json> {
+    let mut findings = findings(recording);
+    findings.retain(|it| it["severity"] == "warning" && it.get("cause").is_none());
+    findings
+}
+
+fn report(name: &str) -> String {
+    kafscope(&["check", "--all", &format!("tests/data/two-faults/{name}.pcap.zst")], "").stdout
+}
+
+fn time(value: &Json) -> Duration {
+    let time: Timestamp = value.as_str().unwrap().parse().unwrap();
+    time.as_duration().unsigned_abs()
+}
+
+/// The groups that have a warning of their own about something that was over by `end`.
+fn troubled_groups(recording: &Recording, end: Duration) -> BTreeSet<String> {
+    let warnings = warnings(recording);
+    let over =
+        warnings.iter().filter(|it| it["end_time"].is_string() && time(&it["end_time"]) <= end);
+    let subjects = over.map(|it| it["subject"].as_str().unwrap().to_owned());
+    subjects.filter(|subject| subject.starts_with("group ")).collect()
+}
+
+/// Returns the number of symptoms.
+#[track_caller]
+fn assert_causes_come_first(recording: &Recording, label: &str) -> usize {
+    let onset = |incident: &Json| time(&incident["periods"][0][0]);
+    let mut n_symptoms = 0;
+    for cause in warnings(recording) {
+        for symptom in cause["symptoms"].as_array().into_iter().flatten() {
+            // The evidence of lost records starts at the last good state.
+            if symptom["periods"][0].is_array() && symptom["kind"] != "lost-records" {
+                assert!(onset(&cause) <= onset(symptom) + MARGIN, "{label}: {cause:#}");
+                n_symptoms += 1;
+            }
+        }
+    }
+    n_symptoms
+}
+
+#[test]
+fn each_fault_is_one_warning_with_its_own_cause() {
+    for (name, expected) in [
+        ("slow-handler", &["poll-timeout"][..]),
+        ("frozen-handler", &["session-timeout"]),
+        ("earlier-eviction", &["broker-unavailable", "session-timeout"]),
+        ("unannounced-eviction", &["broker-unavailable", "session-timeout"]),
+        ("killed-together", &["broker-unavailable", "rebalance-wait"]),
+        ("blocked-and-killed", &["network-stall", "rebalance-wait"]),
+        ("replaced-producer", &["network-stall"]),
+        ("locked-out", &["auth-failures"]),
+        ("lost-fetch", &["long-wait"]),
+        ("lost-response", &["network-stall"]),
+        ("queued-expiry", &["broker-unavailable"]),
+        ("late-restart", &[]),
+    ] {
+        let found = warnings(&read(&format!("two-faults/{name}")));
+        let kinds = Vec::from_iter(found.iter().map(|it| it["kind"].as_str().unwrap()));
+        assert_eq!(kinds, expected, "{name}");
+    }
+}
+
+#[test]
+fn a_symptom_says_what_the_packets_show() {
+    for (name, truth, falsehood) in [
+        ("replaced-producer", "aborted 1 transaction with 3 records", "two producers"),
+        ("lost-response", "Fetch took 27 s (network 13 s", "broker 27 s"),
+        ("blocked-and-killed", "fell silent until it was evicted", "stays in the group"),
+        ("hung-fetch", "until one fails with FENCED_LEADER_EPOCH", "fetches fail with"),
+        ("queued-expiry", "sent a request in time", "use a client library"),
+        ("early-response", "note [unexpected-response]", "symptom:  [unexpected-response]"),
+    ] {
+        let report = report(name);
+        assert!(report.contains(truth) && !report.contains(falsehood), "{name}: {report}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_longer_capture_keeps_the_warning_of_a_group() {
+    let mut random = Random(11);
+    let mut n_warnings = 0;
+    for name in OF_GROUPS {
+        let whole = read(name);
+        let groups = troubled_groups(&whole, Duration::MAX);
+        for _ in 0..sweep::size(8, 60) {
+            let mut cut = whole.clone();
+            cut.packets.truncate(1 + random.below(whole.packets.len()));
+            let end = cut.packets.last().unwrap().time;
+            let earlier = troubled_groups(&cut, end - Duration::from_secs(1));
+            assert!(earlier.is_subset(&groups), "{name}, {} packets", cut.packets.len());
+            n_warnings += earlier.len();
+            assert_causes_come_first(&cut, name);
+        }
+    }
+    assert!(n_warnings > 0);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_later_fault_of_the_same_hosts_explains_nothing_earlier() {
+    let mut random = Random(12);
+    let mut n_symptoms = 0;
+    for _ in 0..sweep::size(16, 128) {
+        let names = [OF_GROUPS, OF_BROKERS].map(|names| names[random.below(names.len())]);
+        let [first, second] = names.map(read);
+        let groups = troubled_groups(&first, Duration::MAX);
+        assert!(!groups.is_empty(), "{names:?}");
+        // Both are moved to the future, where the second begins soon after the first has ended.
+        let pause = Duration::from_millis(random.below(5_000) as u64);
+        let (end, start) = (first.packets.last().unwrap().time, second.packets[0].time);
+        let first = first.delayed(start.saturating_sub(end));
+        let both = first.merged(second.delayed(end.saturating_sub(start) + pause));
+        assert!(groups.is_subset(&troubled_groups(&both, Duration::MAX)), "{names:?}, {pause:?}");
+        n_symptoms += assert_causes_come_first(&both, &format!("{names:?}, {pause:?}"));
+    }
+    assert!(n_symptoms > 0);
+}
