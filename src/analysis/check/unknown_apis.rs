@@ -68,8 +68,16 @@ impl<'s> UnknownApis<'s> {
         let by_server = self.offers.get_or_insert_with(|| last_offers(session, index));
         by_server.get(&exchange.server()).and_then(|it| offers(it, key, version)) == Some(true)
             && (exchange.response.is_some() || !is_closed)
-            && !index.sent_errors(exchange).contains(&UNSUPPORTED_VERSION)
+            && !is_refused(session, exchange, key)
     }
+}
+
+/// Whether a response has UNSUPPORTED_VERSION when it is read in the newest known version.
+fn is_refused(session: &Session, exchange: &Exchange, key: i16) -> bool {
+    let definition = Catalogue::current().api(ApiKey(key), Direction::Response);
+    let as_newest = Exchange { api: definition.map(|it| (key, it.newest())), ..*exchange };
+    let response = fields(session, &as_newest, Direction::Response);
+    response.is_some_and(|it| it.int("ErrorCode") == Some(UNSUPPORTED_VERSION.into()))
 }
 
 fn last_offers(session: &Session, index: &Index) -> HashMap<Endpoint, Fields> {

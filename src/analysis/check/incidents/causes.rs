@@ -314,7 +314,8 @@ fn is_cause(cause: &Incident, periods: &Periods, effect: &Incident, overlap: &Ov
         let own = effect.active_periods();
         let is_explained =
             |it: &&Period| is_active(it.start.max(it.end.saturating_sub(reach)), it.end);
-        return is_cited || own.iter().filter(is_explained).count() * 2 > own.len();
+        return is_cited
+            || starts_in_time && own.iter().filter(is_explained).count() * 2 > own.len();
     }
     let explained = evidence
         .iter()

@@ -7,6 +7,7 @@ use super::{MAX_REACTION, Reason, TcpConnection};
 use crate::analysis::history::{
     fields::{Fields, fields},
     usable::usable_exchange,
+    waits::allowed_wait,
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::schema::{ApiKey, Direction};
@@ -23,8 +24,9 @@ struct SaslSession {
     served: i64,
     /// If the broker closed the connection on a request: the SASL session's age, and the time.
     refused: Option<(i64, i64)>,
-    /// The age of the SASL session when the client sent the first request that got no response.
-    unanswered: Option<i64>,
+    /// The age of the SASL session when the client sent its last request, if that then waited for an
+    /// overdue response.
+    queued: Option<i64>,
 }
 
 /// Marks the connections to one server that ended on an expired SASL session or unsupported
@@ -72,7 +74,7 @@ fn response(session: &Session, exchange: &Exchange) -> Option<Fields> {
 }
 
 fn expiries(session: &Session, connections: &[TcpConnection<'_>]) -> Vec<Option<Reason>> {
-    let sessions: Vec<_> = connections.iter().map(SaslSession::of).collect();
+    let sessions: Vec<_> = connections.iter().map(|it| SaslSession::of(session, it)).collect();
     // SaslAuthenticate v0 has no field for the session's lifetime, but the broker still enforces
     // it.
     let declared = |sasl: &SaslSession| {
@@ -101,14 +103,14 @@ fn expiries(session: &Session, connections: &[TcpConnection<'_>]) -> Vec<Option<
         (sasl.served <= lifetime && sasl.refused?.0 >= lifetime).then_some(Reason::SessionExpired {
             lifetime,
             is_declared: declared.is_some(),
-            was_queued: sasl.unanswered.is_some_and(|age| age < lifetime - MAX_REACTION),
+            was_queued: sasl.queued.is_some_and(|age| age < lifetime),
         })
     };
     sessions.iter().zip(&lifetimes).map(reason).collect()
 }
 
 impl SaslSession {
-    fn of(connection: &TcpConnection<'_>) -> Option<SaslSession> {
+    fn of(session: &Session, connection: &TcpConnection<'_>) -> Option<SaslSession> {
         let login = connection.exchanges().rfind(|exchange| {
             let api = exchange.api_key();
             exchange.kind == Kind::SaslToken
@@ -122,10 +124,15 @@ impl SaslSession {
         let is_unanswered = |exchange: &Exchange| {
             Some(exchange.n) > answered.map(|last| last.n) && exchange.answered
         };
-        let next = connection.exchanges().find(is_unanswered);
+        let is_overdue = |previous: &Exchange| {
+            let allowed = allowed_wait(session, connection.index, previous);
+            previous.latency() > Some(allowed.saturating_add(MAX_REACTION))
+        };
+        let queued =
+            answered.filter(is_overdue).and_then(|_| connection.exchanges().find(is_unanswered));
         Some(SaslSession {
             login,
-            unanswered: next.map(|exchange| exchange.time().saturating_sub(login.time())),
+            queued: queued.map(|exchange| exchange.time().saturating_sub(login.time())),
             served: answered.map_or(0, |exchange| exchange.time().saturating_sub(accepted.time)),
             refused: refusal_time(connection).map(|time| (time.saturating_sub(login.time()), time)),
         })

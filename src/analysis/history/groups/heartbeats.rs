@@ -55,9 +55,7 @@ pub(super) fn read(
     if epoch >= JOIN_EPOCH {
         group.admit(heartbeat, epoch == JOIN_EPOCH);
     }
-    if epoch == JOIN_EPOCH {
-        note_unannounced_eviction(group, heartbeat);
-    }
+    note_unannounced_eviction(group, heartbeat, epoch == JOIN_EPOCH);
     let member_idx = group.sender(heartbeat.member_id(), heartbeat);
     let (mut change, mut was_member) = (None, false);
     if let Some((member, idx)) = group.member_mut(member_idx).zip(member_idx) {
@@ -119,18 +117,25 @@ pub(super) fn read(
 /// Dates the eviction of a member that joins again without having left. If its coordinator has failed
 /// since, no error may tell of the eviction, but an epoch without a cause does: one that this
 /// coordinator began after the member had missed its heartbeats.
-fn note_unannounced_eviction(group: &mut GroupBuilder, join: &GroupExchange<'_>) -> Option<()> {
-    let member_idx = group.known_member(join.member_id())?;
+fn note_unannounced_eviction(
+    group: &mut GroupBuilder,
+    heartbeat: &GroupExchange<'_>,
+    is_join: bool,
+) -> Option<()> {
+    let member_idx = group.known_member(heartbeat.member_id())?;
     let Group { members, epochs, .. } = &mut group.group;
     let member = members.get_mut(member_idx).filter(|it| it.left.is_none() && !it.has_gaps)?;
-    let (heard, interval) = member.last_heartbeat.take()?;
-    let earliest = heard.time.saturating_add(MIN_SESSION_TIMEOUT.max(interval.saturating_mul(2)));
-    let server = |n: u32| join.index.exchange(n as usize).map(|exchange| exchange.server());
-    let mut later = epochs.iter().rev().take_while(|epoch| epoch.start >= earliest);
-    let eviction = later.find(|it| it.changes.is_empty() && server(it.n) == server(heard.n))?;
-    if member.silence_before_eviction.is_none_or(|(_, silence)| silence.start > eviction.start) {
-        member.silence_before_eviction =
-            Some((eviction.n, Period::new(heard.time, eviction.start)));
+    if let Some(heard) = member.last_heartbeat.take() {
+        let least_silence = MIN_SESSION_TIMEOUT.max(member.heartbeat_interval.saturating_mul(2));
+        let server = |n: u32| heartbeat.index.exchange(n as usize).map(|it| it.server());
+        let n_earlier = epochs.partition_point(|it| it.start - heard.time < least_silence);
+        let mut later = epochs.iter().skip(n_earlier);
+        let eviction = later.find(|it| it.changes.is_empty() && server(it.n) == server(heard.n));
+        member.suspected_eviction = eviction.map(|it| (it.n, Period::new(heard.time, it.start)));
+    }
+    let (n, silence) = member.suspected_eviction.take_if(|_| is_join)?;
+    if member.silence_before_eviction.is_none_or(|(_, known)| known.start > silence.end) {
+        member.silence_before_eviction = Some((n, silence));
     }
     Some(())
 }
@@ -175,7 +180,8 @@ pub(super) fn answer(
     if let Some(entry) = group.member_mut(member) {
         record_status(entry, member, response, moment);
         let interval_ms = response.int("HeartbeatIntervalMs").unwrap_or(0);
-        entry.last_heartbeat = Some((moment, interval_ms.saturating_mul(MILLISECOND)));
+        entry.heartbeat_interval = interval_ms.saturating_mul(MILLISECOND);
+        entry.last_heartbeat = Some(moment);
         from = entry.epoch.or(from);
     }
     let to = response.int("MemberEpoch").unwrap_or(JOIN_EPOCH);

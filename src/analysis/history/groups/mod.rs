@@ -144,9 +144,12 @@ pub struct Member {
     /// The first exchange in which the coordinator rejected the member as evicted, and the period
     /// from the member's previous response to that request.
     pub(crate) silence_before_eviction: Option<(u32, Period)>,
-    /// The last heartbeat that a consumer, share or Streams coordinator accepted from it: the time of
-    /// the response, and the interval in nanoseconds that this asked for.
-    last_heartbeat: Option<(Moment, i64)>,
+    /// The response to its last heartbeat in a consumer, share or Streams group, if that was accepted.
+    last_heartbeat: Option<Moment>,
+    /// The nanoseconds between heartbeats that such a response last asked for.
+    heartbeat_interval: i64,
+    /// The first exchange of an epoch that may have evicted it, and its silence until then.
+    suspected_eviction: Option<(u32, Period)>,
     /// The last exchange in which it tried to leave, but had been evicted already.
     refused_leave: Option<u32>,
     /// The member's requests to join or to change its subscription, in time order.

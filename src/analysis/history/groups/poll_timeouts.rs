@@ -9,7 +9,9 @@
 use std::collections::{HashMap, HashSet};
 
 use super::{Event, Group, GroupEventKind, GroupKind, JoinRequest, Member, Moment};
-use crate::analysis::history::defaults::{AUTO_COMMIT_INTERVAL, CLASSIC_HEARTBEAT_INTERVAL};
+use crate::analysis::history::defaults::{
+    AUTO_COMMIT_INTERVAL, CLASSIC_HEARTBEAT_INTERVAL, MIN_SESSION_TIMEOUT,
+};
 use crate::protocol::event::MILLISECOND;
 use crate::protocol::schema::error_codes::REBALANCE_IN_PROGRESS;
 
@@ -157,18 +159,22 @@ impl<'g> PollTimeoutSearch<'g> {
     fn of_late_leave(&self, member_idx: usize) -> Option<PollTimeout> {
         let member = self.group.members.get(member_idx)?;
         let (n, silence) = member.silence_before_eviction?;
-        let (_, heartbeat_interval) = member.last_heartbeat?;
+        if member.refused_leave != Some(n) || silence.length() < MIN_SESSION_TIMEOUT {
+            return None;
+        }
         let moment = Moment::new(silence.start, n);
         let timeout = self.timeout(member_idx, member, moment, PollTimeoutSign::Paused);
         let interval = nanos(timeout.interval_ms?);
-        let idle = silence.start - last_progress(member, silence.end)?;
+        let last_commit = last_progress(member, silence.end)?;
+        let usual_gap = last_commit - last_progress(member, last_commit + TOLERANCE)?;
         // The last heartbeat precedes the end of the interval, and an automatic commit may follow the
         // last poll.
         let least =
-            interval.saturating_sub(heartbeat_interval).saturating_sub(AUTO_COMMIT_INTERVAL);
+            interval.saturating_sub(member.heartbeat_interval.saturating_add(AUTO_COMMIT_INTERVAL));
         let most = interval.saturating_add(AUTO_COMMIT_INTERVAL + TOLERANCE);
-        (member.refused_leave == Some(n) && (least.max(interval / 2)..=most).contains(&idle))
-            .then_some(timeout)
+        let idle = silence.start - last_commit;
+        let has_stalled = (least.max(interval / 2)..=most).contains(&idle) && idle / 2 > usual_gap;
+        (has_stalled && timeout.absence.is_some()).then_some(timeout)
     }
 
     fn timeout(

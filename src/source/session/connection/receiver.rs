@@ -267,10 +267,8 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
     }
 
     fn closed(&mut self, flow: FlowId, from: End, close: Close) {
-        if let Some(idx) = self.connections.connection_idx(flow)
-            && let Some(connection) = self.rows.index.connection_mut(idx)
-        {
-            connection.record_close(side_of(from));
+        if let Some(idx) = self.connections.connection_idx(flow) {
+            self.rows.index.record_close(idx, side_of(from));
         }
         // Data sent before a reset can still appear after it, so only a FIN ends the stream.
         if close == Close::Fin {

@@ -17,7 +17,7 @@ use crate::protocol::schema::ApiKey;
 const MAX_EXAMINED: u32 = 8;
 
 /// How long a client takes from a lookup to its connection to the broker, in a process that is starting.
-/// A producer takes longer if it has nothing to write yet.
+/// A producer takes longer if it has nothing to write yet, but keeps its first connection open.
 const MAX_BOOTSTRAP: i64 = 3 * SECOND;
 
 /// A client id is given as in an index row.
@@ -44,6 +44,7 @@ struct Loopback {
     asked: i64,
     /// How much later a connection to the advertised address followed.
     pause: Option<i64>,
+    is_closed: bool,
 }
 
 impl Localhost {
@@ -62,7 +63,7 @@ impl Localhost {
             client.uses_ipv4_loopback |= source.is_ipv4();
             let loopback = self.connections.entry(n).or_insert_with(|| {
                 client.unfollowed.push(n);
-                Loopback { client_id, asked: time, pause: None }
+                Loopback { client_id, asked: time, pause: None, is_closed: false }
             });
             loopback.asked = time;
         } else if source == connection.server.addr && !source.is_loopback() {
@@ -75,11 +76,18 @@ impl Localhost {
                 for earlier in client.unfollowed.drain(..) {
                     if let Some(loopback) = self.connections.get_mut(&earlier) {
                         let pause = time.saturating_sub(loopback.asked);
-                        let is_followed = pause <= MAX_BOOTSTRAP || Some(earlier) == latest;
+                        let is_followed = pause <= MAX_BOOTSTRAP
+                            || Some(earlier) == latest && !loopback.is_closed;
                         loopback.pause = is_followed.then_some(pause);
                     }
                 }
             }
+        }
+    }
+
+    pub(super) fn close(&mut self, n: u32) {
+        if let Some(loopback) = self.connections.get_mut(&n) {
+            loopback.is_closed = true;
         }
     }
 

@@ -7,12 +7,15 @@ use crate::support::capture_builder::Traffic;
 
 #[test]
 fn an_unknown_version_is_a_note_only_if_the_broker_offers_it() {
-    for (max_version, severity) in [(98, "warning"), (99, "note")] {
+    for (max_version, error_code, severity) in
+        [(1, 0, "note"), (0, 0, "warning"), (1, 35, "warning")]
+    {
         let mut traffic = Traffic::new();
         let offers = json!({"ApiKeys": [{"ApiKey": 47, "MaxVersion": max_version}]});
         traffic.exchange(1, "app", ("ApiVersions", 0), &json!({}), &offers);
-        traffic.send(1, Direction::Request, b"\0\0\0\x0e\0\x2f\0\x63\0\0\0\x09\0\x03app\0");
-        traffic.send(1, Direction::Response, b"\0\0\0\x07\0\0\0\x09\0\0\0");
+        traffic.send(1, Direction::Request, b"\0\0\0\x0e\0\x2f\0\x01\0\0\0\x09\0\x03app\0");
+        let response = [&b"\0\0\0\x0e\0\0\0\x09\0"[..], &[error_code], &[0; 8]].concat();
+        traffic.send(1, Direction::Response, &response);
         let findings = traffic.json(&["check"]);
         let unknown = findings.iter().find(|it| it["kind"] == "unknown-version").unwrap();
         assert_eq!(unknown["severity"], severity, "{findings:#?}");

@@ -11,7 +11,7 @@ use super::{
 use crate::analysis::check::incidents::traffic::Traffic;
 use crate::analysis::history::waits::RequestClass;
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Endpoint, Exchange};
+use crate::source::session::{Close, Endpoint, Exchange};
 
 /// A request is prompt in comparison with a delay if it is at least this many times faster.
 const MIN_SPEEDUP: i64 = 4;
@@ -27,7 +27,9 @@ impl<'c, 'a> OtherHosts<'c, 'a> {
     pub(super) fn of(traffic: &'c Traffic<'a>, delays: &[Delay]) -> Self {
         let mut responses: HashMap<_, Vec<(i64, u32)>> = delays
             .iter()
-            .flat_map(|delay| compared_apis(delay).map(|api| ((delay.server, api), Vec::new())))
+            .flat_map(|delay| {
+                compared_apis(traffic, delay).map(|api| ((delay.server, api), Vec::new()))
+            })
             .collect();
         for exchange in traffic.index.exchanges() {
             if let Some(response) = exchange.response
@@ -56,7 +58,7 @@ impl<'c, 'a> OtherHosts<'c, 'a> {
                 && (exchange.api_key() != worst.exchange.api_key()
                     || RequestClass::of(self.traffic.session, &exchange) == worst.class)
         };
-        compared_apis(worst)
+        compared_apis(self.traffic, worst)
             .filter_map(|api| self.responses.get(&(worst.server, api)))
             .flat_map(|responses| {
                 let n_earlier = responses.partition_point(|&(time, _)| time < middle.start);
@@ -68,10 +70,13 @@ impl<'c, 'a> OtherHosts<'c, 'a> {
     }
 }
 
-/// The APIs whose prompt responses clear a broker of a delay. A Fetch that is answered late may have
-/// waited for the disk, but one that is never answered is compared with writes too.
-fn compared_apis(delay: &Delay) -> impl Iterator<Item = ApiKey> {
+/// The APIs whose prompt responses clear a broker of a delay. A Fetch may wait for the disk while writes
+/// are prompt, so they count only if the broker's end reset the connection instead of answering.
+fn compared_apis(traffic: &Traffic<'_>, delay: &Delay) -> impl Iterator<Item = ApiKey> + use<> {
     let api = delay.exchange.api_key();
-    let is_lost_fetch = api == ApiKey::FETCH && delay.exchange.response.is_none();
+    let connection = traffic.index.connection(delay.exchange.connection);
+    let is_lost_fetch = api == ApiKey::FETCH
+        && delay.exchange.response.is_none()
+        && connection.is_some_and(|it| it.counts.b.close == Some(Close::Reset));
     std::iter::once(api).chain(is_lost_fetch.then_some(ApiKey::PRODUCE))
 }

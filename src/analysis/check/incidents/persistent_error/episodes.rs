@@ -2,7 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::operations::{counts, is_essential, stops_application};
+use super::{
+    joins::Joins,
+    operations::{counts, is_essential, stops_application},
+};
 use crate::analysis::check::incidents::traffic::Traffic;
 use crate::analysis::history::{
     ErrorClass,
@@ -72,6 +75,7 @@ pub(super) fn lasting(traffic: &Traffic<'_>) -> BTreeMap<ApiKey, Vec<Episode>> {
         }
     }
     let mut accepted = BTreeMap::new();
+    let joins = Joins::new(traffic);
     let mut by_api: BTreeMap<ApiKey, Vec<Episode>> = BTreeMap::new();
     for ((api, (cluster, client), owner, code), attempts) in by_error {
         let attempts = Vec::from_iter(attempts.into_values());
@@ -82,7 +86,8 @@ pub(super) fn lasting(traffic: &Traffic<'_>) -> BTreeMap<ApiKey, Vec<Episode>> {
         for attempts in attempts
             .chunk_by(|&earlier, &later| continues(traffic, earlier, later, &mut has_success))
         {
-            if let Some((verdict, (_, run))) = judge(traffic, attempts).zip(attempts.last()) {
+            if let Some((verdict, (_, run))) = judge(traffic, &joins, attempts).zip(attempts.last())
+            {
                 by_api.entry(api).or_default().push(Episode {
                     cluster,
                     owner: owner.clone(),
@@ -95,7 +100,7 @@ pub(super) fn lasting(traffic: &Traffic<'_>) -> BTreeMap<ApiKey, Vec<Episode>> {
         }
     }
     for (&api, episodes) in &mut by_api {
-        drop_unless_stopped(traffic, api, episodes);
+        drop_unless_stopped(traffic, &joins, api, episodes);
         episodes.sort_by_key(|it| it.exchanges.first().map(|first| (first.time(), first.n)));
     }
     by_api
@@ -142,7 +147,11 @@ fn continues(
 }
 
 /// `None` if the failures are harmless.
-fn judge(traffic: &Traffic<'_>, attempts: &[Attempt<'_>]) -> Option<Verdict> {
+fn judge(
+    traffic: &Traffic<'_>,
+    joins: &Joins<'_, '_>,
+    attempts: &[Attempt<'_>],
+) -> Option<Verdict> {
     let (&(first, first_run), &(last, run)) = attempts.first().zip(attempts.last())?;
     let silence = traffic.index.times()?.1.saturating_sub(last.sent);
     let outlasts = |resolution| {
@@ -168,32 +177,17 @@ fn judge(traffic: &Traffic<'_>, attempts: &[Attempt<'_>]) -> Option<Verdict> {
     let may_be_final =
         silence >= MIN_FINAL_SILENCE && !run.may_have_succeeded && stops_application(last);
     let failed = traffic.index.exchange(last.n as usize)?;
-    (may_be_final && (run.next_success.is_none() || is_last_join(traffic, &failed)))
+    (may_be_final && (run.next_success.is_none() || joins.is_last(&failed)))
         .then_some(Verdict::GaveUp)
 }
 
-/// Whether a consumer did not join its group, by either protocol, after it was `refused` a join. Other
-/// consumers may have its client id, so only a join on its connection or soon afterwards is its own.
-fn is_last_join(traffic: &Traffic<'_>, refused: &Exchange) -> bool {
-    let is_join = |exchange: &Exchange| {
-        exchange.api_key() == ApiKey::JOIN_GROUP
-            || traffic.request(exchange).is_some_and(|it| it.int("MemberEpoch") == Some(0))
-    };
-    let is_own = |later: &Exchange| {
-        later.n > refused.n
-            && traffic.client(later) == traffic.client(refused)
-            && (later.connection == refused.connection
-                || later.time().saturating_sub(refused.time()) < MIN_FINAL_SILENCE)
-    };
-    let apis = [ApiKey::JOIN_GROUP, ApiKey::CONSUMER_GROUP_HEARTBEAT];
-    let mut requests = apis.into_iter().flat_map(|api| traffic.of_api(api));
-    apis.contains(&refused.api_key())
-        && is_join(refused)
-        && !requests.any(|it| it.is_accepted() && is_own(&it) && is_join(&it))
-}
-
 /// One refusal has not stopped an application that goes on to use the API for other topics.
-fn drop_unless_stopped(traffic: &Traffic<'_>, api: ApiKey, episodes: &mut Vec<Episode>) {
+fn drop_unless_stopped(
+    traffic: &Traffic<'_>,
+    joins: &Joins<'_, '_>,
+    api: ApiKey,
+    episodes: &mut Vec<Episode>,
+) {
     let given_up = episodes.iter().filter(|episode| episode.verdict == Verdict::GaveUp);
     let sender = |exchange: &Exchange| (traffic.cluster(exchange), traffic.client(exchange));
     let senders = BTreeSet::from_iter(given_up.filter_map(|it| it.exchanges.last()).map(sender));
@@ -213,7 +207,7 @@ fn drop_unless_stopped(traffic: &Traffic<'_>, api: ApiKey, episodes: &mut Vec<Ep
     episodes.retain(|episode| {
         let goes_on = |last: &Exchange| {
             last_accepted.get(&(sender(last), episode.owner.clone())) >= Some(&last.time())
-                && !is_last_join(traffic, last)
+                && !joins.is_last(last)
         };
         episode.verdict != Verdict::GaveUp || !episode.exchanges.last().is_some_and(goes_on)
     });

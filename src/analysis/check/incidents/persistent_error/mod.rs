@@ -3,6 +3,7 @@
 //! it.
 
 mod episodes;
+mod joins;
 mod operations;
 mod remedies;
 
