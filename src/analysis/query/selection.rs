@@ -50,8 +50,8 @@ impl Selection {
         ranges: &[RangeInclusive<usize>],
     ) -> Vec<usize> {
         let limit = self.limit.unwrap_or(usize::MAX);
-        let all = [1..=index.len()];
-        let ranges = if ranges.is_empty() { &all } else { ranges };
+        let all = 1..=index.len();
+        let ranges = if ranges.is_empty() { std::slice::from_ref(&all) } else { ranges };
         let mut numbers = Vec::new();
         let mut seen = HashSet::new();
         for range in ranges {

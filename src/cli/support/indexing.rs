@@ -360,13 +360,13 @@ mod tests {
     #[test]
     fn stops_reading_once_exchanges_are_complete() {
         let session = padded(500_000);
-        run_up_to(&session, &[1..=2]);
+        run_up_to(&session, slice::from_ref(&(1..=2)));
         assert!(session.index().exchange(2).unwrap().is_complete());
         let progress = session.progress();
         assert!(progress.done < progress.total, "{progress:?}");
         // A missing exchange causes the entire capture to be read.
         let session = padded(1_000);
-        run_up_to(&session, &[1..=100_000]);
+        run_up_to(&session, slice::from_ref(&(1..=100_000)));
         let progress = session.progress();
         assert_eq!(progress.done, progress.total);
     }

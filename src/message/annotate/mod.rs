@@ -82,7 +82,7 @@ pub(crate) fn annotate(
                     &at => structure_from(plan, at, bytes, sink),
                 });
             // The diagnosis requires the structure to start at the first byte.
-            let subject = Some(Subject::Structure(plan)).filter(|_| *at == 0);
+            let subject = (*at == 0).then_some(Subject::Structure(plan));
             (tree, None, subject)
         }
         Interpretation::SizedToken => {

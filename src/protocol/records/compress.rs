@@ -29,6 +29,8 @@ pub fn compress(codec: Codec, content: &[u8]) -> io::Result<Vec<u8>> {
                 FrameInfo::new().block_size(BlockSize::Max64KB).block_mode(BlockMode::Independent);
             let mut encoder = FrameEncoder::with_frame_info(info, Vec::new());
             encoder.write_all(content)?;
+            // Otherwise a frame of one block would state its content size, which Java's does not.
+            encoder.flush()?;
             encoder.finish().map_err(io::Error::other)
         }
         Codec::Zstd => zstd::encode_all(content, ZSTD_LEVEL),

@@ -231,6 +231,6 @@ fn is_doubtful(text: &[u8]) -> bool {
         _ => false,
     };
     // Fewer than 128 digits with an exponent below 100 are in range.
-    text.chunks_exact(64).any(are_digits)
+    text.as_chunks::<64>().0.iter().any(|chunk| are_digits(chunk))
         || memchr3_iter(b'\\', b'e', b'E', text).any(is_doubtful_at)
 }

@@ -149,7 +149,7 @@ impl FaultyRequest {
         let (len, body) = match measurement {
             Some(Measurement::Complete(len)) => {
                 let body = Plausibility::of_request(catalogue, bytes.get(..len)?, header);
-                (Some(len).filter(|_| body.is_plausible()), body)
+                (body.is_plausible().then_some(len), body)
             }
             _ => (None, Plausibility::default()),
         };

@@ -370,7 +370,11 @@ impl Exchanges for SessionSource<'_> {
             // An exchange lacks its topics and errors until it is summarised, so a later run takes it.
             let len = (examined..end).find(|&idx| index.awaits_summary(idx)).unwrap_or(index.len());
             let end = end.min(len);
-            let mut numbers = selection.numbers_among(self.session, &index, &[examined + 1..=end]);
+            let mut numbers = selection.numbers_among(
+                self.session,
+                &index,
+                std::slice::from_ref(&(examined + 1..=end)),
+            );
             examined = end;
             let done = examined >= len;
             if let Some(sort) = &sort {

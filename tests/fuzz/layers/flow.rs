@@ -11,10 +11,7 @@ pub(super) fn run(data: &[u8]) {
     // Each stream repeats an ApiVersions 0 request or response.
     let requests = *b"\0\0\0\x0c\0\x12\0\0\0\0\0\x07\0\x02me";
     let responses = *b"\0\0\0\x10\0\0\0\x07\0\0\0\0\0\x01\0\x12\0\0\0\x03";
-    for (n, step) in (0..).zip(data.chunks_exact(4).take(4096)) {
-        let &[control, at, len, flags] = step else {
-            return;
-        };
+    for (n, &[control, at, len, flags]) in (0..4096).zip(data.as_chunks().0) {
         let from_server = control & 1 == 1;
         let stream: &[u8] = if from_server { &responses } else { &requests };
         // Sequence numbers are near the wraparound, or sometimes far from it.

@@ -47,7 +47,7 @@ pub(super) fn run(data: &[u8]) {
         return;
     };
     let mut frames = EXCHANGES[usize::from(exchange) % EXCHANGES.len()].clone();
-    let edits = edits.chunks_exact(4).take(MAX_EDITS);
+    let edits = edits.as_chunks::<4>().0.iter().take(MAX_EDITS);
     let is_edited = edits.len() > 0;
     edits.for_each(|edit| apply(edit, &mut frames));
     let segment_len = MIN_SEGMENT_LEN + 4 * usize::from(segment_len);

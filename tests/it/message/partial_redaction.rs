@@ -125,8 +125,11 @@ fn records_that_are_misread_as_an_array_are_removed_wherever_the_gap_starts() {
             assert_eq!(listed.contains("malformed, bytes missing"), is_malformed, "{listed}");
             let (redacted, stderr) = export(&original, "pcap", &["--redact"]);
             assert!(is_malformed || stderr.contains("could not verify"), "{stderr}");
-            for piece in
-                entry[16..].chunks_exact(8).filter(|it| !it.contains(&0) && !it.contains(&0xff))
+            for piece in entry[16..]
+                .as_chunks::<8>()
+                .0
+                .iter()
+                .filter(|it| !it.contains(&0) && !it.contains(&0xff))
             {
                 assert!(!redacted.windows(8).any(|bytes| bytes == piece), "{piece:x?}");
             }

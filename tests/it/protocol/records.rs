@@ -218,7 +218,7 @@ fn a_wrong_checksum_is_reported_with_its_likely_cause() {
     let covered = &good[21..];
     let crc_of = |parts: &[&[u8]]| crc32c::crc32c(&parts.concat());
     let mut reversed_words = covered.to_vec();
-    reversed_words.chunks_exact_mut(8).for_each(<[u8]>::reverse);
+    reversed_words.as_chunks_mut::<8>().0.iter_mut().for_each(|word| word.reverse());
     for (stored, hint) in [
         (!crc, "the stored value is the bitwise NOT"),
         (crc.swap_bytes(), "in reverse byte order"),

@@ -18,7 +18,6 @@ struct Score {
 impl Score {
     /// Repairs `broken`, whose values are `sent`. It may drop fields only if it reports them.
     /// A harmful repair is printed with the planted `faults`.
-    #[expect(clippy::print_stdout, reason = "the test harness shows it on failure")]
     fn add_repair(&mut self, broken: &Message, sent: &[Leaf], faults: &str) {
         let (run, command) = broken.repair();
         if run.status != 0 {

@@ -93,7 +93,7 @@ fn compare_file(path: &str, dump: &str) -> (usize, usize) {
 /// Parses `name: value name: value`.
 fn members(text: &str) -> HashMap<&str, &str> {
     let words: Vec<&str> = text.split(' ').collect();
-    let pairs = words.chunks_exact(2);
+    let pairs = words.as_chunks::<2>().0.iter();
     pairs.map(|pair| (pair[0].trim_end_matches(':'), pair[1])).collect()
 }
 

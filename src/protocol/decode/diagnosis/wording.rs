@@ -115,7 +115,7 @@ fn out_of_order(reading: &Parse<'_>, moved: SlotId, before: SlotId) -> String {
 fn tagged_fields(reading: &Parse<'_>, change: &Change, written: &[u8]) -> String {
     let slot = reading.layout.slot(change.made.slot);
     let owner = slot.owner.name;
-    let header = Some(reading.layout.body.kind).filter(|_| slot.part == Part::Header);
+    let header = (slot.part == Part::Header).then_some(reading.layout.body.kind);
     let is_only_after_loop = || {
         let mut visits = reading.moves.iter().zip(reading.moves.iter().skip(1));
         visits.all(|(made, next)| {

@@ -193,7 +193,7 @@ impl<'a> Scheduler<'a> {
                 let mut queues = self.lock();
                 queues.is_input_exhausted = batch.more == MorePackets::No;
                 queues.segments.push_back(batch);
-                queues.reader = Some(reader).filter(|_| !queues.is_input_exhausted);
+                queues.reader = (!queues.is_input_exhausted).then_some(reader);
                 queues
             }
             Job::Summarise(mut worker, mut batch) => {

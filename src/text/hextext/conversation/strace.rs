@@ -181,7 +181,7 @@ impl<'a> Tracer<'a> {
             return self.finish(&call, start.time, true, line.end);
         }
         self.unfinished.insert(start.thread, call);
-        self.interrupted = Some(start.thread).filter(|_| !text.ends_with(b"...>"));
+        self.interrupted = (!text.ends_with(b"...>")).then_some(start.thread);
     }
 
     fn resume(&mut self, code: &[u8], thread: &[u8], rest: Range<usize>, time: Option<Timestamp>) {

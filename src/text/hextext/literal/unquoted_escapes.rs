@@ -110,7 +110,7 @@ pub(super) fn mark_ellipsis(code: &[u8], last: &Range<usize>, part: &mut RawPart
     let attached =
         (last.start.max(last.end.saturating_sub(MAX_MARKER_LEN))..last.end).find(reaches_end);
     // Dots after a whole frame end a sentence.
-    let start = attached.or(Some(next_word).filter(|_| !part.is_frame()));
+    let start = attached.or((!part.is_frame()).then_some(next_word));
     if let Some((start, (_, missing))) = start.and_then(|at| Some((at, ellipsis::at(code, at)?))) {
         part.truncate(part.offsets.partition_point(|&at| at < start));
         part.push_gap(missing, start);

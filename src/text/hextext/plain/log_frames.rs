@@ -64,7 +64,7 @@ pub(crate) fn frames(code: &[u8]) -> Vec<RawPart> {
 fn frames_by_line(code: &[u8]) -> impl Iterator<Item = Option<Vec<RawPart>>> {
     let mut at = 0;
     std::iter::from_fn(move || {
-        let line = Some(at..line_end(code, at)).filter(|_| at < code.len())?;
+        let line = (at < code.len()).then(|| at..line_end(code, at))?;
         at = line.end + 1;
         let mut frames = Vec::new();
         frames_in_line(code, line.clone(), &mut frames);

@@ -29,7 +29,7 @@ struct LineNumber {
 
 /// Blanks out the gutter of every line.
 pub(super) fn blank(mut blanked: Cow<'_, [u8]>) -> Cow<'_, [u8]> {
-    for mark in [b'>', b'+', b'/', b'#', b'%', b';', b'*', b'-'] {
+    for mark in *b">+/#%;*-" {
         unquote(&mut blanked, mark);
     }
     blank_borders(&mut blanked);

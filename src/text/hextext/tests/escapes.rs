@@ -174,7 +174,7 @@ fn a_variable_in_a_string_is_a_gap() {
         };
         assert_eq!((hole.at, hole.len), (at, None), "{paste}");
         let sign = paste.rfind('$').unwrap();
-        let sign = paste.rfind("$h{").map_or(sign, |at| at);
+        let sign = paste.rfind("$h{").unwrap_or(sign);
         assert_eq!(hole.place.column as usize, sign + 1, "{paste}");
         let expected = "is a variable whose value is not in the paste";
         assert!(candidate.warnings[0].text.ends_with(expected), "{candidate:?}");

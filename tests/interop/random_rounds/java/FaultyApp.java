@@ -39,6 +39,7 @@ public final class FaultyApp {
         config = Jobs.config(job);
     }
 
+    @SuppressWarnings("restricted") // Only native code can enter a network namespace.
     public static void main(String[] arguments) throws IOException {
         System.loadLibrary("enter");
         Jobs.runEach(job -> new FaultyApp(job).run());

@@ -87,7 +87,7 @@ fn forms(secret: &[u8]) -> Vec<(Vec<u8>, usize)> {
 }
 
 fn swapped_pairs(bytes: &[u8]) -> Vec<u8> {
-    bytes.chunks_exact(2).flat_map(|pair| [pair[1], pair[0]]).collect()
+    bytes.as_chunks().0.iter().flat_map(|&[a, b]| [b, a]).collect()
 }
 
 /// As much as decompresses of the gzip data in `output`, as bytes or as hex.

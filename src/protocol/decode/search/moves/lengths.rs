@@ -37,7 +37,7 @@ impl Reader<'_> {
                 self.with_length(plan, 0, made)
             }
             Some(Deviation::NullMarker) if plan.compact => {
-                let padded = Some((Form::fixed(4), 0)).filter(|_| !self.slot.is_leaf());
+                let padded = (!self.slot.is_leaf()).then_some((Form::fixed(4), 0));
                 let markers = [(Form::fixed(1), -1), (Form::VARINT, u32::MAX.into())];
                 for (form, marker) in markers.into_iter().chain(padded) {
                     if let Some((_, made)) =

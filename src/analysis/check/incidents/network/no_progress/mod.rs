@@ -91,7 +91,7 @@ impl<'a> Progress<'a> {
     /// A client that is told `localhost` continues from 127.0.0.1, if a port is forwarded there.
     fn stage(&self, client: ClientKey<'a>) -> Stage {
         let local = ClientKey { address: Some([127, 0, 0, 1].into()), ..client };
-        let keys = [Some(client), Some(local).filter(|_| !client.id.is_empty())];
+        let keys = [Some(client), (!client.id.is_empty()).then_some(local)];
         keys.iter().flatten().filter_map(|key| self.0.get(key)).copied().max().unwrap_or_default()
     }
 }
