@@ -309,13 +309,11 @@ fn is_cause(cause: &Incident, periods: &Periods, effect: &Incident, overlap: &Ov
         return *has_place && covers_half(periods, effect);
     }
     // The cause must last until shortly before a period ends, unless that is a wait without a cause.
-    if !effect.periods.is_empty() && *has_place {
-        let reach = if kind == IncidentKind::LongWait { i64::MAX } else { MAX_LEAD };
-        let own = effect.active_periods();
-        let is_explained =
-            |it: &&Period| is_active(it.start.max(it.end.saturating_sub(reach)), it.end);
-        return is_cited
-            || starts_in_time && own.iter().filter(is_explained).count() * 2 > own.len();
+    let reach = if kind == IncidentKind::LongWait { i64::MAX } else { MAX_LEAD };
+    let is_covered = |it: &&Period| is_active(it.start.max(it.end.saturating_sub(reach)), it.end);
+    let n_covered = effect.periods.iter().filter(is_covered).count();
+    if *has_place && starts_in_time && n_covered * 2 > effect.periods.len() {
+        return true;
     }
     let explained = evidence
         .iter()

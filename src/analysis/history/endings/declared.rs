@@ -7,10 +7,9 @@ use super::{MAX_REACTION, Reason, TcpConnection};
 use crate::analysis::history::{
     fields::{Fields, fields},
     usable::usable_exchange,
-    waits::allowed_wait,
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
-use crate::protocol::schema::{ApiKey, Direction};
+use crate::protocol::schema::{ApiKey, ApiProperty, Direction};
 use crate::source::session::{Exchange, Kind, Session};
 
 /// If no response declares the lifetime of SASL sessions, this many closes at different times must
@@ -74,7 +73,7 @@ fn response(session: &Session, exchange: &Exchange) -> Option<Fields> {
 }
 
 fn expiries(session: &Session, connections: &[TcpConnection<'_>]) -> Vec<Option<Reason>> {
-    let sessions: Vec<_> = connections.iter().map(|it| SaslSession::of(session, it)).collect();
+    let sessions: Vec<_> = connections.iter().map(SaslSession::of).collect();
     // SaslAuthenticate v0 has no field for the session's lifetime, but the broker still enforces
     // it.
     let declared = |sasl: &SaslSession| {
@@ -110,7 +109,7 @@ fn expiries(session: &Session, connections: &[TcpConnection<'_>]) -> Vec<Option<
 }
 
 impl SaslSession {
-    fn of(session: &Session, connection: &TcpConnection<'_>) -> Option<SaslSession> {
+    fn of(connection: &TcpConnection<'_>) -> Option<SaslSession> {
         let login = connection.exchanges().rfind(|exchange| {
             let api = exchange.api_key();
             exchange.kind == Kind::SaslToken
@@ -125,8 +124,9 @@ impl SaslSession {
             Some(exchange.n) > answered.map(|last| last.n) && exchange.answered
         };
         let is_overdue = |previous: &Exchange| {
-            let allowed = allowed_wait(session, connection.index, previous);
-            previous.latency() > Some(allowed.saturating_add(MAX_REACTION))
+            let api = previous.api_key();
+            let may_wait = api.is(ApiProperty::LongPoll) || api.is(ApiProperty::Rebalance);
+            !may_wait && previous.latency() > Some(MAX_REACTION)
         };
         let queued =
             answered.filter(is_overdue).and_then(|_| connection.exchanges().find(is_unanswered));

@@ -73,6 +73,16 @@ pub(crate) struct Unframed {
     pub(crate) lost: u64,
 }
 
+impl super::Index {
+    /// Records a FIN or RST that one `side` of a connection sent.
+    pub(in crate::source::session) fn record_close(&mut self, idx: u32, side: Side) {
+        if let Some(connection) = self.connection_mut(idx) {
+            connection.closed_by.get_or_insert(side);
+            self.localhost.close(idx + 1);
+        }
+    }
+}
+
 impl Connection {
     /// A connection on which nothing has been sent yet.
     pub(crate) fn new(ends: Both<Endpoint>, client: Side, from_start: bool) -> Connection {
@@ -141,10 +151,6 @@ impl Connection {
         } else if (self.server, self.client) == translation.alias {
             (self.server, self.client) = translation.original;
         }
-    }
-
-    pub(crate) fn record_close(&mut self, side: Side) {
-        self.closed_by.get_or_insert(side);
     }
 
     /// Stores the counts, which the flow layer orders by address instead of by role.

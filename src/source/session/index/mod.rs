@@ -398,13 +398,6 @@ impl Index {
         self.notes.add_about(idx + 1, self.endpoint(idx, side), subject);
     }
 
-    pub(super) fn record_close(&mut self, idx: u32, side: Side) {
-        if let Some(connection) = self.connection_mut(idx) {
-            connection.record_close(side);
-            self.localhost.close(idx + 1);
-        }
-    }
-
     /// Packs an extent for storage in a row.
     #[inline(always)]
     pub(super) fn pack(&mut self, extent: &Extent) -> PackedExtent {
