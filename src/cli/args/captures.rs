@@ -124,6 +124,10 @@ fn parse_milliseconds(text: &str) -> Result<f64, String> {
     }
 }
 
+/// The options of `show` that have no meaning for bytes.
+const DECODING_OPTIONS: [&str; 7] =
+    ["json", "tree", "only", "strict", "reading", "provenance", "connection"];
+
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ShowArgs {
     #[command(flatten)]
@@ -151,6 +155,14 @@ pub(in crate::cli) struct ShowArgs {
     /// Print one JSON object per message
     #[arg(long)]
     pub json: bool,
+
+    /// Write the exact bytes of each message, with its size prefix
+    #[arg(long, conflicts_with = "hex", conflicts_with_all = DECODING_OPTIONS)]
+    pub raw: bool,
+
+    /// Print the exact bytes of each message as one line of hex, which decode and diff read
+    #[arg(long, conflicts_with_all = DECODING_OPTIONS)]
+    pub hex: bool,
 
     /// Add the object tree to the JSON
     #[arg(long, requires = "json")]

@@ -7,7 +7,7 @@ use crate::analysis::stats::partition_stats;
 use crate::cli::{
     Outcome,
     args::{ListArgs, ShowArgs, StatsArgs},
-    support::{output::Output, screen, segment_input},
+    support::{exact_bytes::ExactBytes, output::Output, screen, segment_input},
 };
 use crate::message::tree::Secrecy;
 use crate::output::render::{
@@ -48,6 +48,7 @@ pub(super) fn list(args: &ListArgs, logs: &Logs, output: &mut Output) -> anyhow:
 /// Prints the batches with the given numbers.
 pub(super) fn show(
     args: &ShowArgs,
+    exact_bytes: Option<&ExactBytes>,
     logs: &Logs,
     numbers: &[RangeInclusive<usize>],
     output: &mut Output,
@@ -69,7 +70,7 @@ pub(super) fn show(
                 // The rest of the range is out of bounds too.
                 break;
             };
-            print_batch(args, &stored, output)?;
+            print_batch(args, exact_bytes, &stored, output)?;
         }
     }
     Ok(outcome)
@@ -77,6 +78,7 @@ pub(super) fn show(
 
 fn print_batch(
     args: &ShowArgs,
+    exact_bytes: Option<&ExactBytes>,
     stored: &StoredBatch<'_>,
     output: &mut Output,
 ) -> anyhow::Result<()> {
@@ -90,6 +92,9 @@ fn print_batch(
     }
     if args.show_secrets {
         tree.set_secrecy(Secrecy::Show);
+    }
+    if let Some(exact_bytes) = exact_bytes {
+        return Ok(exact_bytes.batch(output.raw(), batch.n, &tree)?);
     }
     if args.json {
         output.json(&JsonLine {

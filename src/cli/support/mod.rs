@@ -3,6 +3,7 @@
 pub(super) mod capture_notes;
 mod client_config;
 pub(super) mod entity_selection;
+pub(super) mod exact_bytes;
 pub(super) mod filter;
 pub(super) mod index_input;
 pub(super) mod indexing;

@@ -4,6 +4,7 @@ mod connect_secrets;
 mod diff_captures;
 mod diff_traffic;
 mod encode_truncated;
+mod exact_bytes;
 mod frameworks;
 mod inferred_names;
 mod large_batches;

@@ -16,6 +16,7 @@ use crate::cli::{
         exchange_numbers::{self, ALL, NumberPolicy},
     },
     support::{
+        exact_bytes::ExactBytes,
         filter::{note_no_match, parse_filter, resolve_names, warn_undecided, warn_unresolved},
         index_input, indexing,
         input_kind::Input,
@@ -25,12 +26,30 @@ use crate::cli::{
 };
 
 pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    let exact_bytes = ExactBytes::new(args, output)?;
+    let outcome = show(args, exact_bytes.as_ref(), output)?;
+    if let Some(exact_bytes) = exact_bytes {
+        exact_bytes.report(output);
+    }
+    Ok(outcome)
+}
+
+fn show(
+    args: &ShowArgs,
+    exact_bytes: Option<&ExactBytes>,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
     let mut filter = parse_filter(&args.filter, output)?;
     let (inputs, numbers) = args.split()?;
     let options = &args.exchange_options;
     match Input::resolve(&inputs, &args.input, options, &[], output)? {
+        Input::Index(..) if exact_bytes.is_some() => {
+            return Err(anyhow!(
+                "--raw and --hex apply to captures and log segments, not to index files"
+            ));
+        }
         Input::Index(path, file) => return index_file::show(args, path, &file, &numbers, output),
-        Input::Logs(logs) => return segment::show(args, &logs, &numbers, output),
+        Input::Logs(logs) => return segment::show(args, exact_bytes, &logs, &numbers, output),
         Input::Traffic => {}
     }
     if let Some(n) = args.connection {
@@ -47,6 +66,7 @@ pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcom
     let mut n_shown = 0;
     let mut printer = Printer {
         args,
+        exact_bytes,
         session: &session,
         filter: filter.as_ref(),
         palette: output.palette(),

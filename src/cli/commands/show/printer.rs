@@ -15,7 +15,10 @@ use crate::analysis::model::{DecodedAs, JsonLine, Truncation, escape_str};
 use crate::analysis::query::Filter;
 use crate::cli::{
     args::ShowArgs,
-    support::output::{Output, stream},
+    support::{
+        exact_bytes::ExactBytes,
+        output::{Output, stream},
+    },
 };
 use crate::message::tree::{Secrecy, TreeBudget};
 use crate::output::render::{
@@ -40,6 +43,7 @@ const PROVENANCE_EXCHANGES: usize = 1 << 15;
 /// Prints the exchanges that match the filter, in the format that the arguments select.
 pub(super) struct Printer<'a> {
     pub(super) args: &'a ShowArgs,
+    pub(super) exact_bytes: Option<&'a ExactBytes>,
     pub(super) session: &'a Session,
     pub(super) filter: Option<&'a Filter>,
     pub(super) palette: Palette,
@@ -144,6 +148,9 @@ impl Printer<'_> {
     }
 
     fn exchange(&self, out: &mut impl Write, index: &Index, exchange: &Exchange) -> io::Result<()> {
+        if let Some(exact_bytes) = self.exact_bytes {
+            return self.bytes(out, exact_bytes, exchange);
+        }
         let args = self.args;
         if !args.json {
             let row = ExchangeRow::new(index, exchange);
@@ -193,6 +200,26 @@ impl Printer<'_> {
         }
         if !args.json {
             writeln!(out)?;
+        }
+        Ok(())
+    }
+
+    fn bytes(
+        &self,
+        out: &mut impl Write,
+        writer: &ExactBytes,
+        exchange: &Exchange,
+    ) -> io::Result<()> {
+        for direction in self.directions() {
+            let catalogue = Catalogue::current();
+            let opened =
+                self.session.open_message(catalogue, exchange, direction, TreeBudget::USUAL);
+            if let Some((mut opened, message)) = opened.zip(exchange.message(direction)) {
+                if self.args.show_secrets {
+                    opened.tree.set_secrecy(Secrecy::Show);
+                }
+                writer.message(out, (exchange.n, direction), message, &opened.tree)?;
+            }
         }
         Ok(())
     }

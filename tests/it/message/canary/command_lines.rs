@@ -61,7 +61,7 @@ const SKIPPED: [&str; 6] = [
 ];
 
 /// The options that choose a format. Each is combined with each other option.
-const FORMATS: [&str; 5] = ["--format", "--json", "--csv", "--raw", "--parquet"];
+const FORMATS: [&str; 6] = ["--format", "--json", "--csv", "--raw", "--hex", "--parquet"];
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Coverage {

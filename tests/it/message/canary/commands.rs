@@ -28,8 +28,8 @@ pub(super) fn run_all(input: &Input, coverage: Coverage, leaks: &mut Leaks) {
 
 fn may_be_refused(line: &CommandLine, input: &Input) -> bool {
     match (input.way, line.format.as_str()) {
-        // It omits the records that would be masked.
-        (_, "--raw") => true,
+        // They omit the records and messages that would be masked.
+        (_, "--raw" | "--hex") => true,
         // They have no packets and no exchanges.
         (Way::Paste | Way::Segment, "--format pcap" | "--format csv" | "--format parquet") => true,
         _ => false,
