@@ -25,18 +25,36 @@
 //! findings are not part of this API; the commands `encode` and `check --json` provide them.
 //!
 //! Only the items that this documentation shows are stable.
+//!
+//! # Features
+//!
+//! The tests of a client need only the functions that decode bytes and text:
+//!
+//! ```toml
+//! [dev-dependencies]
+//! kafscope = { path = "../kafscope", default-features = false }
+//! ```
+//!
+//! - `captures` adds [`Trace`] and [`Filter`]. It enables `preserve_order` in `serde_json` and `zlib-rs` in `flate2`.
+//! - `application`, a default, adds the program. It implies `captures`, and enables `ring` in `rustls`.
+
+// The smaller builds leave out the users of many items.
+#![cfg_attr(not(feature = "application"), allow(dead_code, unused_imports))]
 
 pub use api::{
-    Confidence, DecodeOptions, Error, ErrorKind, Exchange, Field, Filter, Message, OpenOptions,
-    Paste, Problem, Reading, Severity, Trace, Value, decode_bytes, decode_request, decode_response,
-    decode_text,
+    Confidence, DecodeOptions, Error, ErrorKind, Field, Message, Paste, Problem, Reading, Severity,
+    Value, decode_bytes, decode_request, decode_response, decode_text,
 };
+#[cfg(feature = "captures")]
+pub use api::{Exchange, Filter, OpenOptions, Trace};
 #[doc(hidden)]
+#[cfg(feature = "application")]
 pub use cli::run;
 
 mod analysis;
 #[warn(missing_docs)]
 mod api;
+#[cfg(feature = "application")]
 mod cli;
 mod files;
 mod message;
@@ -47,6 +65,7 @@ mod protocol;
 mod source;
 mod text;
 mod traffic;
+#[cfg(feature = "application")]
 mod tui;
 
 /// The layers, for kafscope's own tests, fuzz targets and benchmarks. Without this module they are

@@ -7,6 +7,7 @@ mod frame;
 #[cfg(feature = "internals")]
 pub mod fuzzing;
 mod message;
+#[cfg(feature = "captures")]
 mod trace;
 
 pub use decode::{DecodeOptions, Paste, decode_bytes, decode_text};
@@ -14,4 +15,5 @@ pub use error::{Error, ErrorKind};
 pub use field::{Field, Value};
 pub use frame::{decode_request, decode_response};
 pub use message::{Confidence, Message, Problem, Reading, Severity};
+#[cfg(feature = "captures")]
 pub use trace::{Exchange, Filter, OpenOptions, Trace};

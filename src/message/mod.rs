@@ -2,6 +2,8 @@
 //! Events enter, and a tree leaves.
 
 pub mod annotate;
+#[cfg(feature = "application")]
 pub mod compare;
+#[cfg(feature = "captures")]
 pub(crate) mod redact;
 pub mod tree;

@@ -2,4 +2,5 @@
 //! Markdown or SVG leaves.
 
 pub mod render;
+#[cfg(feature = "application")]
 pub(crate) mod site;

@@ -14,7 +14,7 @@ use unix as os;
 #[cfg(windows)]
 use windows as os;
 
-#[cfg(windows)]
+#[cfg(all(windows, feature = "application"))]
 pub(crate) use windows::legacy_console;
 
 pub(crate) use sockets::{SocketEntry, closing_sockets_keep_owner, find_socket};

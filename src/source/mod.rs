@@ -2,5 +2,7 @@
 //! records leave, decoded on demand.
 
 pub mod log_segment;
+#[cfg(feature = "captures")]
 pub(crate) mod record_scan;
+#[cfg(feature = "captures")]
 pub mod session;

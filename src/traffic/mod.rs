@@ -5,5 +5,7 @@ pub mod capture;
 pub(crate) mod flow;
 pub(crate) mod kafka;
 pub mod net;
+#[cfg(feature = "application")]
 pub(crate) mod proxy;
+#[cfg(feature = "captures")]
 pub mod tls;

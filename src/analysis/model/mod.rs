@@ -6,6 +6,7 @@
 mod detail_label;
 mod error_notes;
 mod escape;
+#[cfg(feature = "captures")]
 mod exchange;
 mod field_context;
 mod hex;
@@ -14,6 +15,7 @@ mod json_item;
 mod length_note;
 mod node_text;
 mod range;
+#[cfg(feature = "captures")]
 mod record;
 mod time;
 
@@ -22,10 +24,12 @@ pub(crate) use error_notes::{ErrorExplanation, MisreadRegion};
 pub use error_notes::{ErrorNote, error_notes};
 pub use escape::{escape, escape_str, escape_unquoted, escape_user_input};
 pub(crate) use escape::{escape_controls, escape_payload, is_hidden, is_plain};
+#[cfg(feature = "captures")]
 pub use exchange::{
     DEFAULT_COLUMNS, DecidedBy, ERROR_WORDS, ExchangeField, ExchangeFields, FieldType, FieldValue,
     PROBLEM_MEMBERS, Presence, error_text, exchange_problems,
 };
+#[cfg(feature = "captures")]
 pub(crate) use exchange::{push_error, trouble_words};
 pub use hex::hex;
 pub(crate) use json::{
@@ -41,6 +45,7 @@ pub(crate) use node_text::{
 pub use node_text::{NodeText, Truncation, Wording, node_text};
 pub use range::range;
 pub(crate) use range::range_in;
+#[cfg(feature = "captures")]
 pub(crate) use record::{RecordField, RecordRow, RecordType, RecordValue};
 pub use time::date;
 pub(crate) use time::timestamp;

@@ -28,8 +28,11 @@ pub(in crate::cli) fn install(args: &Args) -> anyhow::Result<()> {
     let registry = url.map(|url| registry(url, warn)).transpose()?;
     let keys = Arguments { schemas: &flags.key_schema, framings: &flags.key_framing };
     let values = Arguments { schemas: &flags.value_schema, framings: &flags.value_framing };
-    let sources = Sources::load(keys, values, registry);
-    sources.map_err(|why| anyhow!(why))?.install();
+    let mut sources = Sources::load(keys, values).map_err(|why| anyhow!(why))?;
+    if let Some(registry) = registry {
+        registry.serve(&mut sources);
+    }
+    sources.install();
     Ok(())
 }
 

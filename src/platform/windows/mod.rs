@@ -1,10 +1,12 @@
 //! Windows: the user's directories and the console.
 
 pub(super) mod files;
+#[cfg(feature = "application")]
 pub(crate) mod legacy_console;
 pub(super) mod process;
 pub(crate) mod signals;
 
+#[cfg(feature = "application")]
 pub(crate) use legacy_console::enable_escape_sequences;
 
 use std::{

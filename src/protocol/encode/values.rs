@@ -40,8 +40,8 @@ pub(super) fn resolve_aliases<'j>(plan: &Plan, json: &'j Json) -> Cow<'j, Json> 
         if let Some(name) = plan.field_name(rename.current)
             && let Json::Object(object) = json.to_mut()
         {
-            let current = object.shift_remove(rename.current);
-            if let Some(value) = object.shift_remove(rename.former).or(current) {
+            let current = object.remove(rename.current);
+            if let Some(value) = object.remove(rename.former).or(current) {
                 object.insert(name.to_owned(), value);
             }
         }

@@ -16,7 +16,7 @@ pub fn narrowed(file: &str, text: &str, version: i16) -> Option<Json> {
     };
     let single_version = || Json::from(version.to_string());
     definition.insert("validVersions".into(), single_version());
-    definition.shift_remove("allVersions");
+    definition.retain(|key, _| key != "allVersions");
     if definition.contains_key("flexibleVersions") {
         let flexible = if range_contains(&definition, "flexibleVersions", version) {
             single_version()
@@ -48,13 +48,13 @@ fn narrow(object: &mut Map<String, Json>, version: i16) -> bool {
         return false;
     }
     if !range_contains(object, "taggedVersions", version) {
-        object.shift_remove("tag");
+        object.retain(|key, _| key != "tag");
     }
     for key in ["versions", "nullableVersions", "taggedVersions"] {
         if range_contains(object, key, version) {
             object.insert(key.into(), version.to_string().into());
         } else {
-            object.shift_remove(key);
+            object.retain(|other, _| other != key);
         }
     }
     // A field's `flexibleVersions` overrides the message's, so "none" must be kept.

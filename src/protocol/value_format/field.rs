@@ -253,9 +253,8 @@ fn object(mut members: Map<String, Json>, defaults: &[(String, Json)], fields: V
     }
     for field in fields {
         if let Slot::OneOf(names) = field.slot {
-            for other in names.iter().filter(|other| **other != field.name) {
-                members.shift_remove(other);
-            }
+            members
+                .retain(|name, _| *name == field.name || !names.iter().any(|other| other == name));
         }
         let member = members.entry(field.name).or_insert(Json::Null);
         *member = match (field.slot, member.take(), field.content) {

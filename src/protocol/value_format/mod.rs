@@ -19,6 +19,7 @@ mod number;
 mod projection;
 mod protobuf;
 mod reading;
+#[cfg(feature = "application")]
 mod registry;
 mod schema;
 mod schema_file;
@@ -34,6 +35,7 @@ pub(crate) use number::{Number, is_rounded};
 pub(crate) use projection::{Projection, WHOLE};
 pub(crate) use protobuf::{WireValue, is_plausible as is_plausible_protobuf, next_field};
 pub(crate) use reading::{Decoded, Shortfall};
+#[cfg(feature = "application")]
 pub(crate) use registry::{Registry, RegistryOptions};
 pub(crate) use schema::Format;
 pub(crate) use select::{Arguments, Sources};

@@ -14,7 +14,6 @@ use super::{
     literal::Literal,
     projection::WHOLE,
     reading::{Decoded, Reading, Subject},
-    registry::Registry,
     schema::{Format, Schema},
     schema_file::SchemaFile,
 };
@@ -26,7 +25,7 @@ use crate::protocol::records::Payload;
 pub(crate) struct Sources {
     keys: Rules,
     values: Rules,
-    registry: Option<Registry>,
+    pub(super) registry: Option<Box<dyn SchemaLookup>>,
     /// Whether a key or value has matched its schema both with and without framing.
     has_met_ambiguity: AtomicBool,
 }
@@ -48,20 +47,23 @@ struct Rules {
     framings: Vec<(Option<String>, Option<FramingKind>)>,
 }
 
+/// What [`Sources`] needs of a Schema Registry, whose client is only in the program.
+pub(super) trait SchemaLookup: Send + Sync {
+    fn schema(&self, id: SchemaId) -> Result<Schema, String>;
+
+    /// Whether its URL is that of Apicurio's compatible API.
+    fn is_apicurio(&self) -> bool;
+}
+
 static INSTALLED: OnceLock<Sources> = OnceLock::new();
 
 impl Sources {
-    pub(crate) fn load(
-        keys: Arguments<'_>,
-        values: Arguments<'_>,
-        registry: Option<Registry>,
-    ) -> Result<Sources, String> {
+    pub(crate) fn load(keys: Arguments<'_>, values: Arguments<'_>) -> Result<Sources, String> {
         let all = keys.schemas.iter().chain(values.schemas);
         let all: Vec<&str> = all.map(String::as_str).collect();
         Ok(Sources {
             keys: Rules::load(keys, &all)?,
             values: Rules::load(values, &all)?,
-            registry,
             ..Sources::default()
         })
     }

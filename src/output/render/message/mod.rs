@@ -10,6 +10,7 @@ mod legend;
 mod log_number;
 mod object_tree;
 mod problems;
+#[cfg(feature = "application")]
 pub mod provenance;
 mod readings;
 mod rows;

@@ -7,6 +7,7 @@
 mod cell;
 mod labels;
 mod room;
+#[cfg(feature = "application")]
 mod scan;
 mod shorten;
 mod spellings;
@@ -21,6 +22,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::output::render::text::cut_to_width;
 use labels::{Labels, labels};
 pub(crate) use room::{CellRoom, ColumnContent};
+#[cfg(feature = "application")]
 pub(crate) use scan::{NameScan, NameSets};
 use shorten::{Name, Use};
 

@@ -11,7 +11,12 @@ use std::{
     time::Duration,
 };
 
-use super::{framing::SchemaId, limits, schema::Schema};
+use super::{
+    framing::SchemaId,
+    limits,
+    schema::Schema,
+    select::{SchemaLookup, Sources},
+};
 use fetch::Fetcher;
 use http::{Client, Failure};
 
@@ -48,12 +53,33 @@ impl Registry {
         })
     }
 
-    /// Whether the URL is that of Apicurio's compatible API.
-    pub(super) fn is_apicurio(&self) -> bool {
+    /// Makes `sources` look up schemas here.
+    pub(crate) fn serve(self, sources: &mut Sources) {
+        sources.registry = Some(Box::new(self));
+    }
+
+    /// The result of a lookup that needs no request.
+    fn known(&self, id: SchemaId) -> Option<Result<Schema, String>> {
+        let cache = self.cache.read().unwrap_or_else(PoisonError::into_inner);
+        let outage = || self.outage.get().map(|why| Err(unavailable(id, why)));
+        cache.get(&id).cloned().or_else(outage)
+    }
+
+    fn give_up(&self, why: String) -> &str {
+        let url = &self.url;
+        (self.warn)(format!(
+            "schema registry {url} is unavailable ({why}); no more schemas are requested"
+        ));
+        self.outage.get_or_init(|| why)
+    }
+}
+
+impl SchemaLookup for Registry {
+    fn is_apicurio(&self) -> bool {
         self.url.contains("/ccompat")
     }
 
-    pub(super) fn schema(&self, id: SchemaId) -> Result<Schema, String> {
+    fn schema(&self, id: SchemaId) -> Result<Schema, String> {
         if let Some(known) = self.known(id) {
             return known;
         }
@@ -79,21 +105,6 @@ impl Registry {
             }
         }
         result
-    }
-
-    /// The result of a lookup that needs no request.
-    fn known(&self, id: SchemaId) -> Option<Result<Schema, String>> {
-        let cache = self.cache.read().unwrap_or_else(PoisonError::into_inner);
-        let outage = || self.outage.get().map(|why| Err(unavailable(id, why)));
-        cache.get(&id).cloned().or_else(outage)
-    }
-
-    fn give_up(&self, why: String) -> &str {
-        let url = &self.url;
-        (self.warn)(format!(
-            "schema registry {url} is unavailable ({why}); no more schemas are requested"
-        ));
-        self.outage.get_or_init(|| why)
     }
 }
 
