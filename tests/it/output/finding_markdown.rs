@@ -40,14 +40,19 @@ fn first_finding(capture: &[u8]) -> (String, Vec<(String, String)>) {
     (headline, details.map(|(label, text)| (label.to_owned(), text.trim().to_owned())).collect())
 }
 
+/// Whether Markdown has `text`, apart from escapes and the delimiters of code spans.
+fn says(markdown: &str, text: &str) -> bool {
+    let bare = |text: &str| text.replace(['\\', '`'], "");
+    bare(markdown).contains(&bare(text))
+}
+
 fn assert_words_of_check(name: &str) {
     let capture = recording(name);
     let (text, (headline, details)) = (markdown(&capture, &[]), first_finding(&capture));
     assert!(text.chars().count() <= MAX_ISSUE_CHARS, "{name}");
     assert!(text.lines().next().unwrap().contains(&headline), "{name}: {text}");
     for (label, detail) in details {
-        let is_same =
-            |line: &str| line.starts_with(&format!("- {label}: ")) && line.contains(&detail);
+        let is_same = |line: &str| line.starts_with(&format!("- {label}: ")) && says(line, &detail);
         assert!(text.lines().any(is_same), "{name}: {label}: {detail}\n{text}");
         if let ("see", [exchange, "request" | "response", path]) =
             (label.as_str(), &detail.split(", ").collect::<Vec<_>>()[..])
@@ -94,11 +99,11 @@ fn a_redacted_finding_cites_the_numbers_of_its_document() {
     let key = rest.split('\'').nth(1).unwrap();
     assert!(text.contains(&format!("(exchange {n})")) && text.contains(&format!("Exchange {n}: ")));
     assert!(
-        ["evidence", "see", "fix"].into_iter().all(|label| text.contains(detail(label))),
+        ["evidence", "see", "fix"].into_iter().all(|label| says(&text, detail(label))),
         "{text}"
     );
     assert!(!text.contains("as sent on the wire"));
-    assert!(!text.contains(key) && markdown(&capture, &[]).contains(key), "{key}");
+    assert!(!says(&text, key) && says(&markdown(&capture, &[]), key), "{key}");
 }
 
 #[test]
@@ -106,7 +111,7 @@ fn a_finding_that_redaction_loses_keeps_all_but_its_summary() {
     let capture = recording("java-4.4.0-partitioner-mismatch.pcap.zst");
     let (text, (_, details)) = (markdown(&capture, &["--redact"]), first_finding(&capture));
     let mut others = details.iter().filter(|(label, _)| label != "what");
-    assert!(others.all(|(_, detail)| text.contains(detail)), "{text}");
+    assert!(others.all(|(_, detail)| says(&text, detail)), "{text}");
     assert!(text.contains("[partitioner-mismatch]") && text.contains("details redacted"), "{text}");
     assert!(!text.contains("in a sample") && markdown(&capture, &[]).contains("in a sample"));
 }
@@ -162,7 +167,33 @@ fn a_redacted_finding_quotes_no_packet_comment() {
 fn a_redacted_symptom_keeps_its_verdict_or_has_none() {
     let text =
         markdown(&fs::read("tests/data/faults/split-broker.pcap.zst").unwrap(), &["--redact"]);
-    assert!(text.contains("[produce-failures]") && !text.contains("retries failed"), "{text}");
+    assert!(says(&text, "[produce-failures]") && !text.contains("retries failed"), "{text}");
+}
+
+#[test]
+fn sentences_are_prose_in_which_text_from_the_wire_is_inert() {
+    let text = markdown(&recording(POISON), &[]);
+    assert!(text.contains("\n- what: is stuck ") && text.contains("\n- fix: look in "), "{text}");
+
+    for (sent, expected) in [
+        ("a *b* _c_ ~d~ E_F", r"a \*b\* \_c_ \~d\~ E_F"),
+        ("a ![b](c) <i> &lt; `", r"a !\[b\](c) \<i> \&lt; \`"),
+        ("a @me #1 GH-2 $x$ :x: b", "a `@me` `#1` `GH-2` `$x$` `:x:` b"),
+        ("a www.b.c http://d `@e f", "a `www.b.c` `http://d` `` `@e `` f"),
+    ] {
+        let records = json!([{"records": [{"value": "61"}]}]);
+        let request = json!({"Acks": -1, "TopicData": [
+            {"Name": "orders", "PartitionData": [{"Index": 0, "Records": records}]}]});
+        let response = json!({"Responses": [
+            {"Name": "orders", "PartitionResponses": [{"Index": 0, "ErrorCode": 10}]}]});
+        let mut traffic = Traffic::new();
+        for _ in 0..10 {
+            traffic.exchange(1, sent, ("Produce", 9), &request, &response);
+            traffic.wait(1_000_000);
+        }
+        let text = markdown(&traffic.file(), &[]);
+        assert!(text.contains(expected), "{expected}: {text}");
+    }
 }
 
 #[test]

@@ -5,9 +5,9 @@
 
 use std::fmt::{self, Write};
 
-use super::{heading, table_row};
+use super::{heading, prose, table_row};
 use crate::analysis::check::{Entry, Extent, Place};
-use crate::analysis::model::{Truncation, range_in};
+use crate::analysis::model::{DetailLabel, Truncation, range_in};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{
     document::section::Fact,
@@ -29,6 +29,10 @@ const MAX_LINE_BYTES: usize = 2_000;
 /// The bytes of one fact, such as the topics of a request for a whole cluster.
 const MAX_FACT_BYTES: usize = 250;
 
+/// The lines of a finding that are sentences. The others list names, times and paths.
+const SENTENCES: [DetailLabel; 4] =
+    [DetailLabel::What, DetailLabel::Context, DetailLabel::Fix, DetailLabel::Symptom];
+
 /// Writes the lines with which `check` reports a finding. `place` is that of its primary evidence.
 pub(crate) fn finding(
     out: &mut dyn Write,
@@ -40,11 +44,12 @@ pub(crate) fn finding(
         Truncation::Wide => (usize::MAX, usize::MAX),
         Truncation::Short | Truncation::Fit(_) => (MAX_LINE_BYTES, FINDING_CHARS),
     };
-    let quoted = |text: String| markdown_code(&shortened(&text, max_bytes));
     let headline = format!("{} {}", entry.severity().name(), entry_headline(entry));
-    let mut text = format!("## {}\n\n", quoted(headline));
+    let mut text = format!("## {}\n\n", markdown_code(&shortened(&headline, max_bytes)));
     for (label, detail) in details_with_place(entry, place, Extent::First(usize::MAX)) {
-        writeln!(text, "- {label}: {}", quoted(detail))?;
+        let is_sentence = SENTENCES.iter().any(|it| it.name() == label);
+        let quote = if is_sentence { prose } else { markdown_code };
+        writeln!(text, "- {label}: {}", quote(&shortened(&detail, max_bytes)))?;
     }
     writeln!(out, "{}\n", first_lines(&text, max_chars).trim_end())
 }

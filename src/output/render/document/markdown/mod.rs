@@ -1,7 +1,7 @@
 //! GitHub-flavoured Markdown for issues and READMEs.
 //!
-//! Text from the wire appears only in code spans and blocks, so it cannot become markup or a
-//! mention.
+//! Text from the wire is in a code span or block, or is escaped by [`prose`], so it cannot become
+//! markup, a link or a mention.
 
 mod finding;
 
@@ -102,6 +102,34 @@ fn cell_text(cell: &str) -> String {
     } else {
         markdown_cell(cell)
     }
+}
+
+/// A sentence for the middle of a line, with its markup escaped.
+fn prose(text: &str) -> String {
+    Vec::from_iter(text.split(' ').map(prose_word)).join(" ")
+}
+
+fn prose_word(word: &str) -> String {
+    // GitHub finds links, mentions, issue numbers, math and `:emoji:` after it has removed the
+    // backslashes, so only a code span stops them.
+    let is_active = may_be_linked(word)
+        || word.contains(['@', '#', '$'])
+        || word.to_ascii_lowercase().contains("gh-") && word.contains(|c: char| c.is_ascii_digit())
+        || word.matches(':').count() > 1;
+    if is_active || !word.chars().all(|c| c.is_ascii_graphic() || c == '…') {
+        return markdown_code(word);
+    }
+    let mut escaped = String::new();
+    for (at, c) in word.char_indices() {
+        // An underscore after a letter or digit cannot open emphasis, so `NOT_CONTROLLER` stays as it is.
+        let follows_word =
+            word.as_bytes().iter().take(at).next_back().is_some_and(u8::is_ascii_alphanumeric);
+        if "\\`*~[]<&".contains(c) || c == '_' && !follows_word {
+            escaped.push('\\');
+        }
+        escaped.push(c);
+    }
+    escaped
 }
 
 /// Whether text may hold an extended autolink (GFM section 6.9) other than an email address.
