@@ -55,6 +55,7 @@ pub use reference::{
 #[cfg(feature = "application")]
 pub(crate) use reference::{
     Prose, WireBoxes, api_json, encodings, error_json, flexible_from, header_versions, layout_tree,
+    tagged_schema_notation,
 };
 #[cfg(feature = "application")]
 pub(crate) use report::stats::{

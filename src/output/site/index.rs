@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use super::{
     links::support_attributes,
     map::{ApiEntry, SiteMap},
-    other_pages::other_pages,
+    other_pages::{field_names, other_pages},
     template::{Position, SiteSection, Template, search},
 };
 use crate::output::render::{Markup, html::page::PageAssets};
@@ -30,7 +30,7 @@ pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
          removed.</p>",
         map.apis.len()
     )?;
-    search(out, "Search by name, key, version, error, type or KIP")?;
+    search(out, "Search by name, key, version, field, error, type or KIP")?;
     writeln!(
         out,
         "<div class=\"table apis\" data-group=\"\" tabindex=\"0\" role=\"region\" aria-label=\"APIs\"><table><thead><tr>\
@@ -56,7 +56,7 @@ fn row(out: &mut String, entry: &ApiEntry) -> fmt::Result {
     let flexible = entry.flexible_from().map_or("never".to_owned(), |from| format!("{from}+"));
     write!(
         out,
-        "<tr data-key=\"{0}\" data-q=\"{1}\"><td class=\"number soft\">{0}</td>\
+        "<tr data-key=\"{0}\" data-fields=\"{5}\" data-q=\"{1}\"><td class=\"number soft\">{0}</td>\
          <th scope=\"row\"><a href=\"{2}\">{3}</a></th>\
          <td class=\"nowrap now\">{supported}</td>\
          <td class=\"what\">{4} <span class=\"why\"></span></td><td class=\"list\"><div class=\"vs\">",
@@ -65,6 +65,7 @@ fn row(out: &mut String, entry: &ApiEntry) -> fmt::Result {
         entry.page(),
         Markup(&entry.name),
         Markup(summary),
+        Markup(field_names(&[entry.request, entry.response])),
     )?;
     for version in entry.versions.iter() {
         let class = support_attributes(entry, version);

@@ -1,14 +1,17 @@
 //! The search results of the index besides APIs: encodings, errors and structures. They are hidden
 //! until a query matches them.
 
-use std::fmt::{self, Write};
+use std::{
+    collections::BTreeSet,
+    fmt::{self, Write},
+};
 
 use super::map::{ERRORS, SiteMap, TYPES};
 use crate::output::render::Markup;
-use crate::protocol::explain::ErrorCode;
+use crate::protocol::{explain::ErrorCode, schema::Definition};
 
 /// The anchor, title and search terms of each section of the page on types.
-const ENCODINGS: [(&str, &str, &str); 6] = [
+const ENCODINGS: [(&str, &str, &str); 8] = [
     (
         "numbers",
         "Fixed-size types",
@@ -23,30 +26,33 @@ const ENCODINGS: [(&str, &str, &str); 6] = [
     ("varints", "Varints", "varint uvarint unsigned_varint varlong zigzag zig-zag"),
     ("tagged", "Tagged fields", "tag tagged_fields tag_buffer flexible versions"),
     ("headers", "Message headers", "header size prefix framing correlation_id client_id"),
+    ("records", "RecordBatch", "record records batch batches format headers magic crc"),
     (
-        "records",
-        "RecordBatch",
-        "record records batch format headers messageset magic crc attributes compression gzip \
-         snappy lz4 zstd",
+        "attributes",
+        "Attributes and compression",
+        "attributes compression codec gzip snappy lz4 zstd",
     ),
+    ("message-sets", "Message sets", "messageset legacy format magic"),
 ];
 
 pub(super) fn other_pages(out: &mut String, map: &SiteMap) -> fmt::Result {
     group(out, "Encodings", |out| {
         ENCODINGS.into_iter().try_for_each(|(anchor, title, terms)| {
             // Each term is also a name, so that `crc` opens the records rather than an API.
-            item(out, &format!("{TYPES}#{anchor}"), title, terms, None)
+            item(out, &format!("{TYPES}#{anchor}"), title, terms, None, &[])
         })
     })?;
     group(out, "Errors", |out| {
         let mut errors = ErrorCode::all().filter_map(|code| Some((code, code.name()?)));
         errors.try_for_each(|(code, name)| {
-            item(out, &format!("{ERRORS}#{name}"), name, &error_names(code), Some(code.0))
+            item(out, &format!("{ERRORS}#{name}"), name, &error_names(code), Some(code.0), &[])
         })
     })?;
     group(out, "Structures", |out| {
         let mut entries = map.structures.iter();
-        entries.try_for_each(|entry| item(out, &entry.page(), &entry.definition.name, "", None))
+        entries.try_for_each(|entry| {
+            item(out, &entry.page(), &entry.definition.name, "", None, &[entry.definition])
+        })
     })
 }
 
@@ -55,6 +61,21 @@ pub(super) fn error_names(code: ErrorCode) -> String {
     let mut names = vec![format!("error{}", code.0), format!("errorcode{}", code.0)];
     names.extend(code.former_names().map(str::to_lowercase));
     names.join(" ")
+}
+
+/// The names of the fields of `definitions`, at any depth and in any version, separated by spaces.
+pub(super) fn field_names(definitions: &[&Definition]) -> String {
+    let mut pending = Vec::new();
+    for definition in definitions {
+        pending.extend(&definition.fields);
+        pending.extend(definition.structs.iter().flat_map(|it| &it.fields));
+    }
+    let mut names = BTreeSet::new();
+    while let Some(field) = pending.pop() {
+        names.insert(field.name.as_str());
+        pending.extend(&field.fields);
+    }
+    Vec::from_iter(names).join(" ")
 }
 
 fn group(out: &mut String, title: &str, items: impl Fn(&mut String) -> fmt::Result) -> fmt::Result {
@@ -66,12 +87,21 @@ fn group(out: &mut String, title: &str, items: impl Fn(&mut String) -> fmt::Resu
     writeln!(out, "</ul></section>")
 }
 
-fn item(out: &mut String, url: &str, title: &str, names: &str, key: Option<i16>) -> fmt::Result {
+fn item(
+    out: &mut String,
+    url: &str,
+    title: &str,
+    names: &str,
+    key: Option<i16>,
+    definitions: &[&Definition],
+) -> fmt::Result {
     writeln!(
         out,
-        "<li data-key=\"{}\" data-names=\"{}\" data-q=\"{}\"><a href=\"{url}\">{}</a></li>",
+        "<li data-key=\"{}\" data-names=\"{}\" data-fields=\"{}\" data-q=\"{}\">\
+         <a href=\"{url}\">{}</a></li>",
         key.map(|key| key.to_string()).unwrap_or_default(),
         Markup(names),
+        Markup(field_names(definitions)),
         Markup(format!("{title} {names}").to_lowercase()),
         Markup(title)
     )

@@ -4,6 +4,7 @@ use std::fmt::{self, Write};
 
 use super::{
     map::{SiteMap, StructureEntry},
+    other_pages::field_names,
     template::{Position, SiteSection, Template, search},
 };
 use crate::output::render::{Markup, html::page::PageAssets};
@@ -105,8 +106,10 @@ fn row(out: &mut String, entry: &StructureEntry) -> fmt::Result {
         [definition.name.as_str(), definition.kind.name(), &fields.join(" ")].join(" ");
     writeln!(
         out,
-        "<tr data-key=\"{key}\" data-q=\"{}\"><th scope=\"row\"><a href=\"{}\">{}</a></th>\
+        "<tr data-key=\"{key}\" data-fields=\"{}\" data-q=\"{}\">\
+         <th scope=\"row\"><a href=\"{}\">{}</a></th>\
          <td class=\"number soft\">{key}</td><td class=\"nowrap\">{}</td><td class=\"soft\">{}</td></tr>",
+        Markup(field_names(&[definition])),
         Markup(search_terms.to_lowercase()),
         entry.page(),
         Markup(&definition.name),

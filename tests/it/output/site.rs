@@ -439,6 +439,52 @@ document.body.dataset.seen = seen.join(" | ");
 
 #[test]
 #[ignore = "slow"]
+fn search_finds_fields_and_lists_the_best_match_first() {
+    let harness = r##"
+<script>
+const box = document.querySelector("#search input");
+const type = (text) => {
+  box.value = text;
+  box.dispatchEvent(new Event("input"));
+  return [...document.querySelectorAll("[data-q]")].filter((item) => item.offsetParent !== null);
+};
+const name = (item) => item.querySelector("a").textContent;
+const found = (query, wanted) => type(query).find((item) => name(item) === wanted);
+document.body.dataset.seen = [
+  found("TopicId", "Fetch").querySelector(".why").textContent,
+  Boolean(found("topic_id", "PartitionRecord")),
+  Boolean(found("TopicId", "Heartbeat")),
+  name(type("NOT_LEADER")[0]),
+  name(type("offset")[0]),
+  name(type("")[0]),
+].join(" | ");
+</script>
+"##;
+    if let Some(seen) = observations(&reference()["index.html"], harness) {
+        let expected =
+            ["TopicId", "true", "false", "NOT_LEADER_OR_FOLLOWER", "OffsetCommit", "Produce"];
+        assert_eq!(seen, expected);
+    }
+}
+
+#[test]
+fn search_has_every_section_of_the_page_on_types() {
+    let pages = reference();
+    for heading in pages["types.html"].split("<h2 id=\"").skip(1) {
+        let (anchor, _) = heading.split_once('"').unwrap();
+        assert!(pages["index.html"].contains(&format!("\"types.html#{anchor}\"")), "{anchor}");
+    }
+}
+
+#[test]
+fn the_schema_marks_tagged_fields() {
+    let lines = reference()["CreateTopics-v7.html"].lines();
+    let marked = Vec::from_iter(lines.filter(|line| line.contains("(<span class=\"w\">tag<")));
+    assert!(matches!(marked[..], [line] if line.contains("TopicConfigErrorCode")), "{marked:?}");
+}
+
+#[test]
+#[ignore = "slow"]
 fn enter_opens_the_best_match() {
     let cases = [
         ("AlterPartition", "AlterPartition.html"),
@@ -453,6 +499,9 @@ fn enter_opens_the_best_match() {
         ("error -1", "errors.html#UNKNOWN_SERVER_ERROR"),
         ("NOT_LEADER_FOR_PARTITION", "errors.html#NOT_LEADER_OR_FOLLOWER"),
         ("RecordBatch", "types.html#records"),
+        ("message set", "types.html#message-sets"),
+        ("zstd", "types.html#attributes"),
+        ("TopicConfigErrorCode", "CreateTopics.html"),
         ("varint", "types.html#varints"),
         ("RequestHeader", "RequestHeader.html"),
     ];

@@ -18,6 +18,7 @@ pub use api_facts::version_fact;
 pub use definition_text::definition_text;
 pub(crate) use json::{api_json, error_json, flexible_from, header_versions};
 pub use layout::{layout_facts, layout_intro, schema_text};
+pub(crate) use notation::tagged_schema_notation;
 pub use notation::{notations, schema_notation, value_notation};
 pub(crate) use sample::layout_tree;
 pub use sample::{framed_tree, smallest_frame, smallest_tree};

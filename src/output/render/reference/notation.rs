@@ -26,25 +26,32 @@ pub fn schema_notation(out: &mut impl Write, plan: &'static Plan) -> fmt::Result
     writeln!(out)
 }
 
+/// Like [`schema_notation`], with a mark such as `(tag 0)` before the type of each tagged field.
+pub(crate) fn tagged_schema_notation(out: &mut impl Write, plan: &'static Plan) -> fmt::Result {
+    structure(out, &plan.body, None, Style { marks_tags: true, ..TOP })?;
+    writeln!(out)
+}
+
 /// Writes `value`, a body keyed by field name, in the same layout.
 pub fn value_notation(out: &mut impl Write, plan: &'static Plan, value: &Json) -> fmt::Result {
     structure(out, &plan.body, Some(value), TOP)?;
     writeln!(out)
 }
 
-/// The indentation of a struct's fields and of its closing brace.
+/// How a struct is written.
 #[derive(Clone, Copy)]
-struct Indent {
-    fields: usize,
-    close: usize,
+struct Style {
+    fields_indent: usize,
+    brace_indent: usize,
+    marks_tags: bool,
 }
 
-const TOP: Indent = Indent { fields: 2, close: 0 };
+const TOP: Style = Style { fields_indent: 2, brace_indent: 0, marks_tags: false };
 
-impl Indent {
-    /// The indentation of a nested struct.
-    fn inner(self) -> Indent {
-        Indent { fields: self.fields + 4, close: self.fields }
+impl Style {
+    /// The style of a nested struct.
+    fn inner(self) -> Style {
+        Style { fields_indent: self.fields_indent + 4, brace_indent: self.fields_indent, ..self }
     }
 }
 
@@ -52,42 +59,43 @@ fn structure(
     out: &mut impl Write,
     plan: &'static StructPlan,
     value: Option<&Json>,
-    indent: Indent,
+    style: Style,
 ) -> fmt::Result {
-    let fields: Vec<&FieldPlan> = plan
-        .in_order()
-        .into_iter()
-        .map(|(field, _)| field)
-        // An example omits tagged fields that have their default value.
-        .filter(|field| value.is_none_or(|value| value.get(field.node.name).is_some()))
-        .collect();
+    let mut fields = plan.in_order();
+    // An example omits tagged fields that have their default value.
+    fields.retain(|(field, _)| value.is_none_or(|value| value.get(field.node.name).is_some()));
     writeln!(out, "{{")?;
-    for (idx, plan) in fields.iter().enumerate() {
+    for (idx, &(plan, tag)) in fields.iter().enumerate() {
         let name = plan.node.name;
-        write!(out, "{:width$}\"{name}\": ", "", width = indent.fields)?;
+        write!(out, "{:width$}\"{name}\": ", "", width = style.fields_indent)?;
+        if style.marks_tags
+            && let Some(tag) = tag
+        {
+            write!(out, "(tag {tag}) ")?;
+        }
         let value = value.and_then(|value| value.get(name));
-        field(out, plan, value, indent.inner())?;
+        field(out, plan, value, style.inner())?;
         let comma = if idx + 1 < fields.len() { "," } else { "" };
         writeln!(out, "{comma}")?;
     }
-    write!(out, "{:width$}}}", "", width = indent.close)
+    write!(out, "{:width$}}}", "", width = style.brace_indent)
 }
 
-/// Writes the type or value of a field; nested structs use `indent`.
+/// Writes the type or value of a field; nested structs use `style`.
 fn field(
     out: &mut impl Write,
     plan: &'static FieldPlan,
     value: Option<&Json>,
-    indent: Indent,
+    style: Style,
 ) -> fmt::Result {
     match (&plan.ty, value) {
         (TypePlan::Struct(inner), Some(Json::Object(_)) | None) => {
-            structure(out, inner, value, indent)?;
+            structure(out, inner, value, style)?;
         }
         (TypePlan::Array(element), None) => {
             write!(out, "[")?;
             match &element.ty {
-                TypePlan::Struct(inner) => structure(out, inner, None, indent)?,
+                TypePlan::Struct(inner) => structure(out, inner, None, style)?,
                 ty => write!(out, "{}", ty.name())?,
             }
             write!(out, "]")?;
@@ -99,7 +107,7 @@ fn field(
                     write!(out, ", ")?;
                 }
                 match &element.ty {
-                    TypePlan::Struct(inner) => structure(out, inner, Some(item), indent)?,
+                    TypePlan::Struct(inner) => structure(out, inner, Some(item), style)?,
                     _ => out.write_str(&compact_json(item))?,
                 }
             }

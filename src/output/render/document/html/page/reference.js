@@ -25,6 +25,7 @@
       this.link = item.querySelector("a");
       this.name = bare(this.link.textContent);
       this.otherNames = (item.dataset.names || "").split(" ").map(bare);
+      this.fields = item.dataset.fields?.split(" ").map((name) => ({ name, key: bare(name) })) ?? [];
       this.versions = [...item.querySelectorAll(".vs a")];
       this.isOtherPage = Boolean(item.closest(".others"));
     }
@@ -37,7 +38,7 @@
       if (query && this.otherNames.includes(query)) return this.result(1);
       const message = this.matchMessage(parseMessage(terms));
       if (message) return message;
-      if (!terms.every((term) => this.has(term))) return null;
+      if (!terms.every((term) => this.has(term))) return this.namedFields(terms).length ? this.result(8) : null;
       if (query === this.item.dataset.key) return this.result(2);
       return this.result(this.rank(query));
     }
@@ -51,6 +52,12 @@
       if (!link) return null;
       const title = `${this.link.textContent} v${link.textContent} ${side || ""}`.trim();
       return { rank: this.rank(name), title, url: link.href + (side ? "#" + side : "") };
+    }
+
+    /** The fields whose names start with the whole query. Single terms would match almost every API. */
+    namedFields(terms) {
+      const query = bare(terms.join(""));
+      return this.fields.filter(({ key }) => query && key.startsWith(query)).map(({ name }) => name);
     }
 
     result(rank) {
@@ -75,15 +82,19 @@
     /** The matching keywords that are not visible in the item's text. */
     reason(terms) {
       const hidden = terms.filter((term) => !this.shown.includes(term));
-      const words = this.words.filter((word) => hidden.some((term) => word.includes(term)));
-      const named = words.slice(0, 3).map((word) => word.toUpperCase()).join(", ");
+      const keywords = this.words.filter((word) => hidden.some((term) => word.includes(term)));
+      const fields = hidden.length ? this.namedFields(terms) : [];
+      const words = fields.length ? fields : keywords.map((word) => word.toUpperCase());
+      const named = words.slice(0, 3).join(", ");
       return words.length > 3 ? named + " \u2026" : named;
     }
   }
 
-  /** A search box that filters a list by each item's keywords. */
+  /** A search box that filters a list by each item's keywords, and puts the best matches first. */
   class Filter {
     constructor(container, items) {
+      this.container = container;
+      this.query = "";
       this.entries = items.map((item) => new Entry(item));
       this.groups = [...document.querySelectorAll("[data-group]")];
       this.box = document.createElement("input");
@@ -132,15 +143,23 @@
     }
 
     show() {
-      const terms = this.box.value.toLowerCase().split(/\s+|-(?=v\d)/).filter(Boolean);
-      this.best = null;
+      // Moving the items again would undo the jump to one that a link names.
+      if (this.query === this.box.value) return;
+      this.query = this.box.value;
+      const terms = this.query.toLowerCase().split(/\s+|-(?=v\d)/).filter(Boolean);
+      const found = [];
       for (const entry of this.entries) {
         const match = entry.match(terms);
         entry.item.hidden = !match;
-        if (match && (!this.best || match.rank < this.best.rank)) this.best = match;
+        if (match) found.push({ ...match, item: entry.item });
         if (entry.why) entry.why.textContent = match ? entry.reason(terms) : "";
       }
-      for (const group of this.groups) group.hidden = !group.querySelector("[data-q]:not([hidden])");
+      found.sort((left, right) => left.rank - right.rank);
+      this.best = found[0];
+      for (const { item } of found) item.parentNode.append(item);
+      const groups = new Set(found.map(({ item }) => item.closest("[data-group]")).filter(Boolean));
+      for (const group of this.groups) group.hidden = !groups.has(group);
+      this.container.after(...(terms.length ? groups : this.groups));
       this.count.textContent = terms.length ? this.counts() : "";
       this.opens.textContent = terms.length && this.best ? "Enter opens " + this.best.title : "";
     }
