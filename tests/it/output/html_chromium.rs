@@ -13,6 +13,8 @@ use crate::support::{
 };
 
 const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
+const SLOW_CONSUMER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/slow-consumer.pcap.zst");
+const TWO_FAULTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/two-faults.txt");
 
 #[test]
 #[ignore = "slow"]
@@ -183,4 +185,119 @@ document.body.dataset.seen = document.elementFromPoint(box.right - 3, box.top + 
         return;
     };
     assert_eq!(observations, ["true"]);
+}
+
+/// Runs the statements `steps` once `page` has loaded, and returns what they push to `seen`.
+/// `navigate(action)` waits until the page has followed the new fragment, and `reload()` runs the
+/// steps again with `isReloaded` set.
+fn after_steps(page: &str, steps: &str) -> Option<Vec<String>> {
+    let helpers = r##"
+const isReloaded = "seen" in sessionStorage;
+const seen = JSON.parse(sessionStorage.seen ?? "[]");
+const settle = () => new Promise((resolve) => setTimeout(resolve, 200));
+const navigate = (action) => new Promise((resolve) => {
+  addEventListener("hashchange", resolve, { once: true });
+  action();
+}).then(settle);
+const open = (prefix) => navigate(() => document.querySelector(`.findings a[href^="${prefix}"]`).click());
+const reload = () => new Promise(() => {
+  sessionStorage.seen = JSON.stringify(seen);
+  location.reload();
+});
+const bar = document.querySelector(".status");
+const button = (name) => [...bar.querySelectorAll("button")].find((it) => it.textContent === name);
+const selection = () => document.querySelector("tr.chosen")?.id ?? "none";
+const isVisible = (element) => {
+  const box = element.getBoundingClientRect();
+  return element.contains(document.elementFromPoint(box.left + box.width / 2, box.top + box.height / 2));
+};
+"##;
+    let harness = format!(
+        "<script>addEventListener('load', async () => {{ {helpers} await settle(); {steps}
+         document.body.dataset.seen = seen.join(' | '); }});</script>"
+    );
+    observations(page, &harness)
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_reload_shows_the_selected_field_although_other_exchanges_have_folded() {
+    let steps = r##"
+if (!isReloaded) {
+  await open("#x36");
+  await navigate(() => history.back());
+  await open("#x52");
+  await reload();
+}
+seen.push(selection(), isVisible(document.querySelector("tr.chosen")));
+"##;
+    if let Some(seen) = after_steps(&export(&[SLOW_CONSUMER, "--format", "html"], ""), steps) {
+        assert_eq!(seen, ["x52q-n16", "true"]);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn back_and_forward_move_the_selection_and_its_link() {
+    let steps = r##"
+navigator.clipboard.writeText = async (text) => seen.push(new URL(text).hash);
+scrollTo(0, 40);
+await open("#x52");
+await navigate(() => history.back());
+seen.push(selection(), bar.hidden, scrollY);
+await navigate(() => history.forward());
+await open("#x36");
+await navigate(() => history.back());
+seen.push(selection(), isVisible(document.querySelector("tr.chosen")));
+button("Copy link").click();
+await navigate(() => { location.hash = "#x36"; });
+seen.push(selection(), bar.hidden);
+"##;
+    if let Some(seen) = after_steps(&export(&[SLOW_CONSUMER, "--format", "html"], ""), steps) {
+        assert_eq!(seen, ["none", "true", "40", "x52q-n16", "true", "#x52q-n16", "none", "true"]);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn on_a_phone_the_bar_stays_on_top_fits_and_closes() {
+    // Headless Chromium has no window this narrow, so the page opens itself in a frame.
+    let steps = r##"
+if (window === top) {
+  const frame = Object.assign(document.createElement("iframe"), { src: "?framed", width: 390, height: 720 });
+  document.body.prepend(frame);
+  seen.push(...await new Promise((resolve) => addEventListener("message", (event) => resolve(event.data))));
+} else {
+  const value = [...document.querySelectorAll(".value")].findLast((it) => it.textContent.includes("xxx"));
+  value.click();
+  seen.push(bar.scrollWidth <= bar.clientWidth, bar.offsetHeight < innerHeight / 3);
+  // Move the grid under the buttons.
+  scrollTo(0, 0);
+  const grid = document.querySelector(".bytes");
+  grid.before(Object.assign(document.createElement("div"), { style: `height: ${innerHeight - 100 - grid.getBoundingClientRect().top}px` }));
+  seen.push([...bar.querySelectorAll("button")].every(isVisible));
+  button("Close").click();
+  seen.push(selection(), bar.hidden, location.hash);
+  top.postMessage(seen, "*");
+}
+"##;
+    let page = export(&["-", "--format", "html", "--wide"], request(&[b'x'; 200]));
+    if let Some(seen) = after_steps(&page, steps) {
+        assert_eq!(seen, ["true", "true", "true", "none", "true", ""]);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_link_under_problems_selects_its_fault() {
+    let steps = r##"
+for (const link of document.querySelectorAll(".findings a")) {
+  await navigate(() => link.click());
+  const row = document.querySelector("tr.chosen.has-error");
+  seen.push(row.querySelector(".name").textContent);
+}
+"##;
+    if let Some(seen) = after_steps(&export(&[TWO_FAULTS, "--format", "html"], ""), steps) {
+        assert_eq!(seen, ["unexpected", "ThrottleTimeMs"]);
+    }
 }

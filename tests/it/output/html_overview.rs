@@ -86,6 +86,14 @@ fn the_charts_have_a_time_axis_the_findings_and_a_lane_for_each_broker_and_group
 }
 
 #[test]
+fn the_charts_count_exchanges_and_do_not_pass_a_wait_off_as_the_latency() {
+    let page = sample_page("production.pcap.zst", &["--finding", "1"]);
+    for peak in ["peak 33", "0.089 ms unintended wait", "1 per 47.1 ms"] {
+        assert!(page.contains(&format!("<span>{peak}</span></figure>")), "{peak}");
+    }
+}
+
+#[test]
 fn a_page_keeps_the_cited_rows_of_its_first_findings_and_stays_bounded() {
     // The healthy topics alone have more rows than a page shows of a message.
     let (n_healthy, n_offline) = (700, 520);
@@ -157,8 +165,13 @@ fn opening_links(page: &str) -> Vec<String> {
 
 #[test]
 fn a_page_without_findings_opens_with_the_problems_of_its_messages() {
-    assert_eq!(opening_links(&sample_page("two-faults.txt", &[])), ["#m2", "#m2"]);
-    assert_eq!(opening_links(&sample_page("topics.pcap", &["7"])), ["#x7r"]);
+    for page in [sample_page("two-faults.txt", &[]), sample_page("topics.pcap", &["7"])] {
+        // They lead to the same fields as those in the message's own list.
+        let own = elements(&page).into_iter().filter(|it| it.name == "a" && has_class(it, "range"));
+        let own = Vec::from_iter(own.map(|link| link.attributes["href"].clone()));
+        assert!(!own.is_empty());
+        assert_eq!(opening_links(&page), own);
+    }
     let first_only = sample_page("two-faults.txt", &["--messages", "1"]);
     assert!(first_only.contains("#2 ApiVersions 4 response (omitted): "));
     assert!(!sample_page("topics.pcap", &["1"]).contains("<h2>Problems"));

@@ -70,12 +70,16 @@ pub(super) fn run(
             })
         };
         let demands = previews().map(|(_, tree)| Demand::of(&tree, false));
-        let problems = || {
+        let problems = |limit| {
             let mut problems = ProblemSummary::default();
-            previews().for_each(|(stored, tree)| problems.add(&section(args, &stored, &tree)));
+            for (stored, tree) in previews() {
+                problems.add(&section(args, &stored, &tree), Some(limit));
+            }
             problems
         };
-        let summary = |document: &mut Document<'_>, _: Budget| document.problem_summary(problems);
+        let summary = |document: &mut Document<'_>, budget: Budget| {
+            document.problem_summary(|| problems(budget.limit(false)))
+        };
         let source = source_name(&logs.paths().collect::<Vec<_>>());
         let add = |document: &mut Document<'_>, (stored, tree), budget: Budget| {
             document.message(&section(args, &stored, &tree), 2, budget.limit(false), &[])

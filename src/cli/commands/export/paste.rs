@@ -145,17 +145,18 @@ fn write(
     // The items are held back until the total is known, because a single one is titled differently.
     let mut items = Vec::new();
     let mut n_messages = 0_usize;
-    let mut problems = ProblemSummary::default();
+    let mut omitted_problems = ProblemSummary::default();
+    let add_problems = |problems: &mut ProblemSummary, n, item: &PasteItem, limit| {
+        let mut section = section(args, n, item);
+        section.title = format!("#{n} {}", section.title);
+        problems.add(&section, limit);
+    };
     let outcome = each_item(args, decode, output, &mut |item, _| {
         n_messages += 1;
-        let mut section = section(args, n_messages, &item);
-        section.title = format!("#{n_messages} {}", section.title);
-        if n_messages > limit {
-            section.anchor.clear();
-        }
-        problems.add(&section);
         if n_messages <= limit {
             items.push(item);
+        } else {
+            add_problems(&mut omitted_problems, n_messages, &item, None);
         }
         Ok(())
     })?;
@@ -170,8 +171,15 @@ fn write(
         }
         _ => markup.title(n_messages, "message", &name),
     };
-    let summary =
-        |document: &mut Document<'_>, _: Budget| document.problem_summary(|| problems.clone());
+    let summary = |document: &mut Document<'_>, budget: Budget| {
+        document.problem_summary(|| {
+            let mut problems = omitted_problems.clone();
+            for (n, item) in (1..).zip(&items) {
+                add_problems(&mut problems, n, item, Some(budget.limit(false)));
+            }
+            problems
+        })
+    };
     let outline = Outline {
         title,
         facts: vec![Fact::new("From", &name)],

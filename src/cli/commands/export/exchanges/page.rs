@@ -125,8 +125,8 @@ impl SelectedExchanges<'_> {
         let add = |document: &mut Document<'_>, exchange, budget: Budget| {
             self.messages(document, &exchange, 2, budget.limit(false), &CitedFields::new())
         };
-        let summary = |document: &mut Document<'_>, _: Budget| {
-            document.problem_summary(|| self.problems(&exchange))
+        let summary = |document: &mut Document<'_>, budget: Budget| {
+            document.problem_summary(|| self.problems(&exchange, budget.limit(false)))
         };
         let outline = Outline {
             title: exchange_title(index, &exchange),
@@ -137,11 +137,11 @@ impl SelectedExchanges<'_> {
         outline.write(self.args, markup, iter::empty(), iter::once(exchange), add, output)
     }
 
-    fn problems(&self, exchange: &Exchange) -> ProblemSummary {
+    fn problems(&self, exchange: &Exchange, limit: Limit) -> ProblemSummary {
         let mut problems = ProblemSummary::default();
         for &direction in self.args.directions() {
             if let Some(opened) = self.open(exchange, direction) {
-                problems.add(&self.section(&opened, exchange, direction));
+                problems.add(&self.section(&opened, exchange, direction), Some(limit));
             }
         }
         problems

@@ -1,4 +1,4 @@
-//! The top of an exported capture: its findings, its timeline, and charts of rate and errors.
+//! The top of an exported capture: its findings, its timeline, and counts of exchanges and errors.
 
 use std::fmt::{self, Write};
 
@@ -129,31 +129,17 @@ fn finding_list(out: &mut dyn Write, entries: &[&Entry], links: &ResolvedLinks<'
     writeln!(out, "</ul>")
 }
 
-/// One of the charts of all exchanges.
+/// One of the charts of all exchanges. It shows counts: as a rate, one exchange in a bar of 50 ms
+/// would read as 20 per second.
 struct Series {
     class: &'static str,
     title: &'static str,
     count: fn(&Interval) -> Count,
-    /// Formats a count, given the length of an interval.
-    text: fn(u64, i64) -> String,
 }
 
 const SERIES: [Series; 2] = [
-    Series {
-        class: "rate",
-        title: "exchanges per second",
-        count: |interval| interval.exchanges,
-        text: |count, step| {
-            let rate = count as f64 * 1e9 / step as f64;
-            format!("{rate:.*}/s", if rate < 10.0 { 2 } else { 0 })
-        },
-    },
-    Series {
-        class: "errors",
-        title: "responses with an error",
-        count: |interval| interval.errors,
-        text: |count, _| count.to_string(),
-    },
+    Series { class: "rate", title: "exchanges", count: |interval| interval.exchanges },
+    Series { class: "errors", title: "responses with an error", count: |interval| interval.errors },
 ];
 
 impl Charts {
@@ -168,9 +154,10 @@ impl Charts {
         }
         writeln!(
             figures.out,
-            "<p>Brokers show the longest wait, without long polls and joins; groups show lag. \
-             A bar is {} wide and links to an exchange, and the peak is on the right. The capture \
-             is incomplete where a lane is shaded.</p></section>",
+            "<p>The charts cover the exported exchanges. Brokers and clients show the longest \
+             unintended wait, which is the latency without long polls, joins and throttling; groups \
+             show lag. A bar is {} wide and links to an exchange, and the peak is on the right. The \
+             capture is incomplete where a lane is shaded.</p></section>",
             latency_text(axis.step),
         )
     }
@@ -180,9 +167,9 @@ impl Charts {
         let peak = counts.clone().map(|count| count.value).max().unwrap_or(0);
         figures.open(series.class, series.title)?;
         for (cell, Count { value, n }) in counts.enumerate().filter(|(_, count)| count.value > 0) {
-            let (share, title) = (value as f64 / peak as f64, (series.text)(value, self.axis.step));
-            figures.bar(cell..cell + 1, share, "value", &title, n)?;
+            let share = value as f64 / peak as f64;
+            figures.bar(cell..cell + 1, share, "value", &value.to_string(), n)?;
         }
-        figures.close(&(series.text)(peak, self.axis.step))
+        figures.close(&format!("{peak} per {}", latency_text(self.axis.step)))
     }
 }

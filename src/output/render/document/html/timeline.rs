@@ -123,7 +123,12 @@ impl Figures<'_> {
                 self.link(&element, mark.n)?;
             }
         }
-        self.close(&wording::peak_text(&readings))
+        let mut peak = wording::peak_text(&readings);
+        // A bare duration would be read as the latency, which the list of exchanges shows.
+        if !lane.id.is_group() && !peak.is_empty() {
+            peak.push_str(" unintended wait");
+        }
+        self.close(&peak)
     }
 
     /// Explains the marks in `lanes`, the most important first.

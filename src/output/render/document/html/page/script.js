@@ -14,10 +14,17 @@
     secret: "this field contains a hidden secret",
   };
 
-  /** Updates the URL. This may be forbidden inside a frame. */
-  function setUrl(address) {
+  /** The page's URL, with the id of `target` as its fragment if there is one. */
+  function urlOf(target) {
+    return location.href.split("#")[0] + (target ? "#" + target.id : "");
+  }
+
+  /** Makes the current history entry name `target`, or nothing. This may be forbidden inside a frame. */
+  function setUrl(target) {
+    // A saved scroll offset goes stale when other exchanges fold or unfold, so `follow` scrolls instead.
+    history.scrollRestoration = target ? "manual" : "auto";
     try {
-      history.replaceState(null, "", address);
+      history.replaceState(null, "", urlOf(target));
     } catch {
       // The selection still works.
     }
@@ -130,8 +137,7 @@
 
     /** Selects a node and scrolls the other pane to it. */
     choose(n, from) {
-      if (chosen && chosen !== this) chosen.clear();
-      this.clear();
+      chosen?.clear();
       chosen = this;
       this.chosen = n;
       this.highlighted = this.parts(n);
@@ -146,8 +152,8 @@
         row.setAttribute("aria-selected", "true");
         if (from === "address") row.scrollIntoView({ block: "center" });
         else row.scrollIntoView({ block: "nearest" });
-        setUrl("#" + row.id);
       }
+      setUrl(row);
       if (from !== "grid") this.showBytes();
       status.show(this, n);
     }
@@ -228,6 +234,11 @@
       return { text: encoded === undefined ? this.text(n, ".value") : decodeURIComponent(encoded) };
     }
 
+    /** A node's URL as `{ text }`, or else `{ refusal }`. */
+    link(n) {
+      return this.rows[n] ? { text: urlOf(this.rows[n]) } : { refusal: REFUSALS.cut };
+    }
+
     /** The reason against copying that the node's row has in `attribute`, if any. */
     refusal(n, attribute) {
       const isOmitted = !this.rows[n]?.querySelector(".value");
@@ -288,7 +299,7 @@
       this.bar = document.createElement("div");
       this.bar.className = "status";
       this.bar.hidden = true;
-      this.line = this.span("");
+      this.line = this.span("line");
       this.line.setAttribute("role", "status");
       this.path = this.span("path", this.line);
       this.range = this.span("soft", this.line);
@@ -296,24 +307,28 @@
       this.evidence = this.span("cited", this.line);
       this.refusal = this.span("refusal", this.line);
       const keys = this.span("keys");
-      this.copies = [
-        ["Copy hex", () => this.message.hex(this.n)],
-        ["Copy value", () => this.message.value(this.n)],
-        ["Copy path", () => ({ text: this.message.path(this.n) })],
-        ["Copy link", () => ({ text: location.href })],
-      ].map(([name, content]) => {
+      const addButton = (name, action) => {
         const button = document.createElement("button");
         button.type = "button";
         button.textContent = name;
-        button.addEventListener("click", () => {
+        button.addEventListener("click", () => action(button));
+        keys.append(button);
+      };
+      const copies = [
+        ["Copy hex", () => this.message.hex(this.n)],
+        ["Copy value", () => this.message.value(this.n)],
+        ["Copy path", () => ({ text: this.message.path(this.n) })],
+        ["Copy link", () => this.message.link(this.n)],
+      ];
+      for (const [name, content] of copies) {
+        addButton(name, (button) => {
           const { text, refusal } = content();
           this.refusal.textContent = refusal ? "Not copied: " + refusal : "";
           if (refusal) button.textContent = name;
           else copy(text, button, name);
         });
-        keys.append(button);
-        return button;
-      });
+      }
+      addButton("Close", dismiss);
       document.body.append(this.bar);
     }
 
@@ -377,10 +392,25 @@
     details.open = true;
   }
 
-  /** Opens the exchange and selects the node named in the URL fragment. */
+  function deselect() {
+    chosen?.clear();
+    chosen = null;
+    status.hide();
+  }
+
+  /** Drops the selection, also from the URL. */
+  function dismiss() {
+    deselect();
+    setUrl(null);
+  }
+
+  /** Opens the exchange and selects the node named in the URL fragment, and no other. */
   function follow() {
+    deselect();
     const exchange = /^#x\d+/.exec(location.hash);
     const details = exchange && document.querySelector(exchange[0] + " > details");
+    // A new history entry inherits the mode that `setUrl` gave the previous one.
+    history.scrollRestoration = details ? "manual" : "auto";
     if (details) {
       unfold(details);
       const target = document.getElementById(location.hash.slice(1));
@@ -402,11 +432,7 @@
   }
 
   document.addEventListener("keydown", (event) => {
-    if (event.key !== "Escape" || !chosen) return;
-    chosen.clear();
-    chosen = null;
-    status.hide();
-    setUrl(location.pathname + location.search);
+    if (event.key === "Escape" && chosen) dismiss();
   });
   const folds = document.querySelectorAll(".exchange > details");
   for (const details of folds) {
