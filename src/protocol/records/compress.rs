@@ -33,7 +33,12 @@ pub fn compress(codec: Codec, content: &[u8]) -> io::Result<Vec<u8>> {
             encoder.flush()?;
             encoder.finish().map_err(io::Error::other)
         }
-        Codec::Zstd => zstd::encode_all(content, ZSTD_LEVEL),
+        Codec::Zstd => {
+            // As a stream, whose frame has no content size either.
+            let mut encoder = zstd::Encoder::new(Vec::new(), ZSTD_LEVEL)?;
+            encoder.write_all(content)?;
+            encoder.finish()
+        }
     }
 }
 

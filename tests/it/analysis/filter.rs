@@ -409,7 +409,7 @@ fn arbitrary_text_never_panics() {
     let deep = format!("{}true{}", "(".repeat(5000), ")".repeat(5000));
     assert!(Filter::parse(&deep).is_err());
     let error = Filter::parse(&"[".repeat(5000)).err().unwrap();
-    assert_eq!(error.to_string(), "the expression is nested more than 96 levels deep");
+    assert!(error.to_string().contains("too deep: the limit is 250 levels"), "{error}");
     let deep = format!("{}true", "!".repeat(5000));
     let _ = Filter::parse(&deep);
     let long = vec!["n == 1"; 2000].join(" || ");

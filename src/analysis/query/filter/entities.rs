@@ -9,7 +9,7 @@ use cel::{
     common::ast::{Expr, operators as op},
 };
 
-use super::{constants::operands, syntax::syntax_error};
+use super::{constants::operands, syntax::parse};
 use crate::analysis::query::error::QueryError;
 use crate::source::session::Entity;
 
@@ -41,8 +41,7 @@ pub(super) fn quantify(expr: &mut IdedExpr, entity: Entity, env: &Env) -> Result
         _ => "exists",
     };
     let text = format!("ids.{quantifier}({}, condition)", entity.name());
-    let template = env.compile(&text).map_err(|errors| syntax_error(&text, &errors))?;
-    let mut wrapped = template.expression().clone();
+    let (mut wrapped, _) = parse(env, &text)?;
     let list = Expr::Ident(format!("{LIST_PREFIX}{}", entity.name()));
     substitute(&mut wrapped, "ids", &list);
     substitute(&mut wrapped, "condition", &expr.expr);

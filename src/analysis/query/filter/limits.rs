@@ -1,6 +1,6 @@
 //! Bounds on a filter's length and depth, which keep recursion over it within the stack.
 //!
-//! The CEL parser limits nested brackets, but recurses once per operator of a chain such as
+//! The CEL parser limits the depth of its result, but its parse tree has a level per operator of a chain such as
 //! `a+b+c`. So the parser runs on a stack sized for the text, and only trees of bounded depth leave
 //! that thread.
 
@@ -17,7 +17,7 @@ use crate::analysis::query::error::QueryError;
 const MAX_BYTES: usize = 128 << 10;
 
 /// The maximum depth of a filter's syntax tree: about ten times that of a search of record headers.
-const MAX_DEPTH: usize = 250;
+pub(super) const MAX_DEPTH: usize = 250;
 
 /// Evaluation up to this depth fits the default 2 MiB stack of a thread.
 const MAX_INLINE_DEPTH: usize = 40;
@@ -29,7 +29,7 @@ const STACK_PER_LEVEL: usize = 128 << 10;
 pub(super) const MAX_WARNINGS: usize = 10;
 
 /// Parser stack for the deepest nesting of brackets.
-const BASE_STACK: usize = 32 << 20;
+const BASE_STACK: usize = 96 << 20;
 
 /// Additional parser stack per operator in a filter, about eight times what a debug build needs.
 /// Only the part that is used takes memory.

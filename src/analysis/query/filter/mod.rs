@@ -56,7 +56,7 @@ use self::{
     limits::{check_depth, with_evaluator_stack, with_parser_stack},
     references::Reads,
     source_map::SourceMap,
-    syntax::syntax_error,
+    syntax::parse,
     terms::Splitter,
     typecheck::check,
     variables::{EvalState, Variables},
@@ -102,13 +102,12 @@ impl Filter {
 
     fn compile(text: &str) -> Result<Filter, QueryError> {
         let env = Env::stdlib().with_optional_support(false);
-        let program = env.compile(text).map_err(|errors| syntax_error(text, &errors))?;
-        let mut depth = check_depth(text, program.expression())?;
-        let source_map = SourceMap { text, info: program.source_info() };
-        let mut expr = program.expression().clone();
+        let (mut expr, info) = parse(&env, text)?;
+        let mut depth = check_depth(text, &expr)?;
+        let source_map = SourceMap { text, info: &info };
         expand_aliases(&mut expr, exchange_alias);
         bytes_operands::rewrite(&mut expr);
-        let (dependencies, warnings) = check(text, &expr, program.source_info())?;
+        let (dependencies, warnings) = check(text, &expr, &info)?;
         let written = expr.clone();
         let required_topics = topic_names::required_topics(&expr);
         let reads = Reads::of(&mut expr);

@@ -34,7 +34,7 @@ use super::{
     references::{Scopes, Step},
     required::Requirement,
     source_map::SourceMap,
-    syntax::syntax_error,
+    syntax::parse,
     topic_names::QuotedNames,
     typecheck::check_with,
     variables::list,
@@ -78,11 +78,9 @@ impl RecordFilter {
 
     fn compile(text: &str) -> Result<RecordFilter, QueryError> {
         let env = Env::stdlib().with_optional_support(false);
-        let program = env.compile(text);
-        let program = program.map_err(|errors| syntax_error(text, &errors))?;
-        let depth = check_depth(text, program.expression())?;
-        let mut expr = program.expression().clone();
-        let info = program.source_info();
+        let (mut expr, info) = parse(&env, text)?;
+        let depth = check_depth(text, &expr)?;
+        let info = &info;
         expand_aliases(&mut expr, record_alias);
         visit_scoped(&mut expr, &mut Vec::new(), &expand_shorthands);
         let (dependencies, warnings) = check_with(record_variables(), text, &expr, info)?;

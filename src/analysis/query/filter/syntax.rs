@@ -1,25 +1,27 @@
-//! Turns the CEL parser's errors into readable messages with a position.
+//! Runs the CEL parser, and turns its errors into readable messages with a position.
 
 use std::ops::Range;
 
-use cel::ParseErrors;
+use cel::{Env, IdedExpr, ParseErrors, common::ast::SourceInfo};
 
+use super::limits::MAX_DEPTH;
 use crate::analysis::query::error::{QueryError, operator};
 
+pub(super) fn parse(env: &Env, text: &str) -> Result<(IdedExpr, SourceInfo), QueryError> {
+    let parser = env.parser().max_recursion_depth(MAX_DEPTH as u16);
+    parser.parse_with_source_info(text).map_err(|errors| syntax_error(text, &errors))
+}
+
 /// Describes the first of the parser's `errors`.
-pub(super) fn syntax_error(text: &str, errors: &ParseErrors) -> QueryError {
+fn syntax_error(text: &str, errors: &ParseErrors) -> QueryError {
     let first = errors.errors.first();
     let column = first.map_or(1, |error| error.pos.1);
     let line = first.map_or(1, |error| error.pos.0);
     let at = position(text, line, column);
     let parser_message = first.map_or("", |error| error.msg.as_str());
-    if let Some((_, limit)) = parser_message.split_once("Recursion limit of ") {
-        let limit = limit.split(' ').next().unwrap_or_default();
-        return QueryError::new(
-            text,
-            0..1,
-            format!("the expression is nested more than {limit} levels deep"),
-        );
+    if parser_message.contains("Recursion limit of ") {
+        let limit = format!("the limit is {MAX_DEPTH} levels of chained or nested operations");
+        return QueryError::new(text, 0..1, format!("the expression is too deep: {limit}"));
     }
     match word_operator(text, at) {
         Some((span, word, operator)) => {

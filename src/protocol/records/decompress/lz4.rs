@@ -321,6 +321,8 @@ mod tests {
     fn frame(info: FrameInfo, content: &[u8]) -> Vec<u8> {
         let mut encoder = FrameEncoder::with_frame_info(info, Vec::new());
         encoder.write_all(content).unwrap();
+        // This leaves the content size to `info`.
+        encoder.flush().unwrap();
         encoder.finish().unwrap()
     }
 
