@@ -380,7 +380,7 @@ mod tests {
             ("s", "no such command"),
             ("layuot", "did you mean layout?"),
             ("layout Fetch:99", "Fetch has versions 0-18, not 99"),
-            ("diff Fetch 12", "expected an API and two versions"),
+            ("diff Fetch 12", "an API and two versions"),
             ("time 25:00", "invalid time of day"),
             ("error NOPE", "no Kafka error"),
             ("error UNKNOWN_TOPIC", "did you mean UNKNOWN_TOPIC_ID"),

@@ -26,10 +26,10 @@ fn decode_reads_the_same_messages_from_the_hex() {
     let decoded = lines(&kafscope(&["decode", "--json"], &printed.stdout));
     assert_eq!(printed.stdout.lines().count(), shown.len());
     let values = |messages: &[Json]| {
-        let members = ["api", "version", "size", "header", "body"];
+        let members = ["kind", "api", "version", "correlation_id", "size", "value"];
         Vec::from_iter(messages.iter().map(|it| members.map(|name| it[name].clone())))
     };
-    assert!(shown.len() > 100 && shown.iter().all(|it| it["body"].is_object()));
+    assert!(shown.len() > 100 && shown.iter().all(|it| it["value"].is_object()));
     assert_eq!(values(&decoded), values(&shown));
 }
 

@@ -12,10 +12,11 @@ fn commands_match_their_transcripts() {
 }
 
 /// The manual shows only what a user sees, with `...` for omitted lines. This adds what trycmd also
-/// needs: the status of a `check` that warns, and an empty line after the output.
+/// needs: the status of a `check` that warns or of a `diff`, and an empty line after the output.
 fn transcript(example: &str) -> String {
     let (command, output) = example.split_once('\n').unwrap();
-    let fails = command.starts_with("$ kafscope check ") && !output.contains("note [");
+    let fails = command.starts_with("$ kafscope check ") && !output.contains("note [")
+        || command.starts_with("$ kafscope diff ");
     let status = if fails { "? 1\n" } else { "" };
     format!("```console\n{command}\n{status}{output}\n```\n")
 }
@@ -23,7 +24,9 @@ fn transcript(example: &str) -> String {
 #[test]
 fn the_examples_in_the_manual_show_real_output() {
     let dir = tempfile::tempdir().unwrap();
-    for page in ["README.md", "docs/GUIDE.md", "docs/FINDINGS.md", "docs/HEXTEXT.md"].map(Path::new)
+    for page in
+        ["README.md", "docs/GUIDE.md", "docs/COMMANDS.md", "docs/FINDINGS.md", "docs/HEXTEXT.md"]
+            .map(Path::new)
     {
         let text = fs::read_to_string(page).unwrap();
         assert!(!text.contains("[..]") && !text.contains("\n? "), "{page:?}");

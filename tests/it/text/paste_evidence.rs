@@ -204,7 +204,10 @@ fn a_size_that_includes_itself_is_not_taken_for_a_correlation_id() {
         let api = plan.api().unwrap();
         let paste = labelled(&[(&format!("{api} response"), &frame)]);
         let is_valid = last(&paste)["kind"] == "response" && !has_error(&last(&paste));
-        assert!(!is_valid, "{api} {frame:02x?}: {:?}", paste.notes);
+        // The label wins if the bytes are exactly a response of another version without its size.
+        let is_other_version = last(&paste)["version"] != plan.version
+            && paste.notes.concat().contains("matches exactly");
+        assert!(!is_valid || is_other_version, "{api} {frame:02x?}: {:?}", paste.notes);
     }
 }
 
