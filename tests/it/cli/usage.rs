@@ -55,9 +55,12 @@ fn runnable(example: &str) -> String {
 fn every_command_has_examples_that_work() {
     let dir = tempfile::tempdir().unwrap();
     let samples = Path::new(env!("CARGO_MANIFEST_DIR")).join("samples");
-    for (sample, name) in
-        [("topics.pcap", "kafka.pcap"), ("delete-topics-request.hex", "request.hex")]
-    {
+    for (sample, name) in [
+        ("topics.pcap", "kafka.pcap"),
+        ("topics.pcap", "before.pcap"),
+        ("topics.pcap", "after.pcap"),
+        ("delete-topics-request.hex", "request.hex"),
+    ] {
         fs::copy(samples.join(sample), dir.path().join(name)).unwrap();
     }
     let programs = Path::new(env!("CARGO_BIN_EXE_kafscope")).parent().unwrap();
