@@ -2,7 +2,7 @@
 
 use crate::protocol::encode::Writer;
 use crate::protocol::schema::{FieldPlan, TypePlan};
-use crate::protocol::wire::{BufferId, Cursor, Fault};
+use crate::protocol::wire::{BufferId, Cursor, ReadError};
 
 /// The encoding of a number, and what is added to it first: a compact length is a varint of n+1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -35,7 +35,7 @@ impl Form {
         if plan.compact { Form::fixed(plan.width()) } else { Form::COMPACT }
     }
 
-    pub(super) fn read(self, cursor: &mut Cursor<'_>) -> Result<i64, Fault> {
+    pub(super) fn read(self, cursor: &mut Cursor<'_>) -> Result<i64, ReadError> {
         let stored = match self.0 {
             Encoding::Fixed(1) => cursor.i8()?.into(),
             Encoding::Fixed(2) => cursor.i16()?.into(),

@@ -13,7 +13,7 @@ use super::{
     Code, Context, Descend, FieldRef, Meaning, Node, Prefix, Problem, RejectedAt, Role, Section,
     Severity, Shape, Sink, Value,
 };
-use crate::protocol::wire::{BufferId, Cursor, Fault, Span};
+use crate::protocol::wire::{BufferId, Cursor, ReadError, Span};
 pub(super) use buffers::DecompressionUsage;
 
 /// Decoding cannot continue in the current window. The problem has already been reported.
@@ -387,17 +387,17 @@ impl<'s, S: Sink> Walker<'s, S> {
     #[cold]
     pub fn fault(
         &mut self,
-        fault: Fault,
+        fault: ReadError,
         place: impl Into<FieldRef>,
         ty: &str,
         cursor: &Cursor<'_>,
     ) -> Stop {
         let rest = Span::new(cursor.buffer(), cursor.at(), cursor.end());
         match fault {
-            Fault::Short { needed, found } => {
+            ReadError::Short { needed, found } => {
                 self.overrun(place.into(), rest, format_args!("{ty} needs"), needed, found)
             }
-            Fault::LongVarint { limit } => self.error(
+            ReadError::LongVarint { limit } => self.error(
                 Code::LongVarint,
                 place,
                 Span { len: limit, ..rest },

@@ -4,7 +4,7 @@ use std::fmt;
 
 use super::limits::{self, MAX_DEPTH};
 use crate::protocol::event::{n_bytes, only_n_remain};
-use crate::protocol::wire::{Cursor, Fault};
+use crate::protocol::wire::{Cursor, ReadError};
 
 /// Why the data does not match its format, or was not read to its end.
 #[derive(Debug)]
@@ -76,16 +76,16 @@ impl fmt::Display for WalkError {
 pub(super) fn read<'a, T>(
     cursor: &mut Cursor<'a>,
     ty: &str,
-    read: impl FnOnce(&mut Cursor<'a>) -> Result<T, Fault>,
+    read: impl FnOnce(&mut Cursor<'a>) -> Result<T, ReadError>,
 ) -> Result<T, WalkError> {
     let at = cursor.at();
     read(cursor).map_err(|fault| {
         let message = match fault {
-            Fault::Short { needed, found } => {
+            ReadError::Short { needed, found } => {
                 let (needed, found) = (n_bytes(needed), only_n_remain(found));
                 format!("{ty} needs {needed}, but {found}")
             }
-            Fault::LongVarint { limit } => format!("{ty} is longer than {limit} bytes"),
+            ReadError::LongVarint { limit } => format!("{ty} is longer than {limit} bytes"),
         };
         WalkError::new(at, message)
     })

@@ -1,13 +1,13 @@
 //! The bounds-checked reader that all decoders use.
 //!
 //! A [`Cursor`] reads a window of a buffer but reports offsets relative to the entire buffer. Each
-//! read either advances past exactly what it consumed, or returns a [`Fault`] and does not move.
+//! read either advances past exactly what it consumed, or returns a [`ReadError`] and does not move.
 
 use super::{BufferId, Span};
 
 /// Why a value could not be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fault {
+pub enum ReadError {
     /// The value needs `needed` bytes, but only `found` remain.
     Short { needed: u64, found: usize },
     /// A varint is longer than the `limit` bytes that its type allows.
@@ -81,7 +81,7 @@ impl<'a> Cursor<'a> {
 
     /// Consumes the next `len` bytes and returns a cursor over them.
     #[inline]
-    pub fn window(&mut self, len: usize) -> Result<Cursor<'a>, Fault> {
+    pub fn window(&mut self, len: usize) -> Result<Cursor<'a>, ReadError> {
         let at = self.at;
         self.take(len)?;
         Ok(Cursor { bytes: self.bytes.get(..self.at).unwrap_or_default(), at, buffer: self.buffer })
@@ -89,7 +89,7 @@ impl<'a> Cursor<'a> {
 
     /// Reads `len` bytes.
     #[inline]
-    pub fn take(&mut self, len: usize) -> Result<&'a [u8], Fault> {
+    pub fn take(&mut self, len: usize) -> Result<&'a [u8], ReadError> {
         let rest = self.bytes.get(self.at..);
         match rest.and_then(|rest| rest.get(..len)) {
             Some(bytes) => {
@@ -102,7 +102,7 @@ impl<'a> Cursor<'a> {
 
     /// Reads `N` bytes as an array.
     #[inline]
-    pub fn array<const N: usize>(&mut self) -> Result<[u8; N], Fault> {
+    pub fn array<const N: usize>(&mut self) -> Result<[u8; N], ReadError> {
         let rest = self.bytes.get(self.at..);
         match rest.and_then(|rest| rest.first_chunk()) {
             Some(bytes) => {
@@ -114,61 +114,61 @@ impl<'a> Cursor<'a> {
     }
 
     #[cold]
-    fn too_short(&self, needed: usize) -> Fault {
-        Fault::Short { needed: needed as u64, found: self.left() }
+    fn too_short(&self, needed: usize) -> ReadError {
+        ReadError::Short { needed: needed as u64, found: self.left() }
     }
 
     /// Reads an unsigned byte.
     #[inline]
-    pub fn u8(&mut self) -> Result<u8, Fault> {
+    pub fn u8(&mut self) -> Result<u8, ReadError> {
         self.array().map(u8::from_be_bytes)
     }
 
     /// Reads an `INT8`.
     #[inline]
-    pub fn i8(&mut self) -> Result<i8, Fault> {
+    pub fn i8(&mut self) -> Result<i8, ReadError> {
         self.array().map(i8::from_be_bytes)
     }
 
     /// Reads a big-endian `INT16`.
     #[inline]
-    pub fn i16(&mut self) -> Result<i16, Fault> {
+    pub fn i16(&mut self) -> Result<i16, ReadError> {
         self.array().map(i16::from_be_bytes)
     }
 
     /// Reads a big-endian `UINT16`.
     #[inline]
-    pub fn u16(&mut self) -> Result<u16, Fault> {
+    pub fn u16(&mut self) -> Result<u16, ReadError> {
         self.array().map(u16::from_be_bytes)
     }
 
     /// Reads a big-endian `INT32`.
     #[inline]
-    pub fn i32(&mut self) -> Result<i32, Fault> {
+    pub fn i32(&mut self) -> Result<i32, ReadError> {
         self.array().map(i32::from_be_bytes)
     }
 
     /// Reads a big-endian `UINT32`.
     #[inline]
-    pub fn u32(&mut self) -> Result<u32, Fault> {
+    pub fn u32(&mut self) -> Result<u32, ReadError> {
         self.array().map(u32::from_be_bytes)
     }
 
     /// Reads a big-endian `INT64`.
     #[inline]
-    pub fn i64(&mut self) -> Result<i64, Fault> {
+    pub fn i64(&mut self) -> Result<i64, ReadError> {
         self.array().map(i64::from_be_bytes)
     }
 
     /// Reads a big-endian IEEE 754 `FLOAT64`.
     #[inline]
-    pub fn f64(&mut self) -> Result<f64, Fault> {
+    pub fn f64(&mut self) -> Result<f64, ReadError> {
         self.array().map(f64::from_be_bytes)
     }
 
     /// Reads an unsigned varint of at most 32 bits: seven bits per byte, least significant first.
     #[inline]
-    pub fn uvarint(&mut self) -> Result<u32, Fault> {
+    pub fn uvarint(&mut self) -> Result<u32, ReadError> {
         // The fifth byte carries the top four bits. As in Kafka's `ByteUtils`, higher bits are
         // dropped and only a continuation bit is rejected.
         self.unsigned_varint(5).map(|value| value as u32)
@@ -176,24 +176,24 @@ impl<'a> Cursor<'a> {
 
     /// Reads an unsigned varint of at most 64 bits.
     #[inline]
-    pub fn uvarlong(&mut self) -> Result<u64, Fault> {
+    pub fn uvarlong(&mut self) -> Result<u64, ReadError> {
         self.unsigned_varint(10)
     }
 
     /// Reads a zigzag varint of at most 32 bits, which records use for lengths and offset deltas.
     #[inline]
-    pub fn varint(&mut self) -> Result<i32, Fault> {
+    pub fn varint(&mut self) -> Result<i32, ReadError> {
         self.uvarint().map(|value| (value >> 1) as i32 ^ -((value & 1) as i32))
     }
 
     /// Reads a zigzag varint of at most 64 bits, which records use for timestamp deltas.
     #[inline]
-    pub fn varlong(&mut self) -> Result<i64, Fault> {
+    pub fn varlong(&mut self) -> Result<i64, ReadError> {
         self.uvarlong().map(|value| (value >> 1) as i64 ^ -((value & 1) as i64))
     }
 
     #[inline]
-    fn unsigned_varint(&mut self, limit: usize) -> Result<u64, Fault> {
+    fn unsigned_varint(&mut self, limit: usize) -> Result<u64, ReadError> {
         // Most varints are a single byte.
         match self.bytes.get(self.at) {
             Some(&byte @ ..0x80) => {
@@ -204,7 +204,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    fn multi_byte_varint(&mut self, limit: usize) -> Result<u64, Fault> {
+    fn multi_byte_varint(&mut self, limit: usize) -> Result<u64, ReadError> {
         let mut value = 0u64;
         for (idx, &byte) in self.rest().iter().take(limit).enumerate() {
             value |= u64::from(byte & 0x7f) << (7 * idx);
@@ -214,7 +214,7 @@ impl<'a> Cursor<'a> {
             }
         }
         if self.left() >= limit {
-            return Err(Fault::LongVarint { limit });
+            return Err(ReadError::LongVarint { limit });
         }
         Err(self.too_short(self.left() + 1))
     }
@@ -246,11 +246,11 @@ mod tests {
     #[test]
     fn a_fault_does_not_move_the_cursor() {
         let mut c = cursor(&[0xff; 6]);
-        assert_eq!(c.uvarint(), Err(Fault::LongVarint { limit: 5 }));
-        assert_eq!(c.i64(), Err(Fault::Short { needed: 8, found: 6 }));
+        assert_eq!(c.uvarint(), Err(ReadError::LongVarint { limit: 5 }));
+        assert_eq!(c.i64(), Err(ReadError::Short { needed: 8, found: 6 }));
         assert_eq!(c.at(), 0);
         let mut c = cursor(&[0x80]);
-        assert_eq!(c.uvarint(), Err(Fault::Short { needed: 2, found: 1 }));
+        assert_eq!(c.uvarint(), Err(ReadError::Short { needed: 2, found: 1 }));
     }
 
     #[test]
@@ -260,6 +260,6 @@ mod tests {
         let mut window = c.window(2).unwrap();
         assert_eq!((window.at(), window.end(), c.at()), (1, 3, 3));
         window.u8().unwrap();
-        assert_eq!(window.i16(), Err(Fault::Short { needed: 2, found: 1 }));
+        assert_eq!(window.i16(), Err(ReadError::Short { needed: 2, found: 1 }));
     }
 }

@@ -12,7 +12,7 @@ mod pieces;
 mod prefetch;
 mod span;
 
-pub use cursor::{Cursor, Fault};
+pub use cursor::{Cursor, ReadError};
 pub use name::{all_bytes, is_same_name};
 pub use pieces::Pieces;
 pub use prefetch::{prefetch, prefetch_front};

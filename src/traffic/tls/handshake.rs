@@ -4,7 +4,7 @@
 
 use super::limits;
 use super::suite::{Suite, Version};
-use crate::protocol::wire::{BufferId, Cursor, Fault};
+use crate::protocol::wire::{BufferId, Cursor, ReadError};
 
 /// The type of a handshake message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -146,7 +146,7 @@ impl HandshakeMessage {
     }
 }
 
-fn client_hello(mut cursor: Cursor<'_>) -> Result<ClientHello, Fault> {
+fn client_hello(mut cursor: Cursor<'_>) -> Result<ClientHello, ReadError> {
     cursor.u16()?;
     let random = cursor.array()?;
     Ok(ClientHello {
@@ -157,7 +157,7 @@ fn client_hello(mut cursor: Cursor<'_>) -> Result<ClientHello, Fault> {
 }
 
 /// Extracts the server name from a ClientHello, with `cursor` just past the random.
-fn server_name(mut cursor: Cursor<'_>) -> Result<Option<Box<str>>, Fault> {
+fn server_name(mut cursor: Cursor<'_>) -> Result<Option<Box<str>>, ReadError> {
     let session_id = usize::from(cursor.u8()?);
     cursor.take(session_id)?;
     let suites = usize::from(cursor.u16()?);
@@ -194,7 +194,7 @@ pub(crate) fn peek_session_id(bytes: &[u8]) -> Option<Box<[u8]>> {
     rest.get(..len.into()).map(Into::into)
 }
 
-fn server_hello(mut cursor: Cursor<'_>) -> Result<ServerHello, Fault> {
+fn server_hello(mut cursor: Cursor<'_>) -> Result<ServerHello, ReadError> {
     let version = Version(cursor.u16()?);
     let random = cursor.array()?;
     let session_id = usize::from(cursor.u8()?);

@@ -1,6 +1,6 @@
 //! Fuzzes the cursor. The input is the number of reads, one byte selecting each read, and the data.
 
-use kafscope::internals::wire::{BufferId, Cursor, Fault};
+use kafscope::internals::wire::{BufferId, Cursor, ReadError};
 
 pub(super) fn run(data: &[u8]) {
     let Some((&n_reads, data)) = data.split_first() else {
@@ -45,10 +45,10 @@ pub(super) fn run(data: &[u8]) {
                     "a failed read moved the cursor"
                 );
                 match fault {
-                    Fault::Short { needed, found } => {
+                    ReadError::Short { needed, found } => {
                         assert!(needed > found as u64 && found == left);
                     }
-                    Fault::LongVarint { limit } => {
+                    ReadError::LongVarint { limit } => {
                         assert_eq!(reference_varint(&bytes[at..], limit), None)
                     }
                 }

@@ -11,7 +11,7 @@ use crate::protocol::payload::{
     topic, update_context_from_int8, update_context_from_string, update_context_from_uuid,
 };
 use crate::protocol::schema::{FieldPlan, Plan, StructPlan, TypePlan};
-use crate::protocol::wire::{Cursor, Fault, Span};
+use crate::protocol::wire::{Cursor, ReadError, Span};
 
 impl<S: Sink> Walker<'_, S> {
     /// Decodes the top-level struct of `plan`.
@@ -115,7 +115,7 @@ impl<S: Sink> Walker<'_, S> {
         &mut self,
         node: &Node,
         cursor: &mut Cursor<'a>,
-        read: impl FnOnce(&mut Cursor<'a>) -> Result<T, Fault>,
+        read: impl FnOnce(&mut Cursor<'a>) -> Result<T, ReadError>,
         value: impl FnOnce(T) -> Value<'a>,
     ) -> Result<(), Stop> {
         let from = cursor.at();
@@ -342,7 +342,7 @@ impl<S: Sink> Walker<'_, S> {
         plan: &FieldPlan,
         node: &Node,
         prefix: Prefix,
-        read: Result<i64, Fault>,
+        read: Result<i64, ReadError>,
         from: usize,
         cursor: &mut Cursor<'_>,
     ) -> Result<Option<usize>, Stop> {

@@ -6,7 +6,7 @@ use super::{IMPLAUSIBLE, Interpretation, implausibility};
 use crate::protocol::decode::{form::Form, limits};
 use crate::protocol::records::looks_like_records;
 use crate::protocol::schema::{FieldPlan, Plan, StructPlan, TypePlan};
-use crate::protocol::wire::{BufferId, Cursor, Fault, Span};
+use crate::protocol::wire::{BufferId, Cursor, ReadError, Span};
 
 /// How a trial decode ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -83,11 +83,11 @@ impl Interpretation {
     }
 }
 
-impl From<Fault> for Ending {
-    fn from(fault: Fault) -> Ending {
+impl From<ReadError> for Ending {
+    fn from(fault: ReadError) -> Ending {
         match fault {
-            Fault::Short { .. } => Ending::Truncated,
-            Fault::LongVarint { .. } => Ending::Invalid,
+            ReadError::Short { .. } => Ending::Truncated,
+            ReadError::LongVarint { .. } => Ending::Invalid,
         }
     }
 }

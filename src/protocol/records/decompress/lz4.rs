@@ -11,7 +11,7 @@ use twox_hash::XxHash32;
 
 use super::{Decompressed, Stopped};
 use crate::protocol::event::{Code, Severity, n_bytes, n_trailing_bytes, only_n_remain};
-use crate::protocol::wire::{BufferId, Cursor, Fault};
+use crate::protocol::wire::{BufferId, Cursor, ReadError};
 
 pub(super) const MAGIC: u32 = 0x184d_2204;
 /// The magic number of skippable frames, whose low four bits are arbitrary.
@@ -292,8 +292,8 @@ impl<'a> FrameReader<'a> {
         let (at, end) = (self.input.at(), self.input.end());
         self.input.take(length).map_err(|fault| {
             let needed = match fault {
-                Fault::Short { needed, .. } => needed,
-                Fault::LongVarint { limit } => limit as u64,
+                ReadError::Short { needed, .. } => needed,
+                ReadError::LongVarint { limit } => limit as u64,
             };
             let message = format!(
                 "lz4 data is truncated: {what} needs {}, but {}",

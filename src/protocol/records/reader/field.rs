@@ -1,7 +1,7 @@
 //! Describes and reads the fixed fields of batches, messages and records.
 
 use crate::protocol::event::{Meaning, Node, Role, Section, Shape, Sink, Stop, Value, Walker};
-use crate::protocol::wire::{Cursor, Fault};
+use crate::protocol::wire::{Cursor, ReadError};
 
 /// The description of a fixed field.
 #[derive(Clone, Copy)]
@@ -34,7 +34,7 @@ impl FieldSpec {
         self,
         walker: &mut Walker<'_, S>,
         cursor: &mut Cursor<'a>,
-        read: impl FnOnce(&mut Cursor<'a>) -> Result<T, Fault>,
+        read: impl FnOnce(&mut Cursor<'a>) -> Result<T, ReadError>,
         describe: impl FnOnce(T) -> (Role, Value<'a>),
     ) -> Result<T, Stop> {
         let from = cursor.at();

@@ -10,7 +10,7 @@ use crate::protocol::event::{
     Code, FieldRef, Meaning, Node, Prefix, Role, Section, Severity, Shape, Sink, Stop, Value,
     Walker, n_bytes,
 };
-use crate::protocol::wire::{Cursor, Fault, Span};
+use crate::protocol::wire::{Cursor, ReadError, Span};
 
 /// Distinguishes a record's key from its value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -366,7 +366,7 @@ fn invalid_length<S: Sink>(
     walker: &mut Walker<'_, S>,
     node: &Node,
     prefix: Prefix,
-    read: Result<i32, Fault>,
+    read: Result<i32, ReadError>,
     from: usize,
     cursor: &mut Cursor<'_>,
 ) -> Stop {
@@ -393,7 +393,7 @@ fn leaf<'a, S: Sink, T: Copy>(
     walker: &mut Walker<'_, S>,
     field: FieldSpec,
     cursor: &mut Cursor<'a>,
-    read: impl FnOnce(&mut Cursor<'a>) -> Result<T, Fault>,
+    read: impl FnOnce(&mut Cursor<'a>) -> Result<T, ReadError>,
     describe: impl FnOnce(T) -> (Role, Value<'a>),
 ) -> Result<T, Stop> {
     let from = cursor.at();

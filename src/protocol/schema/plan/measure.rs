@@ -4,7 +4,7 @@
 //! very likely that message. It follows the decoder's rules and stops at the first invalid byte.
 
 use super::{FieldPlan, Plan, StructPlan, TypePlan};
-use crate::protocol::wire::{BufferId, Cursor, Fault};
+use crate::protocol::wire::{BufferId, Cursor, ReadError};
 
 /// Why a structure could not be measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -14,11 +14,11 @@ enum MeasureError {
     Invalid,
 }
 
-impl From<Fault> for MeasureError {
-    fn from(fault: Fault) -> MeasureError {
+impl From<ReadError> for MeasureError {
+    fn from(fault: ReadError) -> MeasureError {
         match fault {
-            Fault::Short { .. } => MeasureError::Truncated,
-            Fault::LongVarint { .. } => MeasureError::Invalid,
+            ReadError::Short { .. } => MeasureError::Truncated,
+            ReadError::LongVarint { .. } => MeasureError::Invalid,
         }
     }
 }
@@ -189,7 +189,7 @@ impl FieldPlan {
         }
     }
 
-    fn int32_length(&self, cursor: &mut Cursor<'_>) -> Result<i64, Fault> {
+    fn int32_length(&self, cursor: &mut Cursor<'_>) -> Result<i64, ReadError> {
         if self.compact { compact_length(cursor) } else { cursor.i32().map(i64::from) }
     }
 
@@ -202,7 +202,7 @@ impl FieldPlan {
     }
 }
 
-fn compact_length(cursor: &mut Cursor<'_>) -> Result<i64, Fault> {
+fn compact_length(cursor: &mut Cursor<'_>) -> Result<i64, ReadError> {
     cursor.uvarint().map(|length| i64::from(length) - 1)
 }
 
