@@ -30,7 +30,7 @@ const RECORDS: [(&str, &str); 5] = [
 const CODECS: [Option<Codec>; 4] = [None, Some(Codec::Gzip), Some(Codec::Snappy), Some(Codec::Lz4)];
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Fault {
+enum Corruption {
     None,
     WrongCrc,
     /// The last byte of the records is lost before the CRC is computed.
@@ -44,7 +44,7 @@ struct Entry {
     records: Vec<(&'static str, &'static str)>,
     codec_idx: usize,
     is_legacy: bool,
-    fault: Fault,
+    fault: Corruption,
 }
 
 #[derive(Clone, Debug)]
@@ -70,12 +70,12 @@ impl Entry {
     }
 
     fn packed(&self, mut content: Vec<u8>) -> Vec<u8> {
-        content.truncate(content.len() - usize::from(self.fault == Fault::ShortRecord));
+        content.truncate(content.len() - usize::from(self.fault == Corruption::ShortRecord));
         CODECS[self.codec_idx].map_or(content.clone(), |codec| compress(codec, &content).unwrap())
     }
 
     fn crc(&self, polynomial: Polynomial, bytes: &[u8]) -> [u8; 4] {
-        (polynomial.of(bytes) ^ u32::from(self.fault == Fault::WrongCrc)).to_be_bytes()
+        (polynomial.of(bytes) ^ u32::from(self.fault == Corruption::WrongCrc)).to_be_bytes()
     }
 
     fn batch(&self, offset: i64) -> Vec<u8> {
@@ -83,7 +83,7 @@ impl Entry {
         for (idx, (key, value)) in self.records.iter().enumerate() {
             let [key, value] = [key, value].map(|it| [&varint(it.len()), it.as_bytes()].concat());
             let record = [vec![0, 0], varint(idx), key, value, vec![0]].concat();
-            let excess = usize::from(idx == 0 && self.fault == Fault::LongRecord);
+            let excess = usize::from(idx == 0 && self.fault == Corruption::LongRecord);
             records.extend([varint(record.len() + excess), record].concat());
         }
         let count = self.records.len() as i32;
@@ -120,8 +120,9 @@ impl Entry {
 }
 
 fn entry() -> impl Strategy<Value = Entry> {
-    let faults = select(&[Fault::WrongCrc, Fault::ShortRecord, Fault::LongRecord][..]);
-    let fault = prop_oneof![12 => Just(Fault::None), 1 => faults];
+    let faults =
+        select(&[Corruption::WrongCrc, Corruption::ShortRecord, Corruption::LongRecord][..]);
+    let fault = prop_oneof![12 => Just(Corruption::None), 1 => faults];
     let records = prop::collection::vec(select(&RECORDS[..]), 1..4);
     (records, 0..CODECS.len(), prop::bool::weighted(0.2), fault).prop_map(
         |(records, codec_idx, is_legacy, fault)| Entry { records, codec_idx, is_legacy, fault },
@@ -290,8 +291,12 @@ proptest! {
 
 #[test]
 fn only_a_message_beyond_the_budget_is_an_outline() {
-    let entry =
-        Entry { records: RECORDS.to_vec(), codec_idx: 1, is_legacy: false, fault: Fault::None };
+    let entry = Entry {
+        records: RECORDS.to_vec(),
+        codec_idx: 1,
+        is_legacy: false,
+        fault: Corruption::None,
+    };
     let bytes = Vec::from_iter((0..20).flat_map(|n| entry.bytes(5 * n)));
     let decode = |budget| records_tree(None, budget, bytes.clone(), false);
     assert!(!decode(TreeBudget::USUAL).is_outline());
