@@ -4,21 +4,25 @@ use jks::{Entry, KeyStoreError, decoder::Decoder, keyprotector};
 use rustls::pki_types::PrivateKeyDer;
 use sha1::{Digest, Sha1};
 
-use super::contents::{Contents, Fault};
+use super::contents::{Contents, StoreError};
 
 pub(super) const MAGIC: [u8; 4] = [0xfe, 0xed, 0xfe, 0xed];
 
-const DAMAGED: Fault = Fault::Damaged("JKS");
+const DAMAGED: StoreError = StoreError::Damaged("JKS");
 
 /// Like Java, skips the integrity check if there is no `password`.
-pub(super) fn read(bytes: &[u8], password: &str, key_password: &str) -> Result<Contents, Fault> {
+pub(super) fn read(
+    bytes: &[u8],
+    password: &str,
+    key_password: &str,
+) -> Result<Contents, StoreError> {
     let (body, digest) = bytes.split_last_chunk::<20>().ok_or(DAMAGED)?;
     let entries = entries(body).ok_or(DAMAGED)?;
     let hasher = Sha1::new().chain_update(utf16(password));
     let expected = hasher.chain_update(b"Mighty Aphrodite").chain_update(body).finalize();
     let is_verified = expected.as_slice() == digest;
     if !is_verified && !password.is_empty() {
-        return Err(Fault::Password);
+        return Err(StoreError::Password);
     }
     let (mut certificates, mut keys) = (Vec::new(), Vec::new());
     for entry in entries {
@@ -30,9 +34,9 @@ pub(super) fn read(bytes: &[u8], password: &str, key_password: &str) -> Result<C
             }
         }
     }
-    let keys = keys
-        .iter()
-        .map(|key| if is_verified { decrypt(key, key_password) } else { Err(Fault::Password) });
+    let keys = keys.iter().map(|key| {
+        if is_verified { decrypt(key, key_password) } else { Err(StoreError::Password) }
+    });
     Ok(Contents {
         certificates: Vec::from_iter(
             certificates.into_iter().map(|certificate| certificate.content.into()),
@@ -67,15 +71,15 @@ fn chain_len(entry: &[u8]) -> Option<u32> {
     rest.first_chunk().copied().map(u32::from_be_bytes)
 }
 
-fn decrypt(key: &[u8], password: &str) -> Result<PrivateKeyDer<'static>, Fault> {
+fn decrypt(key: &[u8], password: &str) -> Result<PrivateKeyDer<'static>, StoreError> {
     // The crate trusts the lengths in the key.
     if !super::pkcs12::is_encrypted_key(key) {
         return Err(DAMAGED);
     }
     match keyprotector::decrypt(key, &utf16(password), <[u8]>::to_vec) {
         Ok(key) => Ok(PrivateKeyDer::Pkcs8(key.into())),
-        Err(KeyStoreError::InvalidDigest) => Err(Fault::KeyPassword),
-        Err(_) => Err(Fault::Encryption),
+        Err(KeyStoreError::InvalidDigest) => Err(StoreError::KeyPassword),
+        Err(_) => Err(StoreError::Encryption),
     }
 }
 

@@ -5,10 +5,10 @@ use der::asn1::{AnyRef, ObjectIdentifier};
 use der::{Decode, Reader, SliceReader, Tag, TagNumber, Tagged};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
-use super::contents::{Contents, Fault};
+use super::contents::{Contents, StoreError};
 use super::pkcs12::decrypt_key;
 
-const DAMAGED: Fault = Fault::Damaged("PEM");
+const DAMAGED: StoreError = StoreError::Damaged("PEM");
 
 /// `id-kp-serverAuth` and `anyExtendedKeyUsage` of RFC 5280.
 const SERVER_USES: [ObjectIdentifier; 2] = [
@@ -16,8 +16,8 @@ const SERVER_USES: [ObjectIdentifier; 2] = [
     ObjectIdentifier::new_unwrap("2.5.29.37.0"),
 ];
 
-pub(super) fn read(text: &str, key_password: &str) -> Result<Contents, Fault> {
-    let (_, sections) = text.split_once("-----BEGIN ").ok_or(Fault::UnknownFormat)?;
+pub(super) fn read(text: &str, key_password: &str) -> Result<Contents, StoreError> {
+    let (_, sections) = text.split_once("-----BEGIN ").ok_or(StoreError::UnknownFormat)?;
     let (mut certificates, mut keys) = (Vec::new(), Vec::new());
     let mut distrusted = Vec::new();
     for section in sections.split("-----BEGIN ") {
@@ -67,17 +67,17 @@ fn has_server_use(list: AnyRef<'_>) -> der::Result<bool> {
     Ok(uses.iter().any(|oid| SERVER_USES.contains(oid)))
 }
 
-fn key(body: &str, password: &str) -> Result<PrivateKeyDer<'static>, Fault> {
+fn key(body: &str, password: &str) -> Result<PrivateKeyDer<'static>, StoreError> {
     // OpenSSL's encryption from before PKCS#8.
     if body.contains("DEK-Info:") {
-        return Err(Fault::Encryption);
+        return Err(StoreError::Encryption);
     }
     let der = decode(body)?;
     decrypt_key(&der, password).unwrap_or_else(|| PrivateKeyDer::try_from(der).or(Err(DAMAGED)))
 }
 
 /// librdkafka's format has no escapes, so a line break may still be written as `\n`.
-fn decode(body: &str) -> Result<Vec<u8>, Fault> {
+fn decode(body: &str) -> Result<Vec<u8>, StoreError> {
     let digits = String::from_iter(body.replace("\\n", "").split_whitespace());
     STANDARD.decode(digits).or(Err(DAMAGED))
 }

@@ -11,7 +11,7 @@ use rustls::pki_types::PrivateKeyDer;
 use x509_parser::asn1_rs::{FromBer, Header};
 
 use super::ber;
-use super::contents::{Contents, Fault};
+use super::contents::{Contents, StoreError};
 
 /// `id-data` of RFC 5652.
 const DATA: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.113549.1.7.1");
@@ -19,40 +19,40 @@ const DATA: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.113549.1.7.
 /// The first field of a store: the INTEGER 3.
 const VERSION: [u8; 3] = [2, 1, 3];
 
-const DAMAGED: Fault = Fault::Damaged("PKCS#12");
+const DAMAGED: StoreError = StoreError::Damaged("PKCS#12");
 
 /// `None` if `bytes` is not PKCS#12.
 pub(super) fn read(
     bytes: &[u8],
     password: &str,
     key_password: &str,
-) -> Option<Result<Contents, Fault>> {
+) -> Option<Result<Contents, StoreError>> {
     let (fields, _) = Header::from_ber(bytes).ok()?;
     fields.starts_with(&VERSION).then(|| read_store(bytes, password, key_password))
 }
 
-fn read_store(bytes: &[u8], password: &str, key_password: &str) -> Result<Contents, Fault> {
+fn read_store(bytes: &[u8], password: &str, key_password: &str) -> Result<Contents, StoreError> {
     // The safes keep their encoding for now, because the MAC covers it.
     let der = ber::to_der(bytes).ok_or(DAMAGED)?;
     let pfx = Pfx::from_der(&der).or(Err(DAMAGED))?;
     match Pkcs12Archive::from_pkcs12(&der, password) {
         Ok(archive) => Ok(contents(&[archive])),
-        Err(Error::MacError(_)) if !password.is_empty() => Err(Fault::Password),
+        Err(Error::MacError(_)) if !password.is_empty() => Err(StoreError::Password),
         Err(_) => read_each_safe(&pfx, password, key_password),
     }
 }
 
 /// Java lets the keys have their own password, and reads unencrypted certificates without any.
-fn read_each_safe(pfx: &Pfx, password: &str, key_password: &str) -> Result<Contents, Fault> {
+fn read_each_safe(pfx: &Pfx, password: &str, key_password: &str) -> Result<Contents, StoreError> {
     let (mut archives, mut failure) = (Vec::new(), None);
     for safe in safes_in_der(pfx).ok_or(DAMAGED)? {
         match open(&safe, password).or_else(|_| open(&safe, key_password)) {
             Ok(archive) => archives.push(archive),
             // A safe that is not encrypted as a whole holds encrypted keys.
             Err(error) if safe.content_type == DATA => {
-                failure = Some(fault(&error, Fault::KeyPassword))
+                failure = Some(fault(&error, StoreError::KeyPassword))
             }
-            Err(error) => return Err(fault(&error, Fault::Password)),
+            Err(error) => return Err(fault(&error, StoreError::Password)),
         }
     }
     let mut contents = contents(&archives);
@@ -89,7 +89,7 @@ pub(super) fn is_encrypted_key(der: &[u8]) -> bool {
 pub(super) fn decrypt_key(
     der: &[u8],
     password: &str,
-) -> Option<Result<PrivateKeyDer<'static>, Fault>> {
+) -> Option<Result<PrivateKeyDer<'static>, StoreError>> {
     if !is_encrypted_key(der) {
         return None;
     }
@@ -100,7 +100,7 @@ pub(super) fn decrypt_key(
     };
     match open(&data(&vec![bag]).ok()?, password) {
         Ok(archive) => contents(&[archive]).keys.ok()?.pop().map(Ok),
-        Err(error) => Some(Err(fault(&error, Fault::KeyPassword))),
+        Err(error) => Some(Err(fault(&error, StoreError::KeyPassword))),
     }
 }
 
@@ -115,9 +115,9 @@ fn data(content: &impl Encode) -> der::Result<ContentInfo> {
 }
 
 /// A wrong password shows only as garbage after decryption.
-fn fault(error: &Error, wrong_password: Fault) -> Fault {
+fn fault(error: &Error, wrong_password: StoreError) -> StoreError {
     match error {
-        Error::UnsupportedEncryptionScheme | Error::InvalidParameters => Fault::Encryption,
+        Error::UnsupportedEncryptionScheme | Error::InvalidParameters => StoreError::Encryption,
         _ => wrong_password,
     }
 }

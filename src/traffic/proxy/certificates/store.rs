@@ -6,7 +6,7 @@ use std::{fmt, io};
 
 use rustls::pki_types::PrivateKeyDer;
 
-use super::contents::{Contents, Fault};
+use super::contents::{Contents, StoreError};
 use super::{jks, pem, pkcs12};
 use crate::files::{MAX_TEXT_BYTES, decode_lossy, read_limited};
 
@@ -53,13 +53,13 @@ impl Store {
         self.decode(&bytes).map_err(|fault| self.explain(fault))
     }
 
-    fn decode(&self, bytes: &[u8]) -> Result<Contents, Fault> {
+    fn decode(&self, bytes: &[u8]) -> Result<Contents, StoreError> {
         let (password, key_password) = (&self.password.text, &self.key_password.text);
         if bytes.starts_with(&jks::MAGIC) {
             return jks::read(bytes, password, key_password);
         }
         if bytes.starts_with(&JCEKS_MAGIC) {
-            return Err(Fault::Jceks);
+            return Err(StoreError::Jceks);
         }
         if let Some(contents) = pkcs12::read(bytes, password, key_password) {
             return contents;
@@ -78,28 +78,28 @@ impl Store {
         Ok(Contents { certificates, distrusted: Vec::new(), keys })
     }
 
-    pub(super) fn explain(&self, fault: Fault) -> String {
+    pub(super) fn explain(&self, fault: StoreError) -> String {
         let name = &self.name;
         match fault {
-            Fault::Password => {
+            StoreError::Password => {
                 format!("wrong or missing password for {name}; set {}", self.password.setting)
             }
-            Fault::KeyPassword => format!(
+            StoreError::KeyPassword => format!(
                 "wrong or missing password for the key in {name}; set {}",
                 self.key_password.setting
             ),
-            Fault::Encryption => format!(
+            StoreError::Encryption => format!(
                 "the encryption of {name} is not supported; encrypt it with AES, for a PEM key with \
                  openssl pkcs8 -topk8 -in OLD -out NEW"
             ),
-            Fault::Damaged(format) => {
+            StoreError::Damaged(format) => {
                 format!("{name} is not valid {format}: it is truncated or damaged")
             }
-            Fault::Jceks => format!(
+            StoreError::Jceks => format!(
                 "{name} is a JCEKS store; convert it with keytool -importkeystore -srckeystore OLD \
                  -srcstoretype JCEKS -destkeystore NEW -deststoretype PKCS12"
             ),
-            Fault::UnknownFormat => format!("cannot read {name} as PEM, DER, PKCS#12 or JKS"),
+            StoreError::UnknownFormat => format!("cannot read {name} as PEM, DER, PKCS#12 or JKS"),
         }
     }
 }
