@@ -22,7 +22,7 @@ use crate::source::session::{ClientClusters, Index, Session};
 
 use epochs::ProducerIdAndEpoch;
 pub(crate) use epochs::{Epochs, is_epoch_error};
-pub(crate) use sequences::{Fault, FaultKind, Sequence};
+pub(crate) use sequences::{Sequence, SequenceAnomaly, SequenceAnomalyKind};
 
 /// The transactions and producers in a capture.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -208,7 +208,7 @@ pub(crate) struct Producer {
     /// Sequences by partition and epoch.
     pub sequences: Vec<Sequence>,
     /// Sequence anomalies, sorted by time.
-    pub faults: Vec<Fault>,
+    pub faults: Vec<SequenceAnomaly>,
     /// Number of the producer's transaction markers that consumers fetched.
     pub markers: u64,
 }

@@ -19,7 +19,7 @@ pub(crate) struct Sequence {
 
 /// An anomaly in a producer's sequence numbers.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Fault {
+pub(crate) struct SequenceAnomaly {
     /// Nanoseconds since 1970.
     pub time: i64,
     /// The exchange number.
@@ -27,12 +27,12 @@ pub(crate) struct Fault {
     pub epoch: i64,
     pub topic: Box<str>,
     pub partition: i32,
-    pub trouble: FaultKind,
+    pub trouble: SequenceAnomalyKind,
 }
 
 /// The kind of a sequence anomaly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum FaultKind {
+pub(crate) enum SequenceAnomalyKind {
     /// Sequence numbers were skipped or not captured.
     Gap { expected: i32, found: i32 },
     /// A retry of a batch that was accepted or has no response in the capture.
@@ -63,7 +63,7 @@ pub(super) fn batch(
     let Some(producer) = builder.producer(batch.producer_id) else {
         return false;
     };
-    let fault = |trouble| Fault {
+    let fault = |trouble| SequenceAnomaly {
         time: exchange.time(),
         n: exchange.n,
         epoch: batch.epoch,
@@ -76,7 +76,7 @@ pub(super) fn batch(
     let known = builder.sequences.get(&key).copied();
     if let Some(code) = error {
         if let Some(producer) = builder.producer_mut(producer) {
-            producer.faults.push(fault(FaultKind::Refused { code }));
+            producer.faults.push(fault(SequenceAnomalyKind::Refused { code }));
             let sequence = known.and_then(|at| producer.sequences.get(at));
             if !sequence
                 .is_some_and(|sequence| precedes(batch.base_sequence, advance(sequence.last, 1)))
@@ -113,17 +113,22 @@ pub(super) fn batch(
     };
     let trouble = sequence.extend(batch, last, was_rejected);
     producer.faults.extend(trouble.map(fault));
-    matches!(trouble, Some(FaultKind::Again { .. }))
+    matches!(trouble, Some(SequenceAnomalyKind::Again { .. }))
 }
 
 impl Sequence {
     /// Adds a batch whose last sequence number is `last`, and returns any anomaly.
-    fn extend(&mut self, batch: Batch, last: i32, was_rejected: bool) -> Option<FaultKind> {
+    fn extend(
+        &mut self,
+        batch: Batch,
+        last: i32,
+        was_rejected: bool,
+    ) -> Option<SequenceAnomalyKind> {
         let expected = advance(self.last, 1);
         let first = batch.base_sequence;
         let is_earlier = precedes(first, expected);
         if is_earlier && !was_rejected {
-            return Some(FaultKind::Again { first, last });
+            return Some(SequenceAnomalyKind::Again { first, last });
         }
         self.batches += 1;
         self.records += batch.records.unsigned_abs();
@@ -135,7 +140,7 @@ impl Sequence {
             return None;
         }
         self.last = last;
-        (first != expected).then_some(FaultKind::Gap { expected, found: first })
+        (first != expected).then_some(SequenceAnomalyKind::Gap { expected, found: first })
     }
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::{Value as Json, json};
 
 use super::model::RowValues;
-use crate::analysis::history::transactions::{Event, Fault, Transactions};
+use crate::analysis::history::transactions::{Event, SequenceAnomaly, Transactions};
 use crate::output::render::{merged, values};
 use crate::source::session::{Index, InferredNames, Precision};
 
@@ -69,7 +69,7 @@ pub(super) fn event_values(id: Option<&str>, event: &Event, written: Precision) 
     RowValues::new(move || values::transaction_event_json(&id, &event, written))
 }
 
-pub(super) fn fault_values(id: Option<&str>, fault: &Fault) -> RowValues {
+pub(super) fn fault_values(id: Option<&str>, fault: &SequenceAnomaly) -> RowValues {
     let (id, fault) = (id.map(str::to_owned), fault.clone());
     RowValues::new(move || {
         merged(json!({"type": "fault", "transactional_id": id}), values::fault_json(&fault))

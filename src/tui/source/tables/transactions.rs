@@ -19,8 +19,8 @@ use super::{
 use crate::analysis::history::topology::Topology;
 use crate::analysis::history::{
     transactions::{
-        self, Event as TransactionEvent, Fault, FaultKind, Outcome, Producer, Transaction,
-        TransactionEventKind, Transactional, Transactions,
+        self, Event as TransactionEvent, Outcome, Producer, SequenceAnomaly, SequenceAnomalyKind,
+        Transaction, TransactionEventKind, Transactional, Transactions,
     },
     usable::timeline_caveat,
 };
@@ -164,7 +164,7 @@ pub(super) fn faults(input: TableInput<'_>, producer_id: i64, n: u32) -> TableDa
     let producers = producers.filter(|producer| {
         producer.producer_id == producer_id && producer.faults.iter().any(|fault| fault.n == n)
     });
-    let entries = Vec::from_iter(producers.flat_map(|it| &it.faults).map(Entry::Fault));
+    let entries = Vec::from_iter(producers.flat_map(|it| &it.faults).map(Entry::SequenceAnomaly));
     let numbers = entries.iter().map(|entry| entry.place().1);
     let label = format!("faults of producer {producer_id}").into();
     event_table(input, &entries, None, label, numbers)
@@ -174,7 +174,7 @@ pub(super) fn faults(input: TableInput<'_>, producer_id: i64, n: u32) -> TableDa
 #[derive(Clone, Copy)]
 enum Entry<'a> {
     Event(&'a TransactionEvent),
-    Fault(&'a Fault),
+    SequenceAnomaly(&'a SequenceAnomaly),
 }
 
 impl Entry<'_> {
@@ -182,14 +182,14 @@ impl Entry<'_> {
     fn place(&self) -> (i64, u32) {
         match self {
             Entry::Event(event) => (event.time, event.n),
-            Entry::Fault(fault) => (fault.time, fault.n),
+            Entry::SequenceAnomaly(fault) => (fault.time, fault.n),
         }
     }
 
     fn text(&self, known: Known<'_>) -> Text {
         match self {
             Entry::Event(event) => wording::transaction_event(event, known),
-            Entry::Fault(fault) => wording::fault_text(fault, known.index),
+            Entry::SequenceAnomaly(fault) => wording::fault_text(fault, known.index),
         }
     }
 
@@ -200,8 +200,8 @@ impl Entry<'_> {
                 TransactionEventKind::Failed(failure) => Some((failure.code, failure.count)),
                 _ => None,
             },
-            Entry::Fault(fault) => match fault.trouble {
-                FaultKind::Refused { code } => Some((code, 1)),
+            Entry::SequenceAnomaly(fault) => match fault.trouble {
+                SequenceAnomalyKind::Refused { code } => Some((code, 1)),
                 _ => None,
             },
         }
@@ -211,7 +211,7 @@ impl Entry<'_> {
         match self.error() {
             Some((CONCURRENT_TRANSACTIONS, _)) => 0,
             Some((_, count)) => count,
-            None => u64::from(matches!(self, Entry::Fault(_))),
+            None => u64::from(matches!(self, Entry::SequenceAnomaly(_))),
         }
     }
 
@@ -230,12 +230,13 @@ type Timelines<'a> = HashMap<Option<usize>, Vec<Entry<'a>>>;
 /// For each transactional id, its events and the sequence faults of its producers.
 fn timelines<'a>(input: TableInput<'_>, found: &'a Transactions) -> Vec<Timelines<'a>> {
     // The connection tells apart equal ids in different clusters.
-    let mut faults: HashMap<(&str, u32), Vec<&Fault>> = HashMap::new();
+    let mut faults: HashMap<(&str, u32), Vec<&SequenceAnomaly>> = HashMap::new();
     for producer in &found.producers {
         if let Some(id) = &producer.transactional_id {
             // A rejected batch is already an event of its transactional id.
             let own = producer.faults.iter();
-            let own = own.filter(|fault| !matches!(fault.trouble, FaultKind::Refused { .. }));
+            let own =
+                own.filter(|fault| !matches!(fault.trouble, SequenceAnomalyKind::Refused { .. }));
             for fault in own {
                 if let Some(exchange) = input.index.exchange(fault.n as usize) {
                     faults.entry((id, exchange.connection)).or_default().push(fault);
@@ -253,7 +254,7 @@ fn timelines<'a>(input: TableInput<'_>, found: &'a Transactions) -> Vec<Timeline
         for fault in own.flatten() {
             let mut transactions = id.transactions.iter();
             let nth = transactions.rposition(|it| (it.first..=it.last).contains(&fault.n));
-            timelines.entry(nth).or_default().push(Entry::Fault(fault));
+            timelines.entry(nth).or_default().push(Entry::SequenceAnomaly(fault));
         }
         timelines
     });
@@ -315,7 +316,7 @@ fn transaction_row(
 
 /// The row of an idempotent producer, and the number of its faults.
 fn producer_row(known: Known<'_>, idx: usize, producer: &Producer) -> (u64, TableRow) {
-    let entries = Vec::from_iter(producer.faults.iter().map(Entry::Fault));
+    let entries = Vec::from_iter(producer.faults.iter().map(Entry::SequenceAnomaly));
     let (n_faults, faults_cell, mut about) = summarise_faults(known, &entries);
     let sequences = producer.sequences.iter();
     let partitions = sequences.clone().map(|it| (it.topic.clone(), it.partition));
@@ -392,7 +393,7 @@ fn event_table(
         about.extend(entry.error().into_iter().flat_map(|(code, _)| error_details(code)));
         let values = match *entry {
             Entry::Event(event) => event_values(transactional_id, event, known.written),
-            Entry::Fault(fault) => fault_values(transactional_id, fault),
+            Entry::SequenceAnomaly(fault) => fault_values(transactional_id, fault),
         };
         TableRow {
             id: nth.to_string(),

@@ -7,8 +7,8 @@ use std::{
 
 use super::{Glyphs, RowLimit, duration, failure::failure, time_of_day};
 use crate::analysis::history::transactions::{
-    Event, Fault, FaultKind, Outcome, Producer, Transaction, TransactionEventKind as What,
-    Transactional, Transactions,
+    Event, Outcome, Producer, SequenceAnomaly, SequenceAnomalyKind, Transaction,
+    TransactionEventKind as What, Transactional, Transactions,
 };
 use crate::analysis::{history::ExchangeFilter, model::escape_str, stats::Losses};
 use crate::output::render::text::Palette;
@@ -281,7 +281,7 @@ fn sequences(
     let shown = row_limit.of(producer.faults.len());
     for fault in producer.faults.iter().take(shown) {
         let style = palette.severity(match fault.trouble {
-            FaultKind::Again { .. } => Severity::Note,
+            SequenceAnomalyKind::Again { .. } => Severity::Note,
             _ => Severity::Warning,
         });
         writeln!(
@@ -295,16 +295,16 @@ fn sequences(
     write_omitted(out, glyphs, producer.faults.len() - shown)
 }
 
-pub(crate) fn fault_text(fault: &Fault, index: Option<&Index>) -> Text {
+pub(crate) fn fault_text(fault: &SequenceAnomaly, index: Option<&Index>) -> Text {
     let what = match fault.trouble {
-        FaultKind::Gap { expected, found } => format!(
+        SequenceAnomalyKind::Gap { expected, found } => format!(
             "sequence continues at {found}, expected {expected}; batches were rejected, not \
              sent or not captured"
         ),
-        FaultKind::Again { first, last } => {
+        SequenceAnomalyKind::Again { first, last } => {
             format!("sequence {first} to {last} is used again")
         }
-        FaultKind::Refused { code } => ErrorCode(code).to_string(),
+        SequenceAnomalyKind::Refused { code } => ErrorCode(code).to_string(),
     };
     partition_text(&fault.topic, fault.partition, index) + ": " + what
 }

@@ -4,7 +4,8 @@ use serde_json::{Value as Json, json};
 
 use super::{failure::failure_json, json::marked, ms, rfc3339, transactions::Partitions};
 use crate::analysis::history::transactions::{
-    Event, Fault, FaultKind, Producer, Transaction, TransactionEventKind as What, Transactions,
+    Event, Producer, SequenceAnomaly, SequenceAnomalyKind, Transaction,
+    TransactionEventKind as What, Transactions,
 };
 use crate::output::render::text::merged;
 use crate::protocol::explain::ErrorCode;
@@ -135,7 +136,7 @@ pub(crate) fn producer_json(producer: &Producer, written: Precision) -> Json {
     })
 }
 
-pub(crate) fn fault_json(fault: &Fault) -> Json {
+pub(crate) fn fault_json(fault: &SequenceAnomaly) -> Json {
     let line = json!({
         "time": rfc3339(fault.time),
         "n": fault.n,
@@ -144,13 +145,13 @@ pub(crate) fn fault_json(fault: &Fault) -> Json {
         "partition": fault.partition,
     });
     let what = match fault.trouble {
-        FaultKind::Gap { expected, found } => {
+        SequenceAnomalyKind::Gap { expected, found } => {
             json!({"fault": "gap", "expected": expected, "found": found})
         }
-        FaultKind::Again { first, last } => {
+        SequenceAnomalyKind::Again { first, last } => {
             json!({"fault": "again", "first_sequence": first, "last_sequence": last})
         }
-        FaultKind::Refused { code } => json!({
+        SequenceAnomalyKind::Refused { code } => json!({
             "fault": "refused",
             "error_code": code,
             "error": ErrorCode(code).to_string(),
