@@ -4,7 +4,7 @@
 use std::{collections::BTreeMap, net::IpAddr};
 
 use super::{
-    Episode, Fault, Judge, is_broker,
+    Episode, FailureMode, Judge, is_broker,
     servers::{Servers, span},
 };
 use crate::analysis::history::{
@@ -44,7 +44,7 @@ pub(super) fn find<'c>(servers: &Servers<'_, 'c>, judge: &Judge<'_, '_>) -> Vec<
                 let node = servers.identities.at(address, start);
                 let episode = Episode { attempts, ..Episode::new(address, node, start) };
                 let verdict = judge.verdict(&episode);
-                (verdict.fault == Fault::PathOfSome).then_some(Episode { verdict, ..episode })
+                (verdict.fault == FailureMode::PathOfSome).then_some(Episode { verdict, ..episode })
             });
             let mut episodes = Vec::from_iter(episodes);
             add_interrupted(&mut episodes, own);

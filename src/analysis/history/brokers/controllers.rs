@@ -1,7 +1,7 @@
 //! Tells a controller that cannot be reached from an outage of the broker in the same process.
 
 use super::{
-    Episode, Fault,
+    Episode, FailureMode,
     servers::{Servers, service_times},
 };
 use crate::analysis::history::{
@@ -15,9 +15,9 @@ pub(super) fn fault(
     episode: &Episode<'_>,
     servers: &Servers<'_, '_>,
     topology: &Topology,
-) -> Option<Fault> {
+) -> Option<FailureMode> {
     if is_broker_serving(episode, servers) {
-        return Some(Fault::Controller);
+        return Some(FailureMode::Controller);
     }
     let mut refusals = episode.attempts.iter().map(|it| it.tcp.handshake == Handshake::Refused);
     if let Some(node) = episode.node {
@@ -30,7 +30,7 @@ pub(super) fn fault(
     }
     let may_be_planned = refusals.all(|is_refused| is_refused)
         && episode.interrupted.iter().all(|it| it.info.n_exchanges == 0);
-    Some(if may_be_planned { Fault::ControllerExit } else { Fault::Controller })
+    Some(if may_be_planned { FailureMode::ControllerExit } else { FailureMode::Controller })
 }
 
 /// Whether the controller's broker, or an unidentified one on its host, served during `episode`.

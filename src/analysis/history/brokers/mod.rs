@@ -32,7 +32,7 @@ pub(crate) use outages::unanswered;
 use servers::Servers;
 use silences::Silence;
 use verdicts::Judge;
-pub(crate) use verdicts::{Fault, Listing, Verdict};
+pub(crate) use verdicts::{FailureMode, Listing, Verdict};
 
 /// The shortest time in which the controller can fence a broker that has fallen silent:
 /// `broker.session.timeout.ms` less `broker.heartbeat.interval.ms`.
@@ -85,7 +85,7 @@ impl<'a> BrokerHistory<'a> {
         }
         stoppages.retain(|it| {
             it.verdict.has_failed_over()
-                || !matches!(it.verdict.fault, Fault::Stall | Fault::Unknown)
+                || !matches!(it.verdict.fault, FailureMode::Stall | FailureMode::Unknown)
         });
         let of_paths = outages.extract_if(.., |it| it.verdict.fault.is_of_path());
         blocked_paths.extend(of_paths.flat_map(|it| blocked_paths::split(it, servers)));

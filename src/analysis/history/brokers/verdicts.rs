@@ -19,7 +19,7 @@ use crate::source::session::Handshake;
 
 /// What failed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Fault {
+pub(crate) enum FailureMode {
     /// The process, its host or the path to it.
     #[default]
     Unknown,
@@ -66,7 +66,7 @@ pub(crate) enum Listing {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Verdict {
-    pub(crate) fault: Fault,
+    pub(crate) fault: FailureMode,
     pub(crate) listing: Listing,
 }
 
@@ -91,14 +91,14 @@ pub(super) struct Judge<'h, 'a> {
     stalls: BTreeMap<Node, Periods>,
 }
 
-impl Fault {
+impl FailureMode {
     /// Whether nothing speaks against the broker itself.
     pub(super) fn is_of_path(self) -> bool {
-        matches!(self, Fault::Path | Fault::PathOfSome) || self.is_of_controller()
+        matches!(self, FailureMode::Path | FailureMode::PathOfSome) || self.is_of_controller()
     }
 
     pub(crate) fn is_of_controller(self) -> bool {
-        matches!(self, Fault::Controller | Fault::ControllerExit)
+        matches!(self, FailureMode::Controller | FailureMode::ControllerExit)
     }
 }
 
@@ -110,7 +110,7 @@ impl Verdict {
 
     /// Whether packets were lost, and nothing shows whether the broker had failed.
     pub(crate) fn is_unsettled(self) -> bool {
-        self.fault == Fault::HostOrPath && self.listing == Listing::Unknown
+        self.fault == FailureMode::HostOrPath && self.listing == Listing::Unknown
     }
 }
 
@@ -143,9 +143,9 @@ impl<'h, 'a> Judge<'h, 'a> {
     pub(super) fn verdict(&self, episode: &Episode<'_>) -> Verdict {
         if let Some(served) = self.service_to_others(episode) {
             return if self.is_cut_off(episode, served) {
-                Verdict { fault: Fault::ClusterLink, listing: Listing::Dropped }
+                Verdict { fault: FailureMode::ClusterLink, listing: Listing::Dropped }
             } else {
-                Verdict { fault: Fault::PathOfSome, listing: Listing::Unknown }
+                Verdict { fault: FailureMode::PathOfSome, listing: Listing::Unknown }
             };
         }
         if episode.is_of_controller()
@@ -156,19 +156,19 @@ impl<'h, 'a> Judge<'h, 'a> {
         let reaction = reaction(episode);
         let listing = self.listing(episode, reaction);
         let fault = match (reaction, listing) {
-            (Reaction::Ignores, Listing::Kept) => Fault::Path,
-            _ if episode.failover.is_planned => Fault::Shutdown,
-            (Reaction::Unknown, _) if self.has_stall(episode) => Fault::Stall,
-            (Reaction::Unknown, _) => Fault::Unknown,
-            (Reaction::Answers, _) => Fault::ClusterLink,
-            (Reaction::Acknowledges, _) => Fault::Stall,
-            (Reaction::Ignores, Listing::Dropped) => Fault::Host,
-            (Reaction::Ignores, _) => Fault::HostOrPath,
-            (Reaction::Refuses, _) if episode.has_survivor => Fault::Listener,
-            (Reaction::Refuses, Listing::Kept) => Fault::Refusal,
-            (Reaction::Refuses, _) if !episode.failover.was_leading => Fault::Exit,
-            (Reaction::Refuses, Listing::Unknown) => Fault::CrashOrRefusal,
-            (Reaction::Refuses, _) => Fault::Crash,
+            (Reaction::Ignores, Listing::Kept) => FailureMode::Path,
+            _ if episode.failover.is_planned => FailureMode::Shutdown,
+            (Reaction::Unknown, _) if self.has_stall(episode) => FailureMode::Stall,
+            (Reaction::Unknown, _) => FailureMode::Unknown,
+            (Reaction::Answers, _) => FailureMode::ClusterLink,
+            (Reaction::Acknowledges, _) => FailureMode::Stall,
+            (Reaction::Ignores, Listing::Dropped) => FailureMode::Host,
+            (Reaction::Ignores, _) => FailureMode::HostOrPath,
+            (Reaction::Refuses, _) if episode.has_survivor => FailureMode::Listener,
+            (Reaction::Refuses, Listing::Kept) => FailureMode::Refusal,
+            (Reaction::Refuses, _) if !episode.failover.was_leading => FailureMode::Exit,
+            (Reaction::Refuses, Listing::Unknown) => FailureMode::CrashOrRefusal,
+            (Reaction::Refuses, _) => FailureMode::Crash,
         };
         Verdict { fault, listing }
     }

@@ -15,7 +15,7 @@ use crate::analysis::check::incidents::{
     traffic::Traffic,
 };
 use crate::analysis::history::{
-    brokers::{Episode, Fault, unanswered},
+    brokers::{Episode, FailureMode, unanswered},
     periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, counted, duration};
@@ -66,7 +66,7 @@ fn incident(traffic: &Traffic<'_>, paths: &[&Episode<'_>]) -> Option<Incident> {
     stalled.sort_by_key(|connection| connection.n);
     stalled.dedup_by_key(|connection| connection.n);
     let mut periods = Vec::from_iter(paths.iter().map(|path| Period::new(path.start, path.end())));
-    if fault == Fault::PathOfSome {
+    if fault == FailureMode::PathOfSome {
         let stalls = stalled.iter().filter_map(|connection| connection.tcp.stalls.last());
         let losses = stalls.filter(|stall| stall.cause == StallCause::Retransmission);
         periods.extend(losses.map(|stall| Period::new(stall.start, stall.end)));
@@ -78,7 +78,7 @@ fn incident(traffic: &Traffic<'_>, paths: &[&Episode<'_>]) -> Option<Incident> {
     let mut symptoms =
         vec![format!("{} {}", counted(attempts.len(), "connection attempt"), outcome(&attempts))];
     let is_controller = paths.iter().any(|path| is_to_controller(path));
-    let may_be_planned = fault == Fault::ControllerExit;
+    let may_be_planned = fault == FailureMode::ControllerExit;
     if !stalled.is_empty() {
         let is_closed = stalled.iter().any(|connection| connection.server_close().is_some());
         let how = if is_controller || is_closed { "interrupted" } else { "stalled" };
@@ -100,7 +100,7 @@ fn incident(traffic: &Traffic<'_>, paths: &[&Episode<'_>]) -> Option<Incident> {
         (format!("{noun} {}", list(routes)), "a controller".to_owned())
     } else {
         let target = if servers.len() == 1 { "a broker" } else { "brokers" };
-        let proof = if fault == Fault::Path {
+        let proof = if fault == FailureMode::Path {
             advice = format!("it probably kept running, so {advice}");
             "the cluster still listed"
         } else {

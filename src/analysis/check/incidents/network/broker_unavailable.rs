@@ -22,7 +22,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     ErrorClass,
-    brokers::{Broker, Episode, Fault, unanswered},
+    brokers::{Broker, Episode, FailureMode, unanswered},
     defaults::{RECONNECT_BACKOFF_MAX, REQUEST_TIMEOUT},
     periods::{Period, during},
 };
@@ -131,7 +131,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Episode<'_>, sole_witness: Option<Ip
     let what = match sole_witness {
         Some(host) => format!("was unreachable from {host}"),
         None if outage.silence.is_some() => "stopped answering".to_owned(),
-        None if outage.has_survivor || outage.verdict.fault == Fault::Refusal => {
+        None if outage.has_survivor || outage.verdict.fault == FailureMode::Refusal => {
             "accepted no connections".to_owned()
         }
         None if downtime.is_some() => "went down".to_owned(),
@@ -253,48 +253,48 @@ fn lost_earlier(
     closed.flat_map(unanswered).map(|exchange| exchange.n).collect()
 }
 
-pub(super) fn remedy(fault: Fault) -> &'static str {
+pub(super) fn remedy(fault: FailureMode) -> &'static str {
     match fault {
-        Fault::Unknown => {
+        FailureMode::Unknown => {
             "look for a crash or a pause of the whole process, in its log and its garbage collection \
              log; then check its host, the network path and any proxy in front of it"
         }
-        Fault::Stall => {
+        FailureMode::Stall => {
             "its host acknowledged the requests, so look for a pause of the whole process: in its \
              garbage collection log first, then on its host; check any proxy in front of it"
         }
-        Fault::Crash => {
+        FailureMode::Crash => {
             "its process ended without handing over its partitions, so look in its log and that of \
              its host for a crash or a kill; SIGTERM moves the leaders first"
         }
-        Fault::CrashOrRefusal => {
+        FailureMode::CrashOrRefusal => {
             "its process ended without handing over its partitions, unless a firewall or proxy \
              refused on its behalf, so look in its log and that of its host for a crash or a kill; \
              SIGTERM moves the leaders first"
         }
-        Fault::Exit | Fault::Controller | Fault::ControllerExit => {
+        FailureMode::Exit | FailureMode::Controller | FailureMode::ControllerExit => {
             "the capture does not show how it stopped, so read its log, unless it was stopped on purpose"
         }
-        Fault::Shutdown => {
+        FailureMode::Shutdown => {
             "it was shut down while no other broker served, so start it again, and keep another \
              broker running during a restart"
         }
-        Fault::Refusal => {
+        FailureMode::Refusal => {
             "the cluster still listed it, so it probably kept running: look for a firewall or proxy \
              that refuses connections on its behalf, then check its listener and its log"
         }
-        Fault::Listener => {
+        FailureMode::Listener => {
             "it kept serving older connections, so check its listener, and any firewall or proxy in \
              front of it"
         }
-        Fault::Host => {
+        FailureMode::Host => {
             "its host does not answer, and the cluster lost it too, so check that host and its \
              network link"
         }
-        Fault::HostOrPath | Fault::Path | Fault::PathOfSome => {
+        FailureMode::HostOrPath | FailureMode::Path | FailureMode::PathOfSome => {
             "its host does not answer, so check that host and the network path to it"
         }
-        Fault::ClusterLink => {
+        FailureMode::ClusterLink => {
             "it kept answering clients, so check its connections to the controllers and to the other \
              brokers"
         }

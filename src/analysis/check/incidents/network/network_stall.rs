@@ -29,7 +29,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{
-    brokers::Fault, defaults::CLASSIC_HEARTBEAT_INTERVAL, endings::Reason, periods::Period,
+    brokers::FailureMode, defaults::CLASSIC_HEARTBEAT_INTERVAL, endings::Reason, periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, SECOND, counted, duration, times};
 use crate::protocol::schema::Direction;
@@ -109,7 +109,9 @@ pub(super) fn detect(
         let is_frozen = |time| {
             let stoppage =
                 traffic.history.brokers().stoppage(connection.server(), Period::at(time));
-            stoppage.is_some_and(|it| matches!(it.verdict.fault, Fault::Stall | Fault::Unknown))
+            stoppage.is_some_and(|it| {
+                matches!(it.verdict.fault, FailureMode::Stall | FailureMode::Unknown)
+            })
         };
         for &stall in &connection.tcp.stalls {
             // The kernel of a frozen broker drops new connections once the listen queue is full.

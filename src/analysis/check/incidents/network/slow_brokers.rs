@@ -29,7 +29,7 @@ use crate::analysis::check::{
 };
 use crate::analysis::history::{
     Subject,
-    brokers::{Broker, BrokerState, Fault, Listing, MIN_FAILOVER, Verdict, unanswered},
+    brokers::{Broker, BrokerState, FailureMode, Listing, MIN_FAILOVER, Verdict, unanswered},
     defaults::OFFSETS_COMMIT_TIMEOUT,
     periods::{Period, periods_by_key},
     waits::WaitPart,
@@ -251,7 +251,7 @@ fn incident(
     // routinely spend a second or two in transit or in the queue.
     let is_harmful = is_sustained && worst.part == WaitPart::Broker
         || longest >= if kind == LongWait { LONG_WAIT } else { LONG_DELAY };
-    let was_silent = verdict.is_some_and(|it| it.fault != Fault::ClusterLink);
+    let was_silent = verdict.is_some_and(|it| it.fault != FailureMode::ClusterLink);
     if !is_harmful && !was_silent {
         return None;
     }
