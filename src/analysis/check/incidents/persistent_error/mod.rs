@@ -28,7 +28,7 @@ use remedies::{Remedy, remedy};
 
 /// What the episodes in one incident have in common, beside their API, code and cluster.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Fault {
+enum CommonCause {
     /// A retriable error is a state of the cluster, which all groups suffer alike.
     Cluster { affects_groups: bool },
     /// A final error refuses what one application asked for.
@@ -81,13 +81,13 @@ fn takes_creation(lookup: &mut Incident, creation: &Incident) -> bool {
     is_taken
 }
 
-fn fault(traffic: &Traffic<'_>, episode: &Episode) -> Fault {
+fn fault(traffic: &Traffic<'_>, episode: &Episode) -> CommonCause {
     match episode.exchanges.first() {
-        Some(first) if !is_retried(episode.code.0) => Fault::Request {
+        Some(first) if !is_retried(episode.code.0) => CommonCause::Request {
             group: episode.owner.group.clone(),
             remedy: remedy(traffic, first, episode.code),
         },
-        _ => Fault::Cluster { affects_groups: episode.owner.group.is_some() },
+        _ => CommonCause::Cluster { affects_groups: episode.owner.group.is_some() },
     }
 }
 
