@@ -133,18 +133,18 @@ impl<'a> Subject<'a> {
 }
 
 /// A key or value, and the framing with which it is read.
-pub(super) struct Reading<'a> {
+pub(super) struct FramedValue<'a> {
     subject: Subject<'a>,
     pub framing: Option<Framing<'a>>,
     pub is_stated: bool,
     inflated: Result<Option<Arc<Vec<u8>>>, Undecoded>,
 }
 
-impl<'a> Reading<'a> {
+impl<'a> FramedValue<'a> {
     pub(super) fn new(subject: Subject<'a>, framing: Option<Framing<'a>>, is_stated: bool) -> Self {
         let compressed = framing.filter(|framing| framing.is_compressed);
         let inflated = compressed.and_then(|framing| Some(inflate(framing.data()?.rest())));
-        Reading { subject, framing, is_stated, inflated: inflated.transpose() }
+        FramedValue { subject, framing, is_stated, inflated: inflated.transpose() }
     }
 
     /// Whether the prefix could well be a coincidence, as it is in many 64-bit integers.

@@ -13,7 +13,7 @@ use super::{
     framing::{Framing, FramingKind, SchemaId},
     literal::Literal,
     projection::WHOLE,
-    reading::{Decoded, Reading, Subject},
+    reading::{Decoded, FramedValue, Subject},
     schema::{Format, Schema},
     schema_file::SchemaFile,
 };
@@ -132,7 +132,8 @@ impl Sources {
         let outcomes = subjects.into_iter().filter_map(|one| self.decode(one));
         first_match(outcomes).unwrap_or_else(|| {
             let value = subject(Payload::Value, None);
-            Reading::new(value, prefix.filter(|_| is_framed), false).missing_schema(Payload::Value)
+            FramedValue::new(value, prefix.filter(|_| is_framed), false)
+                .missing_schema(Payload::Value)
         })
     }
 
@@ -149,7 +150,7 @@ impl Sources {
             Ok(readings) => readings,
             Err(why) => return Some(Decoded::refused(why)),
         };
-        let from_files = |reading: &Reading<'_>| {
+        let from_files = |reading: &FramedValue<'_>| {
             let decode =
                 |file: &'static SchemaFile| Some(reading.decode(file.schema?, Some(&file.name)));
             first_match(files.clone().filter_map(decode))
@@ -306,7 +307,7 @@ impl Sources {
     }
 
     /// The registry's schema, and whether the id may mean another; `None` if no registry can have it.
-    fn registered(&self, reading: &Reading<'_>) -> Option<(Result<Schema, String>, bool)> {
+    fn registered(&self, reading: &FramedValue<'_>) -> Option<(Result<Schema, String>, bool)> {
         let registry = self.registry.as_ref()?;
         let (id, may_be_other) = match reading.framing?.id {
             id @ (SchemaId::Number(_) | SchemaId::Guid(_)) => (id, false),
@@ -320,7 +321,7 @@ impl Sources {
     }
 
     /// Decodes with the registry's schema.
-    fn look_up(&self, reading: &Reading<'_>) -> Option<Decoded> {
+    fn look_up(&self, reading: &FramedValue<'_>) -> Option<Decoded> {
         let (schema, may_be_other) = self.registered(reading)?;
         let decoded = match schema {
             Ok(schema) => reading.decode(schema, None),
@@ -385,8 +386,8 @@ impl Rules {
 fn readings(
     subject: Subject<'_>,
     stated: Option<FramingKind>,
-) -> Result<(Option<Reading<'_>>, Option<Reading<'_>>), String> {
-    let reading = |framing, is_stated| Some(Reading::new(subject, framing, is_stated));
+) -> Result<(Option<FramedValue<'_>>, Option<FramedValue<'_>>), String> {
+    let reading = |framing, is_stated| Some(FramedValue::new(subject, framing, is_stated));
     let (in_header, prefix) = (subject.in_header, Framing::of_prefix(subject.bytes));
     Ok(match stated {
         None if in_header.is_some() => (reading(in_header, true), None),
