@@ -17,7 +17,7 @@ use super::{
     log::{Log, PartitionLogs, Position, Replica, Writes},
     names::InferredName,
     progress::lost_coordinators,
-    reading::Reading,
+    reading::FetchHistory,
     repeated_acks::RepeatedAck,
     truncations::Truncation,
 };
@@ -42,7 +42,7 @@ pub(crate) struct Offsets<'a> {
     /// The changes of the fetch offset, by consumer connection and partition.
     pub(crate) fetched: HashMap<(u32, Partition), Vec<Position>>,
     /// What each consumer connection requested and received, by connection number and partition.
-    pub(crate) readings: HashMap<(u32, Partition), Reading>,
+    pub(crate) readings: HashMap<(u32, Partition), FetchHistory>,
     /// The accepted commits, by group id and partition. Groups with the same id in two clusters
     /// share an entry, but no partitions.
     pub(crate) committed: BTreeMap<String, HashMap<Partition, Vec<Position>>>,

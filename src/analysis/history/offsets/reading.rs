@@ -16,7 +16,7 @@ const MAX_OPEN_TRANSACTIONS: usize = 256;
 
 /// The fetches of a partition on one connection. Each list is in time order.
 #[derive(Default)]
-pub(crate) struct Reading {
+pub(crate) struct FetchHistory {
     pub(crate) fetch_runs: FetchRuns,
     /// The latest request that stated a fetch offset.
     pub(super) requested: Option<Position>,
@@ -59,7 +59,7 @@ struct Listing {
     is_forgotten: bool,
 }
 
-impl Reading {
+impl FetchHistory {
     /// When the connection was first seen to fetch the partition.
     pub(crate) fn start(&self) -> Option<i64> {
         self.listings.first().map(|listing| listing.named.start)
