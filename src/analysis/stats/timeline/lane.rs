@@ -97,7 +97,7 @@ pub(crate) enum MarkKind {
 
 /// What a lane shows in one cell.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Reading<'l> {
+pub(crate) struct CellValue<'l> {
     /// The sample with the highest bar in the cell.
     pub(crate) sample: Option<&'l Sample>,
     /// The sample with the largest wait or lag in the cell, whose bar may be drawn lower.
@@ -111,8 +111,8 @@ pub(crate) struct Reading<'l> {
 
 impl Lane {
     /// One reading for each cell of `axis`.
-    pub(crate) fn readings(&self, axis: &Axis) -> Vec<Reading<'_>> {
-        let mut readings = vec![Reading::default(); axis.n_cells];
+    pub(crate) fn readings(&self, axis: &Axis) -> Vec<CellValue<'_>> {
+        let mut readings = vec![CellValue::default(); axis.n_cells];
         for sample in &self.samples {
             let cells = axis.cells_of(Period::new(sample.start, sample.end));
             for reading in readings.get_mut(cells).unwrap_or_default() {

@@ -14,7 +14,7 @@ mod selection;
 mod waits;
 
 pub(crate) use axis::Axis;
-pub(crate) use lane::{Lane, LaneId, Mark, MarkKind, Reading, Sample};
+pub(crate) use lane::{CellValue, Lane, LaneId, Mark, MarkKind, Sample};
 pub(crate) use selection::Selection;
 
 use std::{collections::BTreeSet, net::IpAddr};

@@ -6,7 +6,7 @@ use std::{
     ops::Range,
 };
 
-use crate::analysis::stats::timeline::{Axis, Lane, Reading, Timeline};
+use crate::analysis::stats::timeline::{Axis, CellValue, Lane, Timeline};
 use crate::output::render::{
     report::stats::timeline::{level, wording},
     text::Markup,
@@ -96,7 +96,7 @@ impl Figures<'_> {
             }
         }
         // All that stay at the baseline make one bar.
-        let raised = |reading: &Reading<'_>| {
+        let raised = |reading: &CellValue<'_>| {
             let sample = reading.sample?;
             Some((level(sample.height, scale) > 0).then_some((sample.n, sample.height)))
         };
@@ -198,9 +198,9 @@ impl Figures<'_> {
 
 /// The cells of each run of readings with the same `key`, and its first reading.
 fn runs<'r, 'l, K: PartialEq>(
-    readings: &'r [Reading<'l>],
-    key: impl Fn(&Reading<'l>) -> K,
-) -> Vec<(Range<usize>, &'r Reading<'l>)> {
+    readings: &'r [CellValue<'l>],
+    key: impl Fn(&CellValue<'l>) -> K,
+) -> Vec<(Range<usize>, &'r CellValue<'l>)> {
     let mut end = 0;
     let runs = readings.chunk_by(|left, right| key(left) == key(right));
     let runs = runs.filter_map(|run| {

@@ -8,7 +8,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::wording::{CAPTURE_GAP, clock, lane_name, mark_names, peak_text, scale_texts};
 use crate::analysis::history::periods::Period;
-use crate::analysis::stats::timeline::{Axis, Lane, MarkKind, N_LEVELS, Reading, Span, Timeline};
+use crate::analysis::stats::timeline::{Axis, CellValue, Lane, MarkKind, N_LEVELS, Span, Timeline};
 use crate::output::render::{
     names::Names,
     report::stats::{cells::Tone, chart::Glyphs},
@@ -204,7 +204,7 @@ impl Chart<'_> {
         self.row(&lane_name(lane), label_tone, cells, &peak_text(&readings))
     }
 
-    fn cell(&self, reading: &Reading<'_>, scale: i64) -> (char, Tone) {
+    fn cell(&self, reading: &CellValue<'_>, scale: i64) -> (char, Tone) {
         let level = reading.sample.map(|sample| level(sample.height, scale));
         let bar = |level| {
             let bars = match self.glyphs {

@@ -2,7 +2,7 @@
 
 use crate::analysis::history::periods::Period;
 use crate::analysis::model::escape_unquoted;
-use crate::analysis::stats::timeline::{Lane, Mark, MarkKind, Reading, Sample, Span, Timeline};
+use crate::analysis::stats::timeline::{CellValue, Lane, Mark, MarkKind, Sample, Span, Timeline};
 use crate::output::render::{
     report::stats::duration,
     text::{latency_text, time_of_day},
@@ -52,7 +52,7 @@ pub(crate) fn clock(time: i64, step: i64) -> String {
 }
 
 /// The largest value in `readings` in at most nine columns, such as `5.58 s` or `peak 410`.
-pub(crate) fn peak_text(readings: &[Reading<'_>]) -> String {
+pub(crate) fn peak_text(readings: &[CellValue<'_>]) -> String {
     let samples = readings.iter().filter_map(|reading| reading.largest);
     let Some(sample) = samples.max_by_key(|sample| sample.value) else {
         return String::new();
@@ -68,7 +68,7 @@ pub(crate) fn peak_text(readings: &[Reading<'_>]) -> String {
 }
 
 /// Describes one cell of a lane: any mark, then the wait or lag, then any gap in the capture.
-pub(crate) fn reading_text(reading: &Reading<'_>) -> Text {
+pub(crate) fn reading_text(reading: &CellValue<'_>) -> Text {
     let parts = [
         reading.mark.or(reading.ongoing).map(mark_text),
         reading.sample.map(|sample| sample_text(sample).into()),
