@@ -35,7 +35,7 @@ const MAX_SMALL_CAPTURE_BYTES: u64 = 64 << 20;
 
 /// How inputs that may grow are read.
 #[derive(Clone, Copy, Debug, Default)]
-pub(in crate::cli) struct Reading {
+pub(in crate::cli) struct InputMode {
     /// Whether growing files are followed, and new ones picked up, until an interrupt.
     pub follows: bool,
     /// `None` to keep all traffic.
@@ -46,7 +46,7 @@ pub(in crate::cli) struct Reading {
 fn open(
     paths: &[PathBuf],
     args: &InputArgs,
-    reading: Reading,
+    reading: InputMode,
     output: &mut Output,
 ) -> anyhow::Result<Session> {
     if paths.iter().filter(|path| *path == Path::new("-")).count() > 1 {
@@ -67,7 +67,7 @@ fn open(
 pub(in crate::cli) fn open_capture_or_dump(
     paths: &[PathBuf],
     args: &InputArgs,
-    reading: Reading,
+    reading: InputMode,
     output: &mut Output,
 ) -> anyhow::Result<Session> {
     open_traffic(Traffic::read(paths, reading.follows)?, args, reading, output)
@@ -77,7 +77,7 @@ pub(in crate::cli) fn open_capture_or_dump(
 pub(in crate::cli) fn open_traffic(
     traffic: Traffic<'_>,
     args: &InputArgs,
-    reading: Reading,
+    reading: InputMode,
     output: &mut Output,
 ) -> anyhow::Result<Session> {
     match traffic {
@@ -155,7 +155,7 @@ pub(in crate::cli) fn index_quietly(
     args: &InputArgs,
     output: &mut Output,
 ) -> anyhow::Result<Session> {
-    let session = open_capture_or_dump(paths, args, Reading::default(), output)?;
+    let session = open_capture_or_dump(paths, args, InputMode::default(), output)?;
     if session.capture().is_live() {
         run_in_background(&session, |done| wait_for_end(&session, done))?
     } else {
@@ -172,7 +172,7 @@ pub(in crate::cli) fn index_up_to(
     numbers: &[RangeInclusive<usize>],
     output: &mut Output,
 ) -> anyhow::Result<Session> {
-    let session = open_capture_or_dump(paths, args, Reading::default(), output)?;
+    let session = open_capture_or_dump(paths, args, InputMode::default(), output)?;
     if !run_if_small(&session) {
         run_up_to(&session, numbers);
     }

@@ -11,7 +11,7 @@ use std::{
 use anyhow::anyhow;
 
 use super::{
-    indexing::{self, Reading},
+    indexing::{self, InputMode},
     input_kind::{Input, Sniffed, Traffic},
     output::Output,
     paste_input,
@@ -37,7 +37,7 @@ pub(in crate::cli) struct TuiInputs {
     schemas: Option<PathBuf>,
     /// The file of `--write`.
     copy: Option<PathBuf>,
-    pub reading: Reading,
+    pub reading: InputMode,
 }
 
 impl TuiInputs {
@@ -46,7 +46,7 @@ impl TuiInputs {
             args: args.input.clone(),
             schemas: args.schemas.clone(),
             copy: args.live.write.clone(),
-            reading: Reading { follows: args.follow, window: args.window.for_screen() },
+            reading: InputMode { follows: args.follow, window: args.window.for_screen() },
         }
     }
 

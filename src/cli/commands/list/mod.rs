@@ -17,7 +17,7 @@ use crate::cli::{
             note_no_match, resolve_live_names, resolve_names, selection, warn_undecided,
             warn_unresolved,
         },
-        indexing::{self, Reading},
+        indexing::{self, InputMode},
         input_kind::Input,
         live_input::{self, LiveInput},
         output::Output,
@@ -46,7 +46,7 @@ fn list(
         Input::Traffic => {}
     }
     let reading =
-        Reading { follows: args.follow, window: args.window.for_rows().filter(|_| !is_sorted) };
+        InputMode { follows: args.follow, window: args.window.for_rows().filter(|_| !is_sorted) };
     let session = match input.open(&args.input, reading.window, output)? {
         Some(session) => session,
         None => indexing::open_capture_or_dump(&args.inputs, &args.input, reading, output)?,

@@ -21,7 +21,7 @@ use crate::cli::{
     commands::export::target::file_at,
     support::{
         capture_notes::{self, RelayNote},
-        indexing::{self, Reading},
+        indexing::{self, InputMode},
         input_kind::{Sniffed, Traffic},
         live_input::{self, LiveInput},
         output::Output,
@@ -168,7 +168,7 @@ fn open(args: &RecordsArgs, output: &mut Output) -> anyhow::Result<RecordInput> 
         }
         dump @ Traffic::Dump(..) => dump,
     };
-    let session = indexing::open_traffic(traffic, &args.input, Reading::default(), output)?;
+    let session = indexing::open_traffic(traffic, &args.input, InputMode::default(), output)?;
     Ok(RecordInput::Text(Box::new(session)))
 }
 
@@ -194,7 +194,7 @@ fn write_capture(
         signals::keep_sigterm_fatal()?;
     }
     let reading =
-        Reading { follows: args.follow, window: args.window.for_rows().filter(|_| !needs_end) };
+        InputMode { follows: args.follow, window: args.window.for_rows().filter(|_| !needs_end) };
     let session = match (live.open(&args.input, reading.window, output)?, input) {
         (Some(session), _) => session,
         (None, RecordInput::Text(session)) => *session,
