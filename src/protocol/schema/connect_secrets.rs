@@ -14,11 +14,14 @@ use super::{
 };
 use crate::protocol::wire::{BufferId, Cursor};
 
+/// The first member of a JSON object: its name in quotes, and how its value starts.
+type Opening = (&'static [u8], &'static [u8]);
+
 /// The start of a record's key, and the first member of its value.
-const RECORD_TYPES: [(&[u8], &[u8]); 3] = [
-    (b"connector-", br#"{"properties":{"#),
-    (b"task-", br#"{"properties":{"#),
-    (SESSION_KEY, br#"{"key":"#),
+const RECORD_TYPES: [(&[u8], Opening); 3] = [
+    (b"connector-", (br#""properties""#, b"{")),
+    (b"task-", (br#""properties""#, b"{")),
+    (SESSION_KEY, (br#""key""#, b"")),
 ];
 
 const SESSION_KEY: &[u8] = b"session-key";
@@ -28,7 +31,7 @@ const OTHER_RECORD_TYPES: [&[u8]; 5] =
     [b"commit-", b"logger-cluster-", b"restart-connector-", b"target-state-", b"tasks-fencing-"];
 
 /// So many bytes after a key include the length of the value and its first member.
-const MAX_OPENING_LEN: usize = 24;
+const MAX_OPENING_LEN: usize = 32;
 
 /// The longest name that is taken for a config in a fragment of JSON.
 const MAX_NAME_LEN: usize = 128;
@@ -74,8 +77,18 @@ pub(crate) fn secret_ranges(key: &[u8], value: &[u8]) -> Vec<Range<usize>> {
         return secrets.iter().filter_map(|(_, json)| string_range(value, json)).collect();
     }
     // The secrets of a malformed value cannot be located.
-    let is_config = memmem::find(value, opening).is_some() && !is_other_json(value);
+    let is_config = find_opening(value, *opening).is_some() && !is_other_json(value);
     is_config.then_some(0..value.len()).into_iter().collect()
+}
+
+/// Where an object with this first member starts. Connect writes compact JSON, but a script that
+/// restores a config may not.
+fn find_opening(bytes: &[u8], (name, value_start): Opening) -> Option<usize> {
+    memmem::find_iter(bytes, name).find_map(|at| {
+        let before = bytes.get(..at)?.trim_ascii_end().strip_suffix(b"{")?;
+        let value = bytes.get(at + name.len()..)?.trim_ascii_start().strip_prefix(b":")?;
+        value.trim_ascii_start().starts_with(value_start).then_some(before.len())
+    })
 }
 
 /// Whether a record with this key can have secrets.
@@ -103,8 +116,8 @@ pub(crate) fn may_contain_secrets(bytes: &[u8]) -> bool {
 
 /// The offset of the first value with secrets in bytes that are not split into records.
 pub(crate) fn first_secret_value(bytes: &[u8]) -> Option<usize> {
-    let start = |(prefix, opening): &(&[u8], &[u8])| {
-        memmem::find(bytes, opening).filter(|_| memmem::find(bytes, prefix).is_some())
+    let start = |&(prefix, opening): &(&[u8], Opening)| {
+        find_opening(bytes, opening).filter(|_| memmem::find(bytes, prefix).is_some())
     };
     RECORD_TYPES.iter().filter_map(start).min()
 }
@@ -115,7 +128,9 @@ pub(crate) fn is_config_fragment(bytes: &[u8]) -> bool {
     let is_sign = |name: &[u8]| {
         matches!(name, b"connector.class" | b"task.class") || is_credential_config(name)
     };
-    member_names(bytes).any(is_sign) || memmem::find(bytes, br#"","algorithm":"Hmac"#).is_some()
+    let algorithms = [&br#"","algorithm":"Hmac"#[..], br#"", "algorithm": "Hmac"#];
+    member_names(bytes).any(is_sign)
+        || algorithms.iter().any(|it| memmem::find(bytes, it).is_some())
 }
 
 /// Whether bytes have a string member with a dot in its name, as configs and some logs do.
@@ -123,9 +138,11 @@ pub(crate) fn has_dotted_member(bytes: &[u8]) -> bool {
     member_names(bytes).any(|name| name.contains(&b'.'))
 }
 
-/// The names of the string members in a fragment of compact JSON.
+/// The names of the string members in a fragment of JSON.
 fn member_names(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
-    memmem::find_iter(bytes, br#"":""#).map(|end| {
+    let has_string =
+        |end: &usize| matches!(bytes.get(end + 2..), Some([b'"', ..] | [b' ', b'"', ..]));
+    memmem::find_iter(bytes, br#"":"#).filter(has_string).map(|end| {
         let before = bytes.get(end.saturating_sub(MAX_NAME_LEN)..end).unwrap_or_default();
         before.rsplit(|&byte| byte == b'"').next().unwrap_or_default()
     })

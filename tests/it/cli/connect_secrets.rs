@@ -37,7 +37,8 @@ fn config() -> String {
     json!({"properties": {"name": "cdc", "connection.url": SECRET}}).to_string()
 }
 
-/// A config of about 3 KB, with the password at a random place after its first kilobyte.
+/// A config of about 3 KB, with the password at a random place after its first kilobyte. It may have
+/// white space, as when a script has restored it.
 fn large_config(random: &mut Random) -> String {
     let before = 1_000 + random.below(1_500);
     let configs = json!({
@@ -46,7 +47,12 @@ fn large_config(random: &mut Random) -> String {
         "database.password": SECRET,
         "column.exclude.list": "c".repeat(3_000 - before),
     });
-    json!({"properties": configs}).to_string()
+    let config = json!({"properties": configs});
+    match random.below(3) {
+        0 => config.to_string(),
+        1 => config.to_string().replace("\":", "\": ").replace("\",", "\", "),
+        _ => format!("{config:#}"),
+    }
 }
 
 fn produce_request(records: &[u8]) -> Vec<u8> {
@@ -147,7 +153,7 @@ fn any_plugin_config_is_masked_and_other_records_are_not() {
 fn no_lost_packet_or_omitted_part_reveals_them() {
     let mut random = Random(65);
     let mut n_revealed_on_request = 0;
-    let n_losses = sweep::size(12, 100);
+    let n_losses = sweep::size(24, 100);
     for _ in 0..n_losses {
         let frame = produce_request(&batch("connector-cdc", &large_config(&mut random)).bytes());
         // The shortest loss may begin before the record's key; the longest is a snap length.
@@ -240,4 +246,17 @@ fn they_are_neither_compared_nor_saved_unless_shown() {
     let mut tui = Tui::open(&traffic, 120, 40);
     tui.press("<enter> w v").find("show secrets first");
     tui.press("s w v").find("save as: 1-value.bin");
+}
+
+#[test]
+fn a_cut_batch_hides_a_config_with_white_space() {
+    let mut random = Random(66);
+    for _ in 0..12 {
+        let records = batch("connector-cdc", &large_config(&mut random)).bytes();
+        let traffic = fetched(&records[..records.len() - 1 - random.below(300)]);
+        for format in ["--wide", "--hex"] {
+            assert!(!leaks(&traffic.run(&["show", "1", format]).stdout), "{format}");
+            assert!(leaks(&traffic.run(&["show", "1", format, "--show-secrets"]).stdout));
+        }
+    }
 }
