@@ -13,7 +13,10 @@ use super::output::Output;
 use crate::analysis::model::hex;
 use crate::cli::args::ShowArgs;
 use crate::message::tree::Tree;
-use crate::protocol::{event::counted, schema::Direction};
+use crate::protocol::{
+    event::{Code, counted},
+    schema::Direction,
+};
 use crate::source::session::Message;
 
 /// Why the bytes of a message are not written.
@@ -60,7 +63,9 @@ impl ExactBytes {
         let place = Place::Exchange(n, direction);
         if message.lacks_bytes() {
             self.omit(Cause::NotCaptured, place);
-        } else if message.is_masked {
+        } else if message.is_masked
+            || tree.problems().iter().any(|it| it.problem.code == Code::Masked)
+        {
             self.omit(Cause::Overwritten, place);
         } else {
             self.write(out, place, tree)?;
