@@ -255,8 +255,10 @@ fn a_cut_batch_hides_a_config_with_white_space() {
         let records = batch("connector-cdc", &large_config(&mut random)).bytes();
         let traffic = fetched(&records[..records.len() - 1 - random.below(300)]);
         for format in ["--wide", "--hex"] {
-            assert!(!leaks(&traffic.run(&["show", "1", format]).stdout), "{format}");
-            assert!(leaks(&traffic.run(&["show", "1", format, "--show-secrets"]).stdout));
+            assert!(!leaks(&traffic.run(&["show", "--filter", "true", format]).stdout), "{format}");
+            assert!(leaks(
+                &traffic.run(&["show", "--filter", "true", format, "--show-secrets"]).stdout
+            ));
         }
     }
 }
