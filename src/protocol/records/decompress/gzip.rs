@@ -1,6 +1,9 @@
 //! Decompresses concatenated gzip members (RFC 1952).
 
+use std::io::ErrorKind;
+
 use flate2::bufread::GzDecoder;
+use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
 
 use super::{Decompressed, Stopped};
 use crate::protocol::event::{Code, Severity, n_trailing_bytes};
@@ -16,7 +19,7 @@ fn members(input: &[u8], limit: usize, out: &mut Decompressed) -> Result<(), Sto
     let mut rest = input;
     loop {
         let from = input.len() - rest.len();
-        let before = out.bytes.len();
+        let (member, before) = (rest, out.bytes.len());
         let mut decoder = GzDecoder::new(rest);
         let result = out.read(&mut decoder, limit);
         rest = decoder.into_inner();
@@ -29,7 +32,13 @@ fn members(input: &[u8], limit: usize, out: &mut Decompressed) -> Result<(), Sto
                 return Err(out.invalid(0..input.len().min(2), message));
             }
             Err(error) => {
-                let message = format!("invalid gzip data: {error}");
+                let mut message = format!("invalid gzip data: {error}");
+                if error.kind() != ErrorKind::UnexpectedEof
+                    && let Some(start) = before_corruption(member, limit.saturating_sub(before))
+                {
+                    out.bytes.splice(before.., start);
+                    message = "invalid gzip data: corrupt deflate stream".to_owned();
+                }
                 return Err(out.invalid(from..input.len(), message));
             }
         }
@@ -46,6 +55,15 @@ fn members(input: &[u8], limit: usize, out: &mut Decompressed) -> Result<(), Sto
             out.count_empty_part(at..input.len())?;
         }
     }
+}
+
+/// All that a member yields before its deflate stream is corrupt; `None` if that stream is not. What
+/// flate2 returns of it depends on its backend, and so on the features of the build.
+fn before_corruption(member: &[u8], limit: usize) -> Option<Vec<u8>> {
+    let decoder = GzDecoder::new(member);
+    decoder.header()?;
+    let error = decompress_to_vec_with_limit(decoder.into_inner(), limit).err()?;
+    (error.status == TINFLStatus::Failed).then_some(error.output)
 }
 
 #[cfg(test)]
@@ -82,6 +100,15 @@ mod tests {
         assert_eq!(out.problems[0].code, Code::Decompression);
         assert_eq!(gzip(b"", 100).problems.len(), 1);
         assert!(gzip(b"no", 100).problems[0].message.contains("1f 8b"));
+    }
+
+    #[test]
+    fn keeps_every_byte_before_a_corrupt_block() {
+        // A stored block of 1,000 bytes, and then a block of the reserved type.
+        let input = [&TWO[..12], &[0, 0xe8, 0x03, 0x17, 0xfc], &[b'x'; 1_000], &[0x07; 9]].concat();
+        let out = gzip(&input, 2_000);
+        assert_eq!(out.bytes, [b'x'; 1_000]);
+        assert!(out.problems[0].message.ends_with("corrupt deflate stream"));
     }
 
     #[test]
