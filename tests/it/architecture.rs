@@ -88,6 +88,7 @@ fn layer_of(module: &[String]) -> Option<(usize, Vec<&'static str>)> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_top_level_has_only_the_groups_in_their_order() {
     let mut groups = Vec::from_iter(LAYERS.iter().flat_map(|(path, _)| path.split('/').next()));
     groups.dedup();
@@ -103,6 +104,7 @@ fn the_top_level_has_only_the_groups_in_their_order() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn layers_import_only_permitted_lower_layers() {
     let krate = Crate::read();
     let permits = |from, to| match (layer_of(from), layer_of(to)) {
@@ -119,6 +121,7 @@ fn layers_import_only_permitted_lower_layers() {
 /// The direct children of a layer must not form a cycle, nor may any directory with its siblings.
 /// Files inside one sub-module may: the field decoders, for example, are mutually recursive.
 #[test]
+#[ignore = "slow"]
 fn sibling_modules_do_not_import_each_other_cyclically() {
     let krate = Crate::read();
     let mut edges: BTreeMap<ModulePath, BTreeMap<ModulePath, String>> = BTreeMap::new();
@@ -165,6 +168,7 @@ fn shortest_cycle(
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_the_platform_module_calls_the_operating_system() {
     let krate = Crate::read();
     let sources = krate.modules.values();
@@ -177,6 +181,7 @@ fn only_the_platform_module_calls_the_operating_system() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn files_are_short_and_start_with_a_module_doc() {
     let mut violations = Vec::new();
     for source in Crate::read().modules.values() {

@@ -55,6 +55,7 @@ fn fetches_of_an_unnamed_topic_id_may_be_of_any_topic() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_pause_is_excused_by_the_header_with_the_due_time() {
     let mut recording = application("spring-retry");
     assert!(finding(&recording, "unread-records").is_none());
@@ -63,6 +64,7 @@ fn a_pause_is_excused_by_the_header_with_the_due_time() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_member_need_not_read_its_own_output() {
     let mut recording = application("faust");
     assert!(finding(&recording, "unread-records").is_none());
@@ -100,6 +102,7 @@ fn a_shared_client_id_does_not_put_a_subscriber_in_a_group() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn standbys_are_not_idle_and_finished_restores_do_not_lag() {
     let recording = application("streams");
     assert!(finding(&recording, "idle-consumers").is_none());

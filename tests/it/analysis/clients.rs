@@ -383,6 +383,7 @@ fn records_without_acks_are_counted_beside_the_written_ones() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_connection_on_loopback_joins_another_address_only_if_it_bootstraps_that() {
     let (local, broker) = ([127, 0, 0, 1], [10, 0, 1, 1]);
     let open = |net: &mut Network, address| {

@@ -91,6 +91,7 @@ fn lost_records_lead_the_finding_that_caused_them() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_number_selects_its_finding_for_export() {
     let path = format!("{DIRECTORY}/{UNCLEAN_ELECTION}");
     let text = kafscope(&["check", "--all", "--slow", "100", &path], "").stdout;

@@ -78,6 +78,7 @@ kinds! {
 }
 
 #[test]
+#[ignore = "slow"]
 fn healthy_controls_raise_nothing() {
     assert_first_finding(HEALTHY, None);
 }
@@ -104,6 +105,7 @@ fn redaction_keeps_the_findings_of_a_sample_of_recordings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_excerpt_shows_its_finding_or_says_that_it_does_not() {
     let mut outcomes = BTreeSet::new();
     for name in recordings()

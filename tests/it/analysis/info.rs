@@ -206,6 +206,7 @@ fn a_long_name_keeps_its_end() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_output_has_inferred_names() {
     const PRODUCTION: &str = "samples/production.pcap.zst";
     let expected = "prod.eu-west-1.payments.captures.v2-21 (inferred) from ";

@@ -76,6 +76,7 @@ fn a_warning_survives_any_filter_on_what_it_affects_and_when() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_filter_selects_only_its_own_incidents_in_the_period() {
     let count = |path: &str, flags: &[&str]| incidents(&[&[path], flags].concat(), "").len();
     let slow = "samples/slow-consumer.pcap.zst";

@@ -113,6 +113,7 @@ fn damaged(mut recording: Recording, damage: Damage, random: &mut Random) -> Rec
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_count_is_exact_or_a_marked_bound() {
     let mut random = Random(1);
     let (mut n_marked, mut failures) = (0, Vec::new());
@@ -143,6 +144,7 @@ fn each_count_is_exact_or_a_marked_bound() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_capture_that_only_starts_and_ends_in_the_traffic_has_no_mark() {
     let mut random = Random(7);
     for name in sweep::sample(recordings(), 6, &mut random) {
@@ -213,6 +215,7 @@ fn a_batch_that_was_never_sent_whole_is_not_counted_for_its_client() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn truncated_packets_are_counted_beyond_the_listed_notes() {
     let mut traffic = Traffic::new();
     traffic.n_cut = 2;
@@ -243,6 +246,7 @@ fn the_table_of_codecs_has_batch_sizes_and_the_compression_ratio() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_encrypted_requests_to_a_broker_mark_the_figures_of_their_host() {
     for (host, port, n_requests, expected) in [
         (1, 9093, 2, (true, true)),

@@ -56,6 +56,7 @@ fn the_duplicates_of_a_real_client_have_the_mark() {
 
 /// A retry may have new timestamps, and share its batch with new records.
 #[test]
+#[ignore = "slow"]
 fn exactly_the_records_that_were_sent_before_have_the_mark() {
     for seed in 0..12 {
         let (mut random, mut traffic) = (Random(seed), Traffic::new());

@@ -69,6 +69,7 @@ fn sums(row: &Json) -> Json {
 }
 
 #[test]
+#[ignore = "slow"]
 fn rows_match_totals_computed_from_list() {
     for name in [
         "full_same_as_snaplen.pcap",

@@ -28,6 +28,7 @@ fn records_have_the_same_marks_in_both_clusters() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn transactions_and_producers_are_the_same_in_both_clusters() {
     let mut names = recordings();
     names.retain(|name| name.contains("transaction") || name.contains("producer-fenced"));

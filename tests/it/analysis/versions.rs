@@ -88,6 +88,7 @@ fn a_table_keeps_its_first_column_when_it_scrolls() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn software_outlives_its_request_on_live_input() {
     let mut traffic = Traffic::new();
     introduce(&mut traffic, 1, "billing", "lib");

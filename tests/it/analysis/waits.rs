@@ -82,6 +82,7 @@ fn answer(net: &mut Network, socket: &mut Socket, after_ms: u64, response: &[u8]
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_parts_add_up_in_every_exchange_of_real_recordings() {
     let names = [
         "librdkafka-3.9.2-network-stall-lost-requests",

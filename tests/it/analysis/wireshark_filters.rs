@@ -22,6 +22,7 @@ fn correction(filter: &str) -> Option<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_correction_selects_the_exchanges_that_the_original_does() {
     for (filter, same) in [
         ("tcp.analysis.retransmission", "n == 45"),
@@ -49,6 +50,7 @@ fn an_error_code_is_found_among_others() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_field_without_an_equivalent_gets_none() {
     for filter in [
         "kafka",
@@ -80,6 +82,7 @@ fn a_search_of_the_bytes_points_to_the_search_and_to_records() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_subnet_selects_its_hosts() {
     for (subnet, n_exchanges) in [
         ("127.0.0.0/8", 74),

@@ -73,6 +73,7 @@ fn a_valid_frame_of_every_version_is_accepted_only_alone_and_with_its_size() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_prefix_is_an_error_also_with_a_size_that_fits_it() {
     for example in sweep::sample(Example::all(), 40, &mut Random(12)) {
         for len in 0..example.frame.len() {

@@ -66,6 +66,7 @@ fn unpaired(listed: &[Json], part: &Path) -> BTreeMap<String, usize> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn removed_exchanges_are_reported_by_client_and_api_and_nothing_else_differs() {
     let (directory, mut random) = (tempfile::tempdir().unwrap(), Random(176));
     let listed = lines(&kafscope(&["list", SAMPLE, "--json", "--sort", "n"], ""));

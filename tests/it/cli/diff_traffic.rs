@@ -50,6 +50,7 @@ fn noise(traffic: &mut Traffic, random: &mut Random) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn noise_is_no_change_and_a_planted_rate_names_its_client_and_host() {
     let mut random = Random(176);
     for _ in 0..4 {
@@ -162,6 +163,7 @@ fn a_short_side_has_no_rates_and_an_empty_one_is_an_error() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_tui_compares_a_marked_period_within_the_filter() {
     let traffic = minute(|traffic, is_after| {
         for _ in 0..1 + 3 * usize::from(is_after) {

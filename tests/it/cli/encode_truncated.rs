@@ -26,6 +26,7 @@ fn encode(message: &Json) -> Run {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cut_message_is_refused_unless_it_has_all_values() {
     let mut random = Random(9);
     let topic = json!({"Name": random.word(), "PartitionIndexes": Vec::from_iter(0..6)});

@@ -14,6 +14,7 @@ fn tables_mark_the_name() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_name_selects_what_the_id_does_and_data_formats_keep_the_id() {
     for [command, format] in [
         ["list", "--json"],

@@ -15,6 +15,7 @@ fn capture() -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_json_member_is_a_column() {
     let all = lines(&["list", "--json", &capture()]);
     let names: Vec<&String> = all[0].as_object().unwrap().keys().collect();

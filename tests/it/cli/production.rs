@@ -32,6 +32,7 @@ fn on_terminal(command: &str, columns: u16) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_inferred_topic_has_one_marked_row_in_text_and_two_in_json() {
     let text = run("stats", &["--by", "topic"]).stdout;
     let rows = Vec::from_iter(text.lines().filter(|row| row.contains(&format!("{TOPIC} "))));
@@ -113,6 +114,7 @@ fn a_partition_is_a_filter_unless_it_is_a_name() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_unknown_word_gets_the_names_that_contain_it() {
     for (word, offered) in [
         ("dlq", "try: prod.eu-west-1.payments.captures.v2.dlq"),

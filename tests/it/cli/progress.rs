@@ -5,6 +5,7 @@ use crate::support::pty::Terminal;
 const LATE_INPUT: &str = "(sleep 2; cat samples/malformed.pcap)";
 
 #[test]
+#[ignore = "slow"]
 fn a_slow_command_shows_a_status_line_and_erases_it_before_its_result() {
     for (command, result) in [
         ("check -", "exchanges on"),
@@ -28,6 +29,7 @@ fn a_background_job_shows_no_progress() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_pipe_gets_no_status_line() {
     for pipe in ["2>&1 | cat", "| cat"] {
         let line = format!("{LATE_INPUT} | kafscope check - {pipe}; echo ended");

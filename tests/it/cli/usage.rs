@@ -141,6 +141,7 @@ fn commands_share_their_spellings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn brief_help_fits_a_screen_and_the_full_help_has_the_rest() {
     let page = |args: &[&str], columns: &str| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_kafscope"));

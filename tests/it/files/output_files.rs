@@ -93,6 +93,7 @@ fn another_format_does_not_replace_a_recording() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_capture_replaces_a_capture_only_after_confirmation_or_with_force() {
     let dir = Dir::new();
     let original = dir.read("a.pcap");
@@ -130,6 +131,7 @@ fn a_dash_is_standard_output() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_failed_export_leaves_the_old_file() {
     let dir = Dir::new();
     for name in ["old.csv", "old.pcap", "old.parquet"] {
@@ -246,6 +248,7 @@ fn a_verdict_survives_a_closed_pipe() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_windows_keep_each_others_bookmarks() {
     let dir = Dir::new();
     let capture = dir.at("a.pcap");

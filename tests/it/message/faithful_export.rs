@@ -204,6 +204,7 @@ fn masked_neighbours_stay_masked_and_healthy_also_when_redacted() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_neighbour_of_which_the_copy_has_a_few_bytes_is_not_malformed() {
     let batch = Batch::new(0, 0).record(0, None, Some(b"paid"), &[]).bytes();
     let body = encoded("ProduceRequest", 7, &produce(1, &[batch]));

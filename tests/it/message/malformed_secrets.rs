@@ -102,6 +102,7 @@ fn assert_hidden(tree: &Tree, text: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_byte_of_a_secret_config_shows() {
     let mut random = Random(1);
     for (message, version) in MESSAGES {

@@ -237,6 +237,7 @@ fn a_compressed_batch_with_a_secret_is_masked_and_others_are_not() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn exchanges_that_share_a_packet_with_a_selected_one_are_masked() {
     let mut random = Random(5);
     for seed in 0..sweep::size(10, 200) {

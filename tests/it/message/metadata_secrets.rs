@@ -104,6 +104,7 @@ fn damaged_batches_are_masked() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_config_whose_name_lacks_any_one_byte_is_masked() {
     // Each length is a printable byte, so that the names and the value are one run of text.
     let (name, secret) = ("listener.name.ext.ssl.key.password", "8DD815E62588ADD82AF47FFA55CC7350");

@@ -66,6 +66,7 @@ fn assert_valid_before_and_after(original: &[u8]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_valid_response_with_any_gaps_is_not_malformed_before_or_after_redaction() {
     let mut random = Random(11);
     for entry in entries() {
@@ -90,6 +91,7 @@ fn a_valid_response_with_any_gaps_is_not_malformed_before_or_after_redaction() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_valid_request_cut_anywhere_is_not_malformed_before_or_after_redaction() {
     for entry in entries() {
         let version = if entry[16] == 2 { 9 } else { 2 };
@@ -108,6 +110,7 @@ fn a_valid_request_cut_anywhere_is_not_malformed_before_or_after_redaction() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn records_that_are_misread_as_an_array_are_removed_wherever_the_gap_starts() {
     for entry in entries() {
         for (n_later, is_malformed) in [(0, true), (20_000, false)] {

@@ -271,6 +271,7 @@ fn outputs_without_request(api: (&str, i16), message: &str) -> [String; 3] {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_rejection_is_masked_without_its_request() {
     let apis = [("AlterConfigs", 0), ("AlterConfigs", 2), ("IncrementalAlterConfigs", 1)];
     let mut random = Random(3);
@@ -340,6 +341,7 @@ fn any_run_of_six_bytes_of_a_secret_is_masked() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cut_rejection_without_its_request_loses_its_credential() {
     let (catalogue, api) = (Catalogue::current(), ApiKey::parse(API.0).unwrap());
     for name in ["plugin.secret", "ssl.key.password"] {

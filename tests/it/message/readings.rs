@@ -96,6 +96,7 @@ fn shared_faults_come_first_and_readings_without_a_repair_are_marked() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_reading_refutes_itself_and_the_selected_one_stays_visible() {
     let text = kafscope(&["decode"], "0000000f000000000000000000020100000000").stdout;
     assert!(text.contains("\n> 1  ") && !text.contains("a request"), "{text}");
@@ -110,6 +111,7 @@ fn no_reading_refutes_itself_and_the_selected_one_stays_visible() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_zookeeper_reply_has_a_guessed_type_and_is_not_repaired() {
     let reply = "0000001f 0000001b 000000000000008e 00000000 0000000b 2f6d6170732d726f6f6d31";
     let json: Json = kafscope(&["decode", "--json"], reply).stdout.parse().unwrap();

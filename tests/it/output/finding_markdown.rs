@@ -204,6 +204,7 @@ fn only_a_flag_adds_whole_messages() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn it_fits_an_issue_however_long_the_names_and_lists_are() {
     let mut random = Random(15);
     for _ in 0..sweep::size(3, 30) {

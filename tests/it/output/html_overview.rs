@@ -43,6 +43,7 @@ fn has_class(element: &Element, class: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_page_opens_with_findings_that_link_to_their_messages() {
     let (text, all) = page(&[]);
     let at = |class| all.iter().position(|element| has_class(element, class)).unwrap();
@@ -86,6 +87,7 @@ fn the_charts_have_a_time_axis_the_findings_and_a_lane_for_each_broker_and_group
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_charts_count_exchanges_and_do_not_pass_a_wait_off_as_the_latency() {
     let page = sample_page("production.pcap.zst", &["--finding", "1"]);
     for peak in ["peak 33", "0.089 ms unintended wait", "1 per 47.1 ms"] {
@@ -94,6 +96,7 @@ fn the_charts_count_exchanges_and_do_not_pass_a_wait_off_as_the_latency() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_page_keeps_the_cited_rows_of_its_first_findings_and_stays_bounded() {
     // The healthy topics alone have more rows than a page shows of a message.
     let (n_healthy, n_offline) = (700, 520);

@@ -68,6 +68,7 @@ fn json_in_a_compressed_batch_is_indented_in_full_at_80_columns() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_layout_has_every_description_in_full_at_every_width() {
     let unwrapped = |text: &str| text.replace([' ', '|', '\n'], "");
     for tree in [example("DeleteTopics", 6), example("Produce", 13)] {

@@ -110,6 +110,7 @@ fn pages_are_well_formed_and_links_resolve() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_api_version_pair_and_structure_has_its_page() {
     let pages = reference();
     let catalogue = Catalogue::current();

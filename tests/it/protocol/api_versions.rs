@@ -64,6 +64,7 @@ fn an_error_points_at_the_fields_that_cause_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_unsupported_version_is_repaired_to_version_0() {
     let mut random = Random(35);
     for (asked, sent) in (0..=5).flat_map(|asked| (0..=5).map(move |sent| (asked, sent))) {

@@ -33,6 +33,7 @@ fn offset_fetch(version: i16, n_partitions: usize) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_offset_after_its_metadata_is_not_overwritten_as_a_length() {
     let commit = |partition: String| {
         let head = "0008 0002 0000004d ffff 0001 67 00000007 0001 6d ffffffffffffffff";

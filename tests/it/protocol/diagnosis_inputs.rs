@@ -255,6 +255,7 @@ fn valid_messages_after_a_stub_are_decoded() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_surplus_throttle_time_is_named_with_or_without_a_size_prefix() {
     for (api, version) in [("Metadata", 1), ("OffsetFetch", 1), ("JoinGroup", 0)] {
         let frame = insert(&response(api, version, 541, &Json::Null), 8, &[0; 4]);

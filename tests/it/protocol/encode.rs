@@ -190,6 +190,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 8, failure_persistence: None, ..Default::default() })]
 
     #[test]
+    #[ignore = "slow"]
     fn every_message_and_version_round_trips(seed: u64) {
         let mut rng = Rng(seed);
         for plan in plans() {

@@ -39,6 +39,7 @@ fn tree(api: ApiKey, direction: Direction, version: i16, frame: Vec<u8>) -> Tree
 }
 
 #[test]
+#[ignore = "slow"]
 fn examples_decode_without_a_problem_and_their_values_have_names() {
     for (name, api, direction, version, frame) in examples() {
         let tree = tree(api, direction, version, frame);

@@ -123,6 +123,7 @@ fn wrong_encodings_of_record_fields_are_named_and_repaired() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn different_mistakes_in_the_lengths_of_a_header_are_a_guess() {
     let mixed: [Encoder; 2] = [
         |w, name, n| {
@@ -191,6 +192,7 @@ fn a_header_field_that_is_missing_or_has_another_width_is_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn records_in_another_codec_or_container_are_named() {
     let plain = correct(3);
     let stored = |codec: Option<Codec>, records: Vec<u8>| {

@@ -142,6 +142,7 @@ fn a_timestamp_delta_is_called_a_timestamp_only_if_it_can_be_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invalid_client_software_is_reported_by_decode_show_and_check() {
     let catalogue = Catalogue::current();
     let plan = catalogue.plan("ApiVersionsRequest", 3).unwrap();

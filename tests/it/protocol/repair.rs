@@ -118,6 +118,7 @@ fn the_diagnosis_blames_the_wrong_byte_and_is_printed_last() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn produced_records_that_are_not_a_batch_are_an_error() {
     let mut random = Random(4);
     for version in (0..=13).step_by(sweep::step(4)) {

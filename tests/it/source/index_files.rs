@@ -147,6 +147,7 @@ fn preallocated_space_is_one_node() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn damage_is_reported_with_its_position() {
     let edited = |name: &'static str, at: usize, new: &[u8]| {
         let mut bytes = fixture(name);

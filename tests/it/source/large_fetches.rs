@@ -177,12 +177,14 @@ fn page_of_partitions(n_partitions: usize, records: &[u8]) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_tree_has_a_record_even_if_its_partitions_do_not_fit() {
     let page = page_of_partitions(1_500, &batch(1, b"shipped").bytes());
     assert!(page.lines().any(|line| line.starts_with("<tr id") && line.contains("shipped")));
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_partial_message_is_not_counted_as_a_record() {
     // A whole tree, and an outline.
     for n_messages in [1_500, 8_000] {

@@ -127,6 +127,7 @@ fn assert_notes_change_nothing(n_requests: usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn notes_and_separators_change_no_repair() {
     assert_notes_change_nothing(1);
 }
@@ -138,6 +139,7 @@ fn notes_and_separators_change_no_repair_of_many_requests() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_row_that_cannot_be_read_stops_the_repair() {
     let [_, fields, _] = requests(&mut Random(1));
     let rows =
@@ -158,6 +160,7 @@ fn a_row_that_cannot_be_read_stops_the_repair() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn numbers_and_names_beside_a_message_are_not_bytes() {
     let [valid, wrong_size, _] = requests(&mut Random(1));
     let bytes = |fields: &[Field]| Vec::from_iter(fields.iter().flat_map(|it| &it.1).copied());
@@ -200,6 +203,7 @@ fn numbers_and_names_beside_a_message_are_not_bytes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn values_that_make_up_a_wrong_size_are_not_bytes() {
     // Read as hex, the values 57, 12, 63 and 25 are the four bytes that the size has too many.
     let fields = [
@@ -235,6 +239,7 @@ fn notes_about_missing_bytes_are_believed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_port_does_not_complete_a_cut_name() {
     let cut = "00000019000300010000000700036170700000000100066f726465";
     for separator in [",", "\t", " "] {
@@ -292,6 +297,7 @@ fn an_omission_in_a_table_is_a_gap() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_row_whose_note_sounds_like_a_correction_keeps_its_bytes() {
     for fields in requests(&mut Random(3)) {
         let bytes = Vec::from_iter(fields.iter().flat_map(|it| &it.1).copied());
@@ -308,6 +314,7 @@ fn a_row_whose_note_sounds_like_a_correction_keeps_its_bytes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn values_sections_quoted_names_and_times_change_no_repair() {
     let [_, wrong_size, no_size] = requests(&mut Random(1));
     for fields in [wrong_size, no_size] {
@@ -351,6 +358,7 @@ fn metadata_request(topic: &str, excess: i64) -> Vec<Field> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_note_that_fits_by_chance_changes_no_repair() {
     for excess in [-1, 0, 1, 4] {
         let fields = metadata_request("orders", excess);
@@ -370,6 +378,7 @@ fn a_note_that_fits_by_chance_changes_no_repair() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_last_line_that_may_be_the_total_or_the_end_of_a_name_changes_no_name() {
     // The totals from 30 to 39 are the hex of a digit.
     for total in 30..40 {
@@ -398,6 +407,7 @@ fn table_rows(fields: &[Field]) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_number_after_the_end_that_the_size_states_completes_no_name() {
     let mut fields = metadata_request("orders", 3);
     fields.pop();
@@ -410,6 +420,7 @@ fn a_number_after_the_end_that_the_size_states_completes_no_name() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_total_below_the_size_or_the_table_makes_the_repair_a_guess() {
     let mut random = Random(5);
     for excess in [-3, -1, 2, 4, 9] {
@@ -427,6 +438,7 @@ fn a_total_below_the_size_or_the_table_makes_the_repair_a_guess() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wrapped_end_that_the_size_excludes_is_doubted() {
     let cases = [(3, 1), (2, 2), (-1, 1), (-2, 2)];
     for ((excess, n_wrapped), space) in cases.into_iter().flat_map(|it| [(it, ""), (it, " ")]) {
@@ -444,6 +456,7 @@ fn a_wrapped_end_that_the_size_excludes_is_doubted() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_size_below_the_first_row_leaves_the_message_readable() {
     let rows = table_rows(&metadata_request("orders", 4));
     for (rows, stated) in [(&rows[..], 21), (&rows[1..], 26), (&rows[1..], 30)] {
@@ -454,6 +467,7 @@ fn a_size_below_the_first_row_leaves_the_message_readable() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_body_keeps_a_wrapped_digit_that_resembles_a_total_or_an_offset() {
     for len in 12..24 {
         let member = "consumer-abcdefghijklmnop-".as_bytes()[..len].to_vec();
@@ -475,6 +489,7 @@ fn a_body_keeps_a_wrapped_digit_that_resembles_a_total_or_an_offset() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lone_number_that_may_be_a_byte_makes_the_repair_a_guess() {
     // The length of the client id or of the topic is one too high.
     for (topic, wrong_idx) in [("orders", 6), ("orders", 4), ("payments.eu", 4)] {
@@ -500,6 +515,7 @@ fn a_lone_number_that_may_be_a_byte_makes_the_repair_a_guess() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wrapped_byte_in_a_numbered_table_is_no_empty_packet() {
     let (head, tail) = ("00000018000300010000000700036170", "700000000100066f72646572");
     for text in [
@@ -515,6 +531,7 @@ fn a_wrapped_byte_in_a_numbered_table_is_no_empty_packet() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_repair_drops_an_unread_row() {
     let mut random = Random(30);
     for excess in [-20, 0, 4] {

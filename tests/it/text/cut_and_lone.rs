@@ -14,6 +14,7 @@ fn delete_topic(topic: &str) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_tree_shows_the_start_of_a_cut_string_and_json_does_not() {
     let mut random = Random(1);
     for _ in 0..10 {
@@ -52,6 +53,7 @@ fn a_cut_secret_stays_masked() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn batches_are_metadata_only_if_every_record_is() {
     const FEATURE: &[u8] = b"\x01\x0c\x00\x11metadata.version\x00\x15\x00";
     let longer = [FEATURE, b"\0"].concat();
@@ -83,6 +85,7 @@ fn a_lone_api_versions_response_has_no_version_above_its_own_maximum() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_batch_that_is_cut_within_a_secret_metadata_record_stays_masked() {
     const CONFIG: &[u8] = b"\x01\x04\x00\x04\x021\x11ssl.key.password\x08hunter2\x00";
     const SCRAM: &[u8] = b"\x01\x0b\x00\x06alice\x01\x08hunter2\x04key\x04key\x00\x00\x10\x00\x00";

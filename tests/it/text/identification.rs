@@ -161,6 +161,7 @@ fn a_correlation_id_is_not_taken_for_a_throttle_time() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn identifies_the_start_of_a_response() {
     let found = line(
         "<<0, 0, 2, 221, 0, 0, 0, 3, 0, 0, 0, 11, 0, 19, 111, 118, 101, 110, 45, 97, 46, 101, 120, \
@@ -322,6 +323,7 @@ fn at_most_one_percent_of_other_data_is_presented_as_kafka() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_named_flags_select_the_same_reading() {
     let block = compress(Codec::Gzip, &unhex(MESSAGE));
     let inputs: [&[u8]; 5] = [

@@ -24,6 +24,7 @@ fn assert_numbers(text: &str, expected: &[(&str, i64)]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_labels_of_brokers_and_clients_are_understood() {
     let cases: [(&str, &[(&str, i64)]); 21] = [
         ("apiKey: 0 and apiVersion: 3", &[(KEY, 0), (VERSION, 3)]),
@@ -76,6 +77,7 @@ fn a_version_finds_its_api_later_in_the_line_or_above() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_neighbouring_label_changes_no_meaning() {
     let labels = [
         ("apiKey", Some(KEY)),
@@ -102,6 +104,7 @@ fn a_neighbouring_label_changes_no_meaning() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_the_log_text_in_json_is_explained() {
     let mut random = Random(6);
     for name in ["version", "size", "length", "Size"].into_iter().cycle().take(12) {

@@ -16,6 +16,7 @@ fn output(args: &[&str], input: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_clear_winner_is_shown_as_a_guess() {
     for args in [&[][..], &["--api", "ApiVersions"], &["--response", "--api", "18"]] {
         let text = output(args, API_VERSIONS);

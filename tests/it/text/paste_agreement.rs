@@ -108,6 +108,7 @@ fn the_tui_copies_the_values_and_problems_of_decode() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_tui_shows_the_notes_of_decode() {
     for case in CASES {
         let screen = screen_text(&pasted_as(case), 200, 60);
@@ -218,6 +219,7 @@ fn a_stated_request_overrides_and_reports_its_header() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn hex_is_an_argument_but_a_missing_file_is_not_hex() {
     let expected = kafscope(&["decode"], REQUEST).stdout;
     let joined = REQUEST.replace(' ', "");

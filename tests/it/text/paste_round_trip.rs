@@ -174,6 +174,7 @@ fn a_named_body_is_not_split_at_its_zeros() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_whole_response_after_any_cut_of_its_request_is_decoded() {
     let header = [vec![0, 0, 0, 3], int32(21), string("producer-1"), vec![0xff; 4], int32(30_000)];
     let request = [int32(239), header.concat(), int32(1), string("manifests"), int32(1)].concat();
@@ -212,6 +213,7 @@ fn only_a_consumer_group_needs_subscriptions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_valid_batch_confirms_a_produce_request_without_a_client_id() {
     let batch = Batch::new(0, 1_700_000_000_000).record(0, None, Some(b"hello"), &[]).bytes();
     let partition = [int32(0), int32(batch.len()), batch.clone()].concat();

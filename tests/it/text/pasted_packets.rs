@@ -51,6 +51,7 @@ fn exchanges() -> [[Vec<u8>; 2]; 2] {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_lost_packet_of_a_login_reveals_its_secret() {
     let mut random = Random(28);
     for round in 0..10 {

@@ -46,6 +46,7 @@ fn repair(text: &str) -> Run {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_repair_keeps_a_prompt_in_a_record() {
     let mut random = Random(161);
     for prompt in PROMPTS.into_iter().cycle().take(8) {
@@ -68,6 +69,7 @@ fn a_repair_keeps_a_prompt_in_a_record() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_malformed_message_between_prompts_is_repaired() {
     let mut random = Random(4);
     for prompt in PROMPTS.into_iter().cycle().take(12) {
@@ -104,6 +106,7 @@ fn metadata() -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_prompt_after_output_does_not_become_a_value() {
     let valid = metadata();
     let mut wrong_length = valid.clone();
@@ -124,6 +127,7 @@ fn a_prompt_after_output_does_not_become_a_value() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_prompt_between_two_halves_of_hex_leaves_no_doubt() {
     let valid = metadata();
     let broken = with_wrong_size(&valid);

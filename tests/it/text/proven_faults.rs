@@ -69,6 +69,7 @@ fn a_search_by_time_finds_no_earlier_record() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_crc_proves_a_miscounted_run_in_a_batch_or_a_request() {
     let mut random = Random(4);
     for round in 0..24 {

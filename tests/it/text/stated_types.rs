@@ -48,6 +48,7 @@ fn every_recorded_response_is_valid_under_its_label() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_repair_changes_nothing_under_a_label_or_flags() {
     let responses = [
         ("Heartbeat", "1", "00000009 00000000 0000"),

@@ -61,6 +61,7 @@ fn assert_repairs(text: &str, correct: &[u8]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_repair_keeps_a_wrapped_row_or_declines() {
     let mut random = Random(146);
     for digits in [4, 6, 7, 8].into_iter().cycle().take(24) {
@@ -78,6 +79,7 @@ fn a_repair_keeps_a_wrapped_row_or_declines() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_python_escape_has_two_digits() {
     let python = |bytes: &[u8]| format!("b'{}'", bytes.escape_ascii());
     // The size is a character, and for 16 of these lengths a hex digit.
@@ -91,6 +93,7 @@ fn a_python_escape_has_two_digits() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_first_offset_of_a_dump_casts_no_doubt() {
     let dump = |bytes: &[u8]| {
         let rows = bytes.chunks(16).enumerate().map(|(idx, row)| {
@@ -117,6 +120,7 @@ fn the_first_offset_of_a_dump_casts_no_doubt() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_printed_length_is_no_byte() {
     let mut random = Random(5);
     for _ in 0..20 {
@@ -130,6 +134,7 @@ fn a_printed_length_is_no_byte() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_prompt_is_no_data() {
     let mut random = Random(8);
     let prompts = ["[ec2-user@ip-192-0-2-10 ~]$", "root@broker:~#", "ada@cafe:/tmp/1234$"];

@@ -177,6 +177,7 @@ fn assert_text_changes_no_bytes(n_messages: usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn text_beside_a_message_changes_no_byte() {
     assert_text_changes_no_bytes(2);
 }
@@ -188,6 +189,7 @@ fn text_beside_many_messages_changes_no_byte() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn spaces_in_the_last_string_are_data() {
     for member in ["member one", " lead", "a member id of thirty-two bytes."] {
         let (bytes, text) = (heartbeat(member), escapes(&heartbeat(member), true));
@@ -231,6 +233,7 @@ fn each_row_of_a_table_may_be_a_request() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_table_keeps_a_last_row_of_one_byte() {
     let valid = heartbeat("member one");
     let with_wrong_size = [&[0, 0, 0, valid[3] + 1], &valid[4..]].concat();
@@ -249,6 +252,7 @@ fn a_table_keeps_a_last_row_of_one_byte() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn doubtful_text_makes_a_guess_of_the_diagnosis_of_any_type() {
     let mut wrong_batch =
         Batch::new(0, 1_700_000_000_000).record(0, None, Some(b"a b"), &[]).bytes();

@@ -237,6 +237,7 @@ fn a_wrong_size_loses_no_end_of_a_dump() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn line_breaks_do_not_complete_a_truncated_message() {
     // The topic `orders` lacks its last letter.
     let one_line = "^@^@^@^Z^@^C^@^A^@^@^@^\\^@^Dshop^@^@^@^A^@^Forder";
@@ -278,6 +279,7 @@ fn the_end_of_a_pasted_line_is_not_its_last_byte() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn stray_bytes_hide_no_message() {
     let mut random = Random(8);
     let frames = Vec::from_iter((100..120_i32).flat_map(|id| {

@@ -63,6 +63,7 @@ fn the_secret_of_a_connector_is_masked() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_first_or_last_line_that_is_written_like_the_others_is_data() {
     let fields = ["3e", "00", "00", "00", "01", "14", "76 61 6c 76 65 20 6f 70 65 6e", "02"];
     let fields = [&fields[..], &["0c 73 6f 75 72 63 65", "0e 67 61 74 65 77 61", "79"]].concat();

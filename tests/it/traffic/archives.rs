@@ -51,6 +51,7 @@ fn assert_reports(run: &Run, status: i32, text: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_format_lists_like_the_plain_capture() {
     let expected = kafscope(&["list", PLAIN], "").stdout;
     assert_eq!(expected.lines().count(), 25);

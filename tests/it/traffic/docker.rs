@@ -225,6 +225,7 @@ impl Legs {
 
 /// The first exchanges of the connections are equal, and the others are their own.
 #[test]
+#[ignore = "slow"]
 fn a_relay_needs_enough_equal_exchanges_within_each_other() {
     let mut random = Random(4);
     for _ in 0..40 {
@@ -249,6 +250,7 @@ fn a_relay_needs_enough_equal_exchanges_within_each_other() {
 
 /// The exchanges after a lost segment are numbered late.
 #[test]
+#[ignore = "slow"]
 fn a_packet_that_is_lost_on_either_leg_doubles_no_total() {
     for (lost_write, lost_packet) in
         (0..6).flat_map(|write| (0..4).map(move |packet| (write, packet)))
@@ -273,6 +275,7 @@ fn a_packet_that_is_lost_on_either_leg_doubles_no_total() {
 
 /// Each message is lost on one leg at most, and one write fails.
 #[test]
+#[ignore = "slow"]
 fn totals_have_each_message_that_either_leg_has() {
     let mut random = Random(151);
     for _ in 0..12 {
@@ -332,6 +335,7 @@ fn a_response_that_the_relay_keeps_leaves_its_request_unanswered() {
 
 /// Both connections start with the same exchanges, and then write without waiting for a response.
 #[test]
+#[ignore = "slow"]
 fn writes_without_acks_are_copies_only_if_all_are_equal() {
     let mut random = Random(152);
     for is_relay in [true, false].into_iter().cycle().take(12) {

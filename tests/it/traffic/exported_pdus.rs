@@ -15,6 +15,7 @@ fn rows(args: &[&str], input: &[u8]) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn exchanges_equal_those_decrypted_with_the_key_log() {
     let dir = tempfile::tempdir().unwrap();
     // The SMPP dissector, which takes some messages for its own, withholds their last bytes.

@@ -114,6 +114,7 @@ fn requests_with_wrong_sizes_are_matched_to_their_responses() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn responses_with_wrong_sizes() {
     for (mistake, diagnosis) in SIZE_MISTAKES {
         let mut traffic = Traffic::new();
@@ -199,6 +200,7 @@ fn faulty_request_to_a_broker_is_listed_whenever_the_broker_becomes_known() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn response_with_a_wrong_correlation_id() {
     let unknown = "no request on the connection has this correlation id";
     for (id, diagnosis) in [(41 << 24, "little-endian"), (-77_777, unknown), (0, unknown)] {

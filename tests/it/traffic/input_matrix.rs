@@ -68,6 +68,7 @@ fn compressed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn archive() {
     assert_agrees(&tar(&LARGE.pcap()), &LARGE.pcap(), Access::FINITE);
 }

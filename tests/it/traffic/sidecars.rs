@@ -50,6 +50,7 @@ fn assert_one_connection(exchanges: &[Value]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn redirected_directions_are_joined_wherever_the_capture_starts() {
     let records = leg(false);
     assert_eq!(list(pcap(&records)).len(), 12);

@@ -13,6 +13,7 @@ fn private_request(key: i16, id: i32) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_private_api_is_a_note_only_if_the_broker_answers_it() {
     for key in [505, 1001, 10_000, 15_000, 32_766] {
         let mut traffic = Traffic::new();

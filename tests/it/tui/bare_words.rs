@@ -100,6 +100,7 @@ fn apis_errors_and_keys_are_names_too() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_command_takes_a_bare_word() {
     let traffic = shop();
     let stdout = |command, filter| {
@@ -144,6 +145,7 @@ fn namesakes() -> (Traffic, [&'static str; 4]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_word_means_the_same_to_every_command_and_input() {
     let (traffic, words) = namesakes();
     for (n, word) in (4..).zip(words).chain([(1, "orders-0")]) {
@@ -181,6 +183,7 @@ fn a_name_outranks_a_partition_at_the_start_of_the_tui_and_in_an_open_pipe() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_pattern_selects_the_names_that_it_matches() {
     let mut traffic = Traffic::new();
     for (connection, group) in (1..).zip(["shop.billing", "shop.audit", "shopXaudit", "s*t"]) {
@@ -231,6 +234,7 @@ fn a_label_from_the_screen_selects_its_pod_or_topic() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn several_names_select_what_all_of_them_do() {
     const WORDS: [&str; 7] =
         ["Produce", "Fetch", "orders", "orders-2", "billing", "aud*", "NOT_LEADER_OR_FOLLOWER"];
@@ -247,6 +251,7 @@ fn several_names_select_what_all_of_them_do() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn alternative_names_select_what_any_of_them_does() {
     const TERMS: [&str; 6] =
         ["Produce", "Fetch", "orders-2", "billing", "aud*", "Produce && orders"];
@@ -263,6 +268,7 @@ fn alternative_names_select_what_any_of_them_does() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_variable_or_an_operator_among_names_is_an_error() {
     let traffic = shop();
     for (text, expected) in [

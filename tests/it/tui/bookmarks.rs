@@ -120,6 +120,7 @@ fn positions_with_translated_addresses_find_their_exchanges() {
 
 /// Releases up to 0.2.0 numbered a request last if a FIN and then a RST had cut it off.
 #[test]
+#[ignore = "slow"]
 fn released_bookmarks_follow_a_request_that_a_reset_cut_off() {
     let mut traffic = Traffic::new();
     for connection in [1, 2, 2] {

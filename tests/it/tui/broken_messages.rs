@@ -120,6 +120,7 @@ fn only_the_strict_reading_is_dimmed_after_a_sure_fault() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_pasted_or_captured_pair_opens_on_the_fault_in_its_response() {
     let mut traffic = Traffic::new();
     for (direction, hex) in

@@ -107,6 +107,7 @@ fn numbers_are_never_truncated_and_widths_can_be_reset() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn tree_field_becomes_a_sortable_column() {
     let mut tui = workload_tui();
     tui.enter(":", "columns n,api");

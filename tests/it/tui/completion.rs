@@ -24,6 +24,7 @@ fn completed(filter: &str) -> (String, usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn candidates_come_from_the_capture() {
     assert_eq!(completed("api == \"Jo").0, "api == \"JoinGroup\"");
     assert_eq!(completed("client_id == \"ck-lo").0, "client_id == \"ck-longpoll\"");

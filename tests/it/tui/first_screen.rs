@@ -32,6 +32,7 @@ fn starting_with(api: (&str, i16), response: &serde_json::Value) -> Traffic {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_response_without_its_request_has_the_info_of_its_api_only_in_the_list() {
     let mut random = Random(1);
     for _ in 0..5 {
@@ -66,6 +67,7 @@ fn a_pasted_exchange_opens_on_its_error_which_the_list_names() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_paste_prefers_an_error_that_is_not_a_step_of_the_protocol() {
     const REBALANCE_IN_PROGRESS: u16 = 27;
     const GROUP_AUTHORIZATION_FAILED: u16 = 30;

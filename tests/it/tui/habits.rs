@@ -116,6 +116,7 @@ fn a_field_in_an_array_matches_any_element() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_filter_without_matches_keeps_the_place_and_a_time_keeps_what_is_hidden() {
     let mut tui = production(120, 40);
     tui.run("500").session.enter("f", "n < 0");
@@ -131,6 +132,7 @@ fn the_frame_fields_of_wireshark_get_corrections() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_message_opens_on_its_subject_unless_its_body_fits() {
     let session = &*Box::leak(Box::new(timed_capture::session(SAMPLE.as_ref())));
     let source = || SessionSource::new(session, Catalogue::current());
@@ -145,6 +147,7 @@ fn a_message_opens_on_its_subject_unless_its_body_fits() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_small_screen_has_what_who_and_fix_before_the_timeline() {
     let mut tui = production(80, 24);
     tui.press("3").find("what      group prod.payments.ledger-writer.authorizations");

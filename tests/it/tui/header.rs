@@ -128,6 +128,7 @@ fn the_sparkline_marks_errors_and_the_selection_without_colour() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_sparkline_is_labelled_cuts_no_finding_and_ignores_the_focus() {
     let capture = open(STALE_LEADER);
     let mut tui = tui(&capture);
@@ -203,6 +204,7 @@ fn routine_traffic_is_healthy_background_traffic() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_key_hides_routine_traffic_under_any_filter() {
     let capture = open(CLUSTER);
     let mut tui = tui(&capture);

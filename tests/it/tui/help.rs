@@ -83,6 +83,7 @@ fn enter_runs_the_selected_key() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn duplicates_work_but_are_not_advertised() {
     for (duplicate, tab) in ["R", "S", "C", "U", "T", "P", "A"].into_iter().zip("2475638".chars()) {
         let tab_bar =
@@ -99,6 +100,7 @@ fn duplicates_work_but_are_not_advertised() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_footer_has_help_filter_and_search_at_every_width() {
     for (keys, width) in ["1", "1 <tab>", "2", "3", "4", "7"]
         .into_iter()

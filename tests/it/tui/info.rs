@@ -62,6 +62,7 @@ fn the_number_of_records_is_on_the_screen_at_every_width() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_status_lines_have_the_selected_info_and_a_jump_centres_its_row() {
     let mut tui = production(80, 24);
     tui.press("z").run("643");

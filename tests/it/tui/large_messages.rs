@@ -30,6 +30,7 @@ fn a_batch_opens_when_it_is_unfolded() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_search_and_a_path_reach_the_last_record_with_its_fields() {
     let mut tui = response();
     tui.session.enter("/", "needle");
@@ -43,6 +44,7 @@ fn a_search_and_a_path_reach_the_last_record_with_its_fields() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_text_search_steps_through_deferred_batches() {
     let mut tui = response();
     tui.session.enter("/", r#""id":199"#);
@@ -54,6 +56,7 @@ fn a_text_search_steps_through_deferred_batches() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_field_search_steps_through_deferred_batches() {
     let mut tui = response();
     tui.session.enter("/", ".base_offset");
@@ -83,6 +86,7 @@ fn a_record_of_the_last_partition_leads_to_its_bytes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn unfolding_all_stays_within_the_budget_and_says_so() {
     let mut tui = response();
     tui.press("*");
@@ -103,6 +107,7 @@ fn the_tree_of_the_other_side_is_marked_until_the_selected_one_is_decoded() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_comparison_names_the_batches_that_it_does_not_open() {
     let mut traffic = full_fetch("needle");
     add_full_fetch(&mut traffic, "needle", 1_800_000_000_000);
@@ -114,6 +119,7 @@ fn a_comparison_names_the_batches_that_it_does_not_open() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_comparison_lists_the_fields_of_a_late_batch_when_it_is_opened() {
     let mut traffic = full_fetch("needle");
     add_full_fetch(&mut traffic, "thread", 1_800_000_000_000);

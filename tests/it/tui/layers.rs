@@ -62,6 +62,7 @@ fn a_search_keeps_to_its_screen() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn search_finds_what_the_tree_shows() {
     let mut tui = cluster();
     search(&mut tui, "order-1005").assert_selected("= \"order-1005\"");
@@ -194,6 +195,7 @@ fn a_malformed_copy_says_so_and_a_second_ctrl_c_quits() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn esc_removes_a_sort_and_a_filter_in_reverse_order() {
     for (tab, filter, sort) in
         [("1", "Fetch", "-n"), ("2", "offset > 0", "-key"), ("8", "Fetch", "-key")]

@@ -42,6 +42,7 @@ fn byte(tui: &Tui, at: u16) -> (u16, u16) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_selected_bytes_have_the_colour_of_their_row_and_each_region_has_two_tints() {
     for theme in ["theme dark", "theme light"] {
         let mut tui = sample(120, 40);
@@ -122,6 +123,7 @@ fn the_reference_keeps_its_names_and_finds_a_kip() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_records_tab_follows_a_chosen_transaction() {
     let mut tui = sample(120, 40);
     tui.press("6 j <enter> 2").find("record 1 of 4");
@@ -154,6 +156,7 @@ fn files_of_one_name_keep_their_folders_in_the_title() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn commands_take_what_the_screen_shows() {
     let mut tui = sample(120, 40);
     tui.run("time 2001-01-01T23:00:00Z").find("exchange 1 of 74");

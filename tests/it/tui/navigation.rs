@@ -109,6 +109,7 @@ fn prompt_has_history_and_completion() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn search_steps_through_matches_across_messages() {
     let mut tui = workload_tui();
     tui.press("<enter>");

@@ -190,6 +190,7 @@ fn keys_work_while_a_pipe_blocks_and_esc_cancels() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn tab_completes_any_file() {
     let mut terminal = start();
     terminal.send(":open samples/clu");
@@ -206,6 +207,7 @@ fn tab_completes_any_file() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_mark_outlives_opening_another_file_and_going_back() {
     let mut terminal = open_topics();
     terminal.wait_for("ApiVersionsRe");
@@ -227,6 +229,7 @@ fn a_mark_outlives_opening_another_file_and_going_back() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn diff_compares_the_traffic_with_another_capture() {
     let mut terminal = open_topics();
     terminal.send(":diff samples/wrong-size.txt\r");

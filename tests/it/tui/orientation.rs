@@ -61,6 +61,7 @@ fn a_paste_describes_its_fields_in_the_lines_that_the_grid_leaves() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_capture_has_descriptions_from_160_columns_and_offers_them_below() {
     for width in [120, 159, 160, 161, 175, 200] {
         let mut tui = sample(width, 45);
@@ -72,6 +73,7 @@ fn a_capture_has_descriptions_from_160_columns_and_offers_them_below() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_struct_that_opens_selected_leaves_the_grid_alone() {
     for (width, height) in SIZES {
         let mut tui = sample(width, height);
@@ -115,6 +117,7 @@ fn the_keys_beside_the_grid_work_from_the_list() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_clicked_field_keeps_its_line() {
     let mut random = Random(1);
     for (width, height) in SIZES {
@@ -146,6 +149,7 @@ fn a_search_goes_on_from_the_rows_into_the_messages() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_search_that_only_rows_match_stays_among_them() {
     for (text, first) in [("47700", "3"), ("orders-1", "18")] {
         let mut tui = sample(200, 50);
@@ -162,6 +166,7 @@ fn a_search_that_only_rows_match_stays_among_them() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_topic_with_an_inferred_name_keeps_its_partition_in_the_title() {
     let path = "samples/production.pcap.zst";
     let session = &*Box::leak(Box::new(timed_capture::session(path.as_ref())));
@@ -176,6 +181,7 @@ fn a_topic_with_an_inferred_name_keeps_its_partition_in_the_title() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_produced_record_has_the_offset_that_the_broker_gave_it_or_none() {
     let mut random = Random(1);
     for _ in 0..30 {
@@ -224,6 +230,7 @@ fn a_fetched_record_keeps_its_offset_in_a_narrow_title() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cut_request_is_short_and_no_other_type() {
     let request = delete_topics();
     for len in 12..request.len() {

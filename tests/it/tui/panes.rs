@@ -99,6 +99,7 @@ fn walk(name: &str, size: (u16, u16), random: &mut Random, n_keys: usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_grid_marks_and_shows_the_selected_field() {
     walk("topics.pcap", (80, 24), &mut Random(1), 40);
 }

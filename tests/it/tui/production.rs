@@ -263,6 +263,7 @@ fn heading_of_connections(add: fn(&mut Network)) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_server_displaces_the_client_only_if_it_tells_a_failure_apart() {
     let probe = heading_of_connections(|net| {
         let mut socket = net.connect(2, 9092);

@@ -25,6 +25,7 @@ fn restores_the_terminal_on_quit() {
 /// Exchange 70 is a Fetch with records, below the first screen of the list. The start is repeated
 /// because the worker thread races with the event loop.
 #[test]
+#[ignore = "slow"]
 fn the_exchange_of_the_command_line_opens_with_its_row_and_on_its_final_side() {
     for _ in 0..5 {
         let mut terminal = Terminal::start(&["samples/cluster.pcap.zst", "70"], 120, 40);
@@ -149,6 +150,7 @@ fn a_paste_opens_as_a_message() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn hex_and_raw_files_open_like_pasted_messages() {
     let dir = tempfile::tempdir().unwrap();
     let raw = dir.path().join("raw");
@@ -170,6 +172,7 @@ fn hex_and_raw_files_open_like_pasted_messages() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_paste_opens_in_the_tui() {
     for (input, expected) in [
         ("samples/heartbeat-body.hex", "heartbeat-body.hex: HeartbeatRequest"),

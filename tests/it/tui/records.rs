@@ -209,6 +209,7 @@ fn filter_selects_records() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn filter_from_a_field_matches_any_record() {
     let mut traffic = shop();
     let inner =

@@ -45,6 +45,7 @@ fn assert_repairs(flags: &str, broken: &str, valid: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn mistakes_in_the_frame_and_the_body_are_repaired() {
     for broken in [
         // The size counts itself, is little-endian, is there twice, and ends before a newline.

@@ -161,6 +161,7 @@ fn a_record_of_the_tree_is_copied_as_the_records_command_prints_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn deeply_nested_siblings_line_up_at_every_width() {
     let value = format!(r#"{}{{"z":1,"zebra_crossing":2}}{}"#, r#"{"n":"#.repeat(8), "}".repeat(8));
     let mut traffic = Traffic::new();

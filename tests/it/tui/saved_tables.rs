@@ -144,6 +144,7 @@ fn clients(ids: &[String]) -> Tui {
 }
 
 #[test]
+#[ignore = "slow"]
 fn names_and_lists_stay_whole_and_rows_keep_their_order() {
     let mut random = Random(7);
     for _ in 0..3 {

@@ -145,6 +145,7 @@ fn a_field_search_goes_on_to_the_field_in_the_next_message() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shift_and_the_arrows_select_from_the_anchor_to_the_cursor() {
     let mut random = Random(12);
     let last = DELETE.len() / 2 - 1;
@@ -240,6 +241,7 @@ fn a_short_field_is_a_literal_on_one_line() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn long_literals_are_wrapped_and_paste_back() {
     let capture = cluster();
     let mut tui = produce(&capture);

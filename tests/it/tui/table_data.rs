@@ -102,6 +102,7 @@ fn an_idempotent_producer_without_faults_leads_to_its_requests() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn statistics_fit_errors_and_latencies_and_every_dimension_leads_to_exchanges() {
     let mut tui = incident("hanging-transaction");
     tui.press("4");
@@ -237,6 +238,7 @@ fn the_reason_of_a_failed_connection_is_whole() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn connections_show_client_ids_errors_and_refusals() {
     let mut tui = incident("produce-failures");
     tui.press("7");

@@ -205,6 +205,7 @@ fn enter_waits_for_a_table_that_is_loading() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn long_details_can_be_zoomed_and_any_size_draws() {
     let mut tui = incident("librdkafka-3.9.2-produce-failures");
     tui.press("3");

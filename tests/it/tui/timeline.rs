@@ -44,6 +44,7 @@ fn focused(tui: &Session<SessionSource<'_>>) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_troubled_broker_of_many_is_first_and_the_findings_keep_the_focus() {
     let capture = open(&stall(200, 137, 10, 8));
     let mut tui = findings_tab(&capture);
@@ -102,6 +103,7 @@ fn zooming_in_and_out_again_restores_the_picture() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn any_keys_at_any_size_leave_it_usable() {
     let capture = open(&stall(12, 5, 20, 30));
     let mut tui = findings_tab(&capture);

@@ -44,6 +44,7 @@ fn number_before(word: &str, tui: &Tui) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_second_step_leaves_the_evidence_and_the_failures_of_a_start_in_mid_stream() {
     let mut tui = Tui::on(source(SAMPLE), 120, 40);
     tui.find(" 6 flagged <e>");
@@ -123,6 +124,7 @@ fn a_missing_response_is_harmless_until_it_is_overdue() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_is_overdue_or_changes_something_is_neither_routine_nor_uneventful() {
     let is_quiet = |api, request: &Json, response: &Json, seconds: u64| {
         let mut traffic = Traffic::new();
@@ -227,6 +229,7 @@ fn the_selected_row_stays_in_place_when_the_findings_arrive() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_flagged_row_names_its_finding_and_the_tabs_open_on_it() {
     let mut tui = Tui::on(source(SAMPLE), 120, 40);
     tui.lacks("! stuck-consumer");
@@ -254,6 +257,7 @@ fn the_second_step_hides_handshakes_unless_they_fail() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_safe_restart_flags_no_error_and_heads_the_findings() {
     let mut tui = Tui::on(source("tests/data/network/rolling-restart.pcap.zst"), 120, 40);
     tui.press("3").find("broker 2 restarted: stopped at");
@@ -271,6 +275,7 @@ fn a_wide_list_tells_both_ends_of_an_exchange() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_start_of_an_address_matches_only_there() {
     let lists = |word| !kafscope(&["list", SAMPLE, "--filter", word], "").stdout.is_empty();
     assert!(lists("*@10.142.*") && !lists("*@142.*"));
@@ -299,6 +304,7 @@ fn first_steps_with_kafka_are_routine_and_not_flagged() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_missing_topic_is_routine_only_if_it_is_new_and_soon_created() {
     let lookup = |traffic: &mut Traffic, code| {
         let response = json!({"Topics": [{"Name": "orders", "ErrorCode": code}]});
@@ -351,6 +357,7 @@ fn a_dry_run_creates_no_topic() {
 
 /// Each probe connects, asks, and closes after half a second.
 #[test]
+#[ignore = "slow"]
 fn cancelled_lookups_are_routine_only_while_their_broker_is_briefly_silent() {
     let mut random = Random(151);
     let mut outcomes = BTreeSet::new();

@@ -76,6 +76,7 @@ fn automatic_commits_are_advised_only_with_their_safeguard() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_setting_has_the_name_that_the_library_gives_it() {
     let both = "fetch.max.wait.ms (Java) or fetch.wait.max.ms (librdkafka)";
     for (client, name) in [

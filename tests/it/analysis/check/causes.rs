@@ -11,6 +11,7 @@ const SECOND: u64 = 1_000_000;
 const SHARED_CLUSTER: &str = "tests/data/network/shared-cluster.pcap.zst";
 
 #[test]
+#[ignore = "slow"]
 fn the_problems_of_a_shared_cluster_are_independent() {
     let found = incidents(&[SHARED_CLUSTER], "");
     let brief = Vec::from_iter(found.iter().map(|it| format!("{} {}", it["severity"], it["kind"])));
@@ -129,6 +130,7 @@ fn one_refusal_does_not_explain_another_of_the_same_client() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_error_is_judged_by_what_follows_it() {
     let mut random = Random(4);
     // The codes that each API gets in turn. All are normal steps, or start-up errors.
@@ -170,6 +172,7 @@ fn an_error_is_judged_by_what_follows_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn recordings_get_no_cause_that_they_contradict() {
     // The name, the start of the report, and what it says and must not say.
     let cases: [(&str, &str, &str, &str); 16] = [

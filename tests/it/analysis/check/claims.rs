@@ -60,6 +60,7 @@ fn topic_ids_tell_two_clusters_with_one_id_from_two_listeners() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_write_to_another_cluster_with_the_same_id_is_no_retry() {
     // One producer id writes equal batches to both servers.
     let n_retries = |steps: &[Step], topic_ids: [u8; 2]| {

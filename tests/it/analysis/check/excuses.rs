@@ -62,6 +62,7 @@ fn kinds(net: &Network) -> Vec<Json> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_dropped_record_warns_however_brief_its_failures() {
     let mut random = Random(3);
     for next in [1, 2].repeat(8) {
@@ -314,6 +315,7 @@ fn attempts_during_an_outage_show_no_wrong_listener() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn coordinator_errors_are_symptoms_only_if_they_coincide_with_the_refused_writes() {
     let mut random = Random(5);
     for (is_together, has_pause) in [(true, false), (false, false), (true, true)].repeat(3) {

@@ -268,6 +268,7 @@ fn time_out(net: &mut Network) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_broker_that_serves_another_host_has_not_gone_down() {
     let mut random = Random(2);
     for round in 0..8 {

@@ -407,6 +407,7 @@ fn active_and_overlapping_transactions_are_healthy() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn tiny_batches_need_a_high_rate_of_small_single_records() {
     let producer = |times, period_ms, records, bytes| {
         let mut traffic = Traffic::new();

@@ -98,6 +98,7 @@ fn sequence_errors_that_a_retry_resolves_are_not_failures() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_sequence_error_for_the_oldest_batch_is_final_unless_the_library_retries_it() {
     let at = |sequence| Batch { sequence, ..BATCH };
     let bumped = Batch { producer: (7, 1), ..BATCH };

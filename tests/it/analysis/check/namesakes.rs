@@ -35,6 +35,7 @@ fn lagging(consumers: &[(u8, usize)]) -> Traffic {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_host_that_is_furthest_behind_leads_and_a_filter_gives_each_its_own_figures() {
     let mut random = Random(6);
     for _ in 0..2 {

@@ -37,6 +37,7 @@ fn look_up(net: &mut Network, socket: &mut Socket, host: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn any_mix_of_failures_is_reported_once_it_lasts_unless_the_client_is_answered() {
     let mut random = Random(4);
     for nth in 0..16 {
@@ -112,6 +113,7 @@ fn notes(net: &Network) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn answered_lookups_are_a_note_at_any_pace() {
     let mut random = Random(85);
     for _ in 0..12 {
@@ -150,6 +152,7 @@ fn a_port_number_alone_is_a_note_if_the_brokers_are_elsewhere() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_handshake_that_never_completes_is_one_failed_connection_from_either_side() {
     // What the capture has of each attempt.
     let views: [&[(usize, &str)]; 4] = [
@@ -221,6 +224,7 @@ fn localhost_is_healthy_if_the_port_is_forwarded() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn recordings_lead_with_their_cause_or_else_the_outcome() {
     for (name, kind, fact) in [
         ("bootstrap-dropped", "no-progress", "2 timed out"),

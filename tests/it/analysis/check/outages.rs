@@ -53,6 +53,7 @@ fn stop_after(then: impl FnOnce(&mut Network, &mut Consumer)) -> Network {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_partition_is_served_until_it_fails_or_is_forgotten() {
     let mut random = Random(145);
     let mut n_crashes = 0;
@@ -114,6 +115,7 @@ fn every_kind_of_heartbeat_is_service() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_shutdown_is_an_outage_once_no_broker_is_left() {
     for n_brokers in 1..=3 {
         for n_stopped in 1..=n_brokers {

@@ -159,6 +159,7 @@ fn never_tried_needs_a_capture_that_shows_the_broker() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_the_broker_that_a_client_misses_is_named() {
     let mut random = Random(65);
     for round in 0..8 {

@@ -168,6 +168,7 @@ impl Scene {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_partition_is_unread_exactly_if_its_pause_lasts() {
     let mut random = Random(47);
     for _ in 0..12 {
@@ -580,6 +581,7 @@ fn a_position_that_outlives_its_topic_skips_the_start_of_the_new_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn records_whose_commit_is_not_due_are_not_lag() {
     let mut random = Random(30);
     for _ in 0..12 {

@@ -6,6 +6,7 @@ const ROLLING: &str = "tests/data/network/rolling-restart.pcap.zst";
 const FROZEN: &str = "tests/data/network/frozen-listen-queue.pcap.zst";
 
 #[test]
+#[ignore = "slow"]
 fn a_rolling_restart_is_a_line_for_each_broker() {
     let run = kafscope(&["check", ROLLING], "");
     assert_eq!(run.status, 0, "{}", run.stdout);

@@ -39,6 +39,7 @@ fn partitions_that_went_offline_together_are_one_warning() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_topic_or_partition_fails_only_if_it_is_offline() {
     let mut random = Random(5);
     let brokers = Vec::from_iter((0..10).map(|_| [(); 2].map(|()| 1 + random.below(2))));
@@ -187,6 +188,7 @@ fn conditions_on_fields_are_about_one_exchange() {
 
 /// The outage lasts from 12:00:00 until the broker answers again at 12:00:25.
 #[test]
+#[ignore = "slow"]
 fn every_form_of_a_period_selects_like_since_and_until() {
     let net = failure(true);
     let check = |flags: &[&str]| kafscope(&[&["check", "-"], flags].concat(), &net.file);

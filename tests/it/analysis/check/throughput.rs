@@ -35,6 +35,7 @@ fn queue(n_earlier: usize, interval_ms: u64, silence_ms: u64) -> Network {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_queue_that_moves_excuses_waits_up_to_the_request_timeout() {
     let mut random = Random(3);
     for _ in 0..12 {

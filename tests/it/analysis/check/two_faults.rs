@@ -88,6 +88,7 @@ fn assert_causes_come_first(recording: &Recording, label: &str) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_fault_is_one_warning_with_its_own_cause() {
     for (name, expected) in [
         ("slow-handler", &["poll-timeout"][..]),

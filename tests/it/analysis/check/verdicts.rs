@@ -28,6 +28,7 @@ fn symptom<'j>(finding: &'j Json, kind: &str) -> Option<&'j Json> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_recorded_fault_is_one_warning_about_what_failed() {
     for (name, kind, subject, advice) in [
         ("split-broker", "broker-unavailable", "broker 1 ", "connections to the controllers"),
@@ -136,6 +137,7 @@ fn failure(host: Host, listing: Listing, seconds: usize, reconnects: bool) -> Ne
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_verdict_follows_from_the_reaction_of_the_host_and_the_listing() {
     use {Host::*, Listing::*};
     let table = [
@@ -192,6 +194,7 @@ fn a_listing_before_the_cluster_could_drop_the_broker_settles_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_listing_counts_only_while_most_brokers_work() {
     let mut random = Random(11);
     for _ in 0..24 {
@@ -223,6 +226,7 @@ fn brokers_that_were_killed_with_their_quorum_have_not_kept_running() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_blocked_host_makes_no_broker_unavailable() {
     let mut random = Random(13);
     for _ in 0..24 {

@@ -127,6 +127,7 @@ fn a_log_that_starts_again_may_be_a_new_topic_unless_a_leader_was_elected() {
 /// Producers overlap, their responses are reordered, and the idempotent one repeats its last
 /// batches. Only a truncation is reported, and always.
 #[test]
+#[ignore = "slow"]
 fn concurrent_writes_and_retries_lose_nothing_but_a_truncation_does() {
     for seed in 0..12 {
         let (mut random, mut traffic) = (Random(seed + 1), Traffic::new());

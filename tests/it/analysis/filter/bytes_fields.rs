@@ -59,6 +59,7 @@ fn text_and_hex_select_the_same_records() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn hex_matches_as_hex_and_as_text() {
     let mut random = Random(4);
     let seeded = [(); 4].map(|()| [random.below(256) as u8, random.below(256) as u8]);

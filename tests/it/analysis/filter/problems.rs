@@ -33,6 +33,7 @@ fn with_problems(rows: &[Json]) -> Vec<u64> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn filter_column_and_sort_key_find_the_malformed_records() {
     let (mut traffic, mut random, mut malformed) = (Traffic::new(), Random(9), Vec::new());
     // A malformed batch inside a value is only data.

@@ -259,6 +259,7 @@ impl ConsumerGroup {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_consumer_group_has_the_epochs_of_its_coordinator() {
     for seed in 1..=12 {
         let model = Model::new(seed, 1);

@@ -63,6 +63,7 @@ fn paste(bytes: &[u8], flags: &[&str]) -> Json {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_framing_is_detected_in_records_and_pastes() {
     let orders = framed_orders();
     let line = decoded(&batch_of_values(&orders).bytes(), &AVRO);

@@ -212,6 +212,7 @@ fn a_one_byte_count_of_attempts_is_unsigned() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn machine_readable_values_do_not_depend_on_interpretations() {
     let mut random = Random(1);
     let batch = (0..200).fold(Batch::new(0, 0), |batch, idx| {

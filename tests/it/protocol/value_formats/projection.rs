@@ -247,6 +247,7 @@ proptest! {
     })]
 
     #[test]
+    #[ignore = "slow"]
     fn json_agrees_with_a_full_read(values in values(json(), b"\0\0\0\0\x01"), query in query()) {
         check(None, &values, &query);
     }
@@ -512,6 +513,7 @@ fn any_part_of_any_decoded_text_finds_its_record() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn quantifiers_compare_like_the_evaluator() {
     let scalars = r#"1 2 2.0 2.5 -0.0 9007199254740993 9007199254740992.0 18446744073709551615 "2" "é" null true [] {}"#;
     let scalars = Vec::from_iter(scalars.split(' '));

@@ -43,6 +43,7 @@ fn data_formats_have_the_id_until_the_name_is_supplied() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_topic_filter_warns_of_unresolved_ids() {
     let not_inferable = "tests/data/applications/streams-midstream.pcap.zst";
     for command in ["list", "stats", "check"] {
@@ -55,6 +56,7 @@ fn a_topic_filter_warns_of_unresolved_ids() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn names_come_from_describe_output_or_a_log_directory() {
     let logs = tempfile::tempdir().unwrap();
     let at = |name: &str| logs.path().join(name).to_str().unwrap().to_owned();

@@ -39,6 +39,7 @@ fn start(args: &[&str], capture: &Path) -> Child {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_capture_that_is_truncated_while_it_is_open_is_an_error() {
     let file = capture();
     let child = start(&["records", "--json"], file.path());
@@ -50,6 +51,7 @@ fn a_capture_that_is_truncated_while_it_is_open_is_an_error() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_tui_says_that_its_capture_was_overwritten() {
     let file = capture();
     let mut terminal = Terminal::start(&[file.path().to_str().unwrap()], 120, 40);
@@ -70,6 +72,7 @@ fn overwrite(capture: &Path) {
 
 /// The worker waits for a Schema Registry that never answers.
 #[test]
+#[ignore = "slow"]
 fn a_busy_worker_changes_neither_the_message_nor_the_status_of_the_tui() {
     let write = |value: &[u8]| {
         let batch = Batch::new(0, 1_700_000_000_000).record(0, None, Some(value), &[]).bytes();

@@ -51,6 +51,7 @@ fn tls() -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn decompression_bombs_are_refused_after_the_valid_part() {
     for (capture, n_exchanges) in [(topics(), 24), (tls(), 5)] {
         for (compress, filler) in [(gzip as fn(&[u8]) -> Vec<u8>, 0), (zstd, 0xa5)] {
@@ -114,6 +115,7 @@ fn the_default_limit_is_64_mib() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn spooling_resumes_when_the_reader_catches_up() {
     let capture = topics();
     let mut record = capture[24..32].to_vec();

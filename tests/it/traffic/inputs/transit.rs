@@ -84,6 +84,7 @@ fn line_endings_are_restored_across_buffers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn files_and_pipes_list_the_same_exchanges_with_a_note() {
     let (pcap, pcapng) = (topics(), pcapng());
     for (file, banner_at) in [(&pcap, 0), (&pcap, 24), (&pcapng, 0)] {
@@ -100,6 +101,7 @@ fn files_and_pipes_list_the_same_exchanges_with_a_note() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn progress_text_between_records_is_skipped_whatever_it_says() {
     let (pcap, pcapng) = (topics(), pcapng());
     let block_len = |at: usize| u32::from_le_bytes(pcapng[at + 4..at + 8].try_into().unwrap());

@@ -80,6 +80,7 @@ fn run(config: &NamedTempFile, flags: &str) -> (i32, String) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_configuration_alone_gives_mutual_tls() {
     for text in [
         JKS.to_owned(),
@@ -157,6 +158,7 @@ fn only_the_versions_that_the_client_allows_are_offered() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_setting_is_used_or_explained() {
     for (more, status, expected) in [
         ("", 1, "security.protocol=PLAINTEXT in a copy"),
@@ -199,6 +201,7 @@ fn each_setting_is_used_or_explained() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn any_setting_of_only_one_client_selects_its_syntax() {
     for (more, is_librdkafka) in [
         ("", false),

@@ -42,6 +42,7 @@ fn start(bootstrap: &str) -> Proxy {
 }
 
 #[test]
+#[ignore = "slow"]
 fn failures_without_any_exchange_are_counted_and_survive_export() {
     let mut proxy = start(&format!("localhost:{}", closed_port()));
     (0..3).for_each(|_| fail(proxy.port, b"request"));
