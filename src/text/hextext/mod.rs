@@ -37,9 +37,11 @@ pub(crate) use conversation::{
     Chunk, Clock, Connection, Conversation, Side, Timestamp, join_payloads,
 };
 pub(crate) use excerpt::{Likeness, Lines};
+#[cfg(feature = "internals")]
+pub use outcome::Candidate;
 pub use outcome::{
-    Candidate, Family, Gap, LineColumn, LogNumber, Note, NumberRole, ParseError, ParseOutcome,
-    ParseWarning, Part,
+    Family, Gap, LineColumn, LogNumber, Note, NumberRole, ParseError, ParseOutcome, ParseWarning,
+    Part,
 };
 pub(crate) use preprocess::prompts::WithoutPrompts;
 pub(crate) use size_prefix::are_frames;
