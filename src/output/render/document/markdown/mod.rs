@@ -1,6 +1,6 @@
 //! GitHub-flavoured Markdown for issues and READMEs.
 //!
-//! Text from the wire is in a code span or block, or is escaped by [`prose`], so it cannot become
+//! Text from the wire is in a code span or block, or is escaped by `prose`, so it cannot become
 //! markup, a link or a mention.
 
 mod finding;
