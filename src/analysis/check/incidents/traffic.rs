@@ -64,7 +64,7 @@ impl<'a> Traffic<'a> {
     /// The exchanges of an API, in time order. Nothing is decoded.
     pub(super) fn of_api(&self, api: ApiKey) -> impl Iterator<Item = Exchange> + use<'_, 'a> {
         let numbers = self.by_api.get(&api.0).into_iter().flatten();
-        numbers.filter_map(|&n| self.index.exchange(n as usize))
+        self.index.numbered(numbers.map(|&n| n as usize))
     }
 
     /// Decodes the request; `None` if it is absent, or too incomplete or malformed to rely on.

@@ -69,7 +69,7 @@ impl<'a> TcpConnection<'a> {
             ending: Ending::default(),
         };
         let mut connections: Vec<_> = index.numbered_connections().map(connection).collect();
-        for exchange in index.numbers().filter_map(|n| index.exchange_inlined(n)) {
+        for exchange in index.exchanges() {
             let position = index.connection_position(exchange.connection);
             if let Some(connection) = position.and_then(|position| connections.get_mut(position)) {
                 connection.exchange_numbers.push(exchange.n);
@@ -240,7 +240,7 @@ impl<'a> TcpConnection<'a> {
     }
 
     pub(crate) fn exchanges(&self) -> impl DoubleEndedIterator<Item = Exchange> {
-        self.exchange_numbers.iter().filter_map(|&n| self.index.exchange(n as usize))
+        self.index.numbered(self.exchange_numbers.iter().map(|&n| n as usize))
     }
 
     /// The exchanges after the last one with a response, latest first. There are none while live input

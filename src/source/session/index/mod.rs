@@ -5,6 +5,7 @@
 mod connection;
 mod discard;
 mod exchange;
+mod exchanges;
 mod extent;
 mod inferred_names;
 mod localhost;
@@ -186,29 +187,9 @@ impl Index {
         })
     }
 
-    /// All exchanges.
-    pub fn exchanges(&self) -> impl DoubleEndedIterator<Item = Exchange> {
-        self.numbers().filter_map(|n| self.exchange(n))
-    }
-
     /// The numbers of all exchanges.
     pub(crate) fn numbers(&self) -> RangeInclusive<usize> {
         self.n_discarded + 1..=self.rows.len()
-    }
-
-    /// All exchanges in chronological order, keeping the order within each connection. This can
-    /// differ from their numbering, because messages that follow a lost segment are numbered late.
-    pub fn exchanges_by_time(&self) -> impl Iterator<Item = Exchange> {
-        let mut latest = vec![i64::MIN; self.connections().len()];
-        let timed = (self.n_discarded..self.rows.len()).filter_map(|idx| {
-            let row = self.rows.get(idx)?;
-            let time = latest.get_mut(self.connection_position(row.connection + 1)?)?;
-            *time = row.time().max(*time);
-            Some((*time, idx + 1))
-        });
-        let mut order: Vec<(i64, usize)> = timed.collect();
-        order.sort_unstable();
-        order.into_iter().filter_map(|(_, n)| self.exchange(n))
     }
 
     /// The start times of the earliest and the latest exchange, in nanoseconds since the Unix

@@ -1,9 +1,10 @@
 //! Finds the exchange that a broker served before another on the same connection. The links are
 //! built on first use and extended as the index grows, so indexing does not pay for them.
 
-use std::collections::HashMap;
 use std::iter;
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
+
+use foldhash::HashMap;
 
 use super::{Exchange, Index, RowFlags};
 
@@ -27,14 +28,19 @@ impl Index {
         let links = self.links();
         let previous =
             links.previous.get((exchange.n as usize).checked_sub(self.n_discarded + 1)?)?;
-        let previous = self.exchange(*previous as usize);
+        let Some(orphans) = links.orphans.get(&exchange.connection) else {
+            return self.exchange(*previous as usize);
+        };
         let responded = |seen: &Exchange| seen.response.map_or(i64::MAX, |it| it.time);
-        let orphans = links.orphans.get(&exchange.connection);
-        let orphan = orphans.and_then(|orphans| {
-            let n_earlier = orphans.partition_point(|&(time, _)| time < responded(exchange));
-            self.exchange(orphans.get(n_earlier.checked_sub(1)?)?.1 as usize)
-        });
-        orphan.into_iter().chain(previous).max_by_key(responded)
+        let n_earlier = orphans.partition_point(|&(time, _)| time < responded(exchange));
+        let orphan = n_earlier.checked_sub(1).and_then(|idx| orphans.get(idx));
+        let previous = self.exchange(*previous as usize);
+        match orphan {
+            Some(&(time, n)) if previous.as_ref().is_none_or(|it| responded(it) < time) => {
+                self.exchange(n as usize).or(previous)
+            }
+            _ => previous,
+        }
     }
 
     /// The exchanges that awaited their response at `time`, or were sent later, in no particular order.

@@ -153,6 +153,7 @@ impl ExtentPacker {
         }
     }
 
+    #[inline(always)]
     fn overflow_end(&self, packed: &PackedExtent, end: u32) -> ExtentEnd {
         let ahead = end.wrapping_sub(self.first_overflow as u32) & EndCode::INDEX;
         let idx = self.first_overflow + ahead as usize;
