@@ -27,6 +27,7 @@ mod reading;
 mod record_counter;
 mod redaction;
 mod relays;
+mod repeated_metadata;
 pub(crate) mod results;
 mod retrieve;
 mod rewrite;

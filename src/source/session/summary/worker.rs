@@ -2,6 +2,7 @@
 
 use std::{
     ops::Range,
+    slice,
     sync::{Arc, Mutex, PoisonError},
 };
 
@@ -10,9 +11,10 @@ use super::facts::{Facts, Summariser};
 use super::masking::{MaskedValues, fails_at_asterisks, has_masked_body};
 use super::sparse::SparseMessage;
 use crate::protocol::explain::{Cluster, ErrorCode};
-use crate::protocol::schema::{Direction, token_secrets::has_secret};
+use crate::protocol::schema::{ApiKey, Direction, token_secrets::has_secret};
 use crate::protocol::wire::{Pieces, asterisks};
 use crate::source::session::index::{Interner, MessageSummary, NameId, Summaries};
+use crate::source::session::repeated_metadata::{RepeatedMetadata, is_worth_remembering};
 use crate::traffic::kafka::RequestHeader;
 
 /// Shorter messages are cheaper to copy into one buffer than to summarise piece by piece.
@@ -33,6 +35,8 @@ pub(crate) struct SummaryWorker<'a> {
     /// For each topic, by name id, the number of the set that holds only that topic; 0 if unknown.
     singleton_sets: Vec<u32>,
     facts: Facts,
+    /// Valid until a message tells something new of the cluster, such as the name of a topic id.
+    repeated: RepeatedMetadata<MessageSummary>,
     /// Reassembly buffer for messages that span several packets.
     scratch: Vec<u8>,
     /// Zeroed buffer for partly captured messages.
@@ -52,6 +56,7 @@ impl<'a> SummaryWorker<'a> {
             last_client_id: NameId::default(),
             singleton_sets: Vec::new(),
             facts: Facts::default(),
+            repeated: RepeatedMetadata::default(),
             scratch: Vec::new(),
             zeros: Vec::new(),
         }
@@ -67,6 +72,16 @@ impl<'a> SummaryWorker<'a> {
         let mut sparse_messages = batch.sparse.iter();
         summaries.messages.reserve(batch.messages.len());
         for message in &batch.messages {
+            let metadata = large_metadata(message, pieces);
+            if let Some((version, frame)) = metadata
+                && let Some(&summary) = self.repeated.get(version, frame)
+            {
+                if let MessageBytes::Pieces(n) = message.bytes {
+                    pieces = pieces.get(n as usize..).unwrap_or_default();
+                }
+                summaries.messages.push(MessageSummary { row: message.row, ..summary });
+                continue;
+            }
             self.facts.row = message.row;
             let n_known = self.facts.dictionary.names().len();
             let mut sparse = None;
@@ -90,7 +105,7 @@ impl<'a> SummaryWorker<'a> {
             }
             update_cluster(self.cluster, &self.facts);
             self.facts.resolve_placeholders(&mut summaries.resolved);
-            summaries.messages.push(MessageSummary {
+            let summary = MessageSummary {
                 row: message.row,
                 direction: match message.kind {
                     MessageKind::Request(_) => Direction::Request,
@@ -111,7 +126,17 @@ impl<'a> SummaryWorker<'a> {
                 hides_fields: self.facts.is_masked
                     || sparse.is_some_and(|it| it.has_gap) && !self.facts.is_all_counted,
                 is_masked: self.facts.is_masked,
-            });
+            };
+            summaries.messages.push(summary);
+            if self.facts.names().len() > 0 {
+                self.repeated.clear();
+            } else if let Some((version, frame)) = metadata
+                && summary.problems == 0
+                && !summary.is_masked
+                && self.facts.dictionary.names().len() == n_known
+            {
+                self.repeated.insert(version, frame, summary);
+            }
         }
         batch.clear();
         let names = self.facts.dictionary.names().iter();
@@ -297,6 +322,27 @@ impl<'a> SummaryWorker<'a> {
         }
         *set
     }
+}
+
+/// The version and bytes of a Metadata response that is worth remembering. `pieces` start with those of
+/// the message.
+#[inline(always)]
+fn large_metadata<'m>(
+    message: &'m QueuedMessage<'_>,
+    pieces: &'m [&[u8]],
+) -> Option<(i16, Pieces<'m>)> {
+    let MessageKind::Response { api_key, version } = message.kind else {
+        return None;
+    };
+    if ApiKey(api_key) != ApiKey::METADATA {
+        return None;
+    }
+    let frame = Pieces::new(match &message.bytes {
+        MessageBytes::Contiguous(bytes) => slice::from_ref(bytes),
+        MessageBytes::Pieces(n) => pieces.get(..*n as usize)?,
+        MessageBytes::Sparse => return None,
+    });
+    is_worth_remembering(frame.len()).then_some((version, frame))
 }
 
 fn is_unknown_error(&code: &i16) -> bool {
