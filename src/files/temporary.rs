@@ -1,6 +1,11 @@
 //! Unnamed temporary files, whose errors name their directory and the variable that sets it.
 
-use std::{env, fs::File, io, path::Path};
+use std::{
+    env,
+    fs::File,
+    io::{self, BufReader, BufWriter, Seek, Write},
+    path::Path,
+};
 
 use crate::platform::TEMPORARY_DIR_VARIABLE;
 
@@ -13,10 +18,24 @@ pub(crate) fn ensure_temporary_directory() {
     }
 }
 
+/// Buffer size that amortises a system call, and still fits in the processor's cache.
+const BULK_BYTES: usize = 256 << 10;
+
 /// Creates a file that disappears when it is closed. Pass errors from writing it through
 /// [`in_temporary_directory`].
 pub(crate) fn temporary_file() -> io::Result<File> {
     tempfile::tempfile().map_err(in_temporary_directory)
+}
+
+/// Buffers the writes to a temporary file that may be as large as a capture.
+pub(crate) fn bulk_writer<W: Write>(file: W) -> BufWriter<W> {
+    BufWriter::with_capacity(BULK_BYTES, file)
+}
+
+/// Copies all of such a file to `out`.
+pub(crate) fn copy_from_start(mut file: &File, mut out: impl Write) -> io::Result<()> {
+    file.rewind()?;
+    io::copy(&mut BufReader::with_capacity(BULK_BYTES, file), &mut out).map(drop)
 }
 
 /// Says where a temporary file failed, which is often on another disk than the output.

@@ -21,6 +21,13 @@ pub(crate) struct Serialized {
     pub(crate) resized: Vec<(Range<usize>, usize)>,
 }
 
+impl Serialized {
+    /// A message that lacks no byte, and in which no size has changed.
+    pub(crate) fn whole(bytes: Vec<u8>) -> Serialized {
+        Serialized { bytes, uncaptured: Vec::new(), resized: Vec::new() }
+    }
+}
+
 /// Redacts a deferred batch, given as a message of its own.
 type RedactBatch<'a> = &'a mut dyn FnMut(&Tree) -> io::Result<Serialized>;
 

@@ -32,7 +32,7 @@ pub(crate) use format::{Codec, SNIFF_LEN, broker_text_file, file_type, with_arti
 pub use format::{Format, may_be_capture};
 pub(crate) use input::limits::{LimitReport, parse_size, size_text};
 pub use input::{BOOKMARKS_EXTENSION, Finder, FoundInputs, Input, MappedFile, Secret};
-pub(crate) use input::{InputFiles, Peeked, StandardInput, WindowSize};
+pub(crate) use input::{InputFiles, Map, Peeked, StandardInput, WindowSize};
 pub(crate) use live::{
     CopyOptions, LiveCapture, LiveMonitor, LiveOptions, LiveSource, LiveStatus, PacketFeed,
 };

@@ -59,6 +59,22 @@ pub(crate) fn cited_exchanges(index: &Index, entry: &Entry) -> Vec<usize> {
 }
 
 impl Cut {
+    fn new(connections: BTreeSet<u32>, period: Period) -> Cut {
+        let n_bytes = OVERHEAD_BYTES * connections.len() as u64;
+        Cut { exchanges: Vec::new(), connections, period, n_bytes }
+    }
+
+    fn add(&mut self, exchange: &Exchange) {
+        self.exchanges.push(exchange.n as usize);
+        self.n_bytes += size(exchange);
+    }
+
+    fn add_connection(&mut self, n: u32) {
+        if self.connections.insert(n) {
+            self.n_bytes += OVERHEAD_BYTES;
+        }
+    }
+
     pub(super) fn is_clearly_smaller_than(&self, other: &Cut) -> bool {
         self.n_bytes < other.n_bytes - other.n_bytes / MIN_SAVING
     }
@@ -91,7 +107,9 @@ impl<'a> Cutter<'a> {
                 || HANDSHAKE_APIS.contains(&exchange.api_key())
                     && self.connections.contains(&exchange.connection)
         });
-        assemble(exchanges, connections, Period::ALWAYS)
+        let mut cut = Cut::new(connections, Period::ALWAYS);
+        exchanges.for_each(|exchange| cut.add(&exchange));
+        cut
     }
 
     /// Successively larger excerpts that span the whole capture. The first has the cited
@@ -166,13 +184,9 @@ impl<'a> Cutter<'a> {
 
     /// The excerpt with the traffic of these connections during `period`.
     fn cut(&self, connections: &BTreeSet<u32>, period: Period) -> Cut {
-        let exchanges: Vec<Exchange> = self
-            .index
-            .exchanges()
-            .filter(|exchange| {
-                connections.contains(&exchange.connection) && period.overlaps(period_of(exchange))
-            })
-            .collect();
+        let exchanges = self.index.exchanges().filter(|exchange| {
+            period.overlaps(period_of(exchange)) && connections.contains(&exchange.connection)
+        });
         // An uncited connection whose exchanges all lie outside the period is omitted, because it
         // would look like a connection on which nothing was sent.
         let is_attempt = |n: u32| {
@@ -185,9 +199,13 @@ impl<'a> Cutter<'a> {
             .iter()
             .copied()
             .filter(|&n| self.connections.contains(&n) || is_attempt(n))
-            .chain(exchanges.iter().map(|exchange| exchange.connection))
             .collect();
-        assemble(exchanges.into_iter(), kept, period)
+        let mut cut = Cut::new(kept, period);
+        for exchange in exchanges {
+            cut.add(&exchange);
+            cut.add_connection(exchange.connection);
+        }
+        cut
     }
 
     /// The connections to the port of a broker or of a cited connection.
@@ -210,24 +228,6 @@ impl<'a> Cutter<'a> {
         let times = self.entry.evidence().iter().filter_map(|piece| piece.time);
         times.map(Period::at).chain(periods).reduce(Period::union).unwrap_or(Period::ALWAYS)
     }
-}
-
-fn assemble(
-    exchanges: impl Iterator<Item = Exchange>,
-    connections: BTreeSet<u32>,
-    period: Period,
-) -> Cut {
-    let mut cut = Cut {
-        exchanges: Vec::new(),
-        n_bytes: OVERHEAD_BYTES * connections.len() as u64,
-        connections,
-        period,
-    };
-    for exchange in exchanges {
-        cut.exchanges.push(exchange.n as usize);
-        cut.n_bytes += size(&exchange);
-    }
-    cut
 }
 
 /// The period from the first to the last byte of an exchange.

@@ -60,6 +60,8 @@ pub struct Catalogue {
     entries: Vec<Entry>,
     /// Indexes into `entries` of the request and the response, by API key.
     apis: Vec<[Option<usize>; 2]>,
+    /// Whether any entry has `added_fields`.
+    has_added_fields: bool,
     /// Cache for [`Catalogue::response_shapes`].
     shapes: OnceLock<Vec<ResponseShape>>,
 }
@@ -201,10 +203,8 @@ impl Catalogue {
 
     /// Whether the definition named `message` was loaded, and has a `field` that no embedded one has.
     pub(crate) fn is_added_field(&self, message: &str, field: &str) -> bool {
-        let idx = self.entries.binary_search_by(|entry| entry.name.as_ref().cmp(message));
-        idx.ok()
-            .and_then(|idx| self.entries.get(idx))
-            .is_some_and(|it| it.added_fields.contains(field))
+        self.has_added_fields
+            && self.entry(message).is_some_and(|entry| entry.added_fields.contains(field))
     }
 
     /// Builds the API key index. `entries` must be sorted by name.
@@ -242,7 +242,8 @@ impl Catalogue {
                 *slot = Some(idx);
             }
         }
-        Catalogue { entries, apis, shapes: OnceLock::new() }
+        let has_added_fields = entries.iter().any(|entry| !entry.added_fields.is_empty());
+        Catalogue { entries, apis, has_added_fields, shapes: OnceLock::new() }
     }
 
     /// One more than the highest API key that has a definition.

@@ -14,6 +14,7 @@
 
 mod masks;
 mod message_mask;
+mod packet_set;
 mod patch;
 mod write;
 
@@ -38,6 +39,7 @@ use super::{
     tls::key_log_for,
 };
 use masks::Presence;
+use packet_set::PacketSet;
 
 /// Recent packets searched for related IP fragments; matches the fragment limit of `net`.
 const MAX_RECENT_PACKETS: usize = 256;
@@ -49,7 +51,7 @@ const ALWAYS: RangeInclusive<i64> = i64::MIN..=i64::MAX;
 pub(crate) struct Excerpt<'s> {
     session: &'s Session,
     scan: PacketScan<'s>,
-    numbers: HashSet<u64>,
+    numbers: PacketSet,
     survey: WriterProfile,
     /// The time of the last packet.
     end: i64,
@@ -75,7 +77,7 @@ struct Selected {
 
 /// The packets and connections to select.
 struct Wanted {
-    packets: HashSet<u64>,
+    packets: PacketSet,
     /// Connections that are selected in full.
     full_connections: HashSet<(Endpoint, Endpoint)>,
     /// Connections that are selected during `period`.
@@ -107,7 +109,7 @@ impl<'s> Excerpt<'s> {
         let connections = selected.up_to.keys();
         let connections = connections.filter_map(|&n| session.index().connection(n).copied());
         let mut wanted = Wanted {
-            packets: HashSet::new(),
+            packets: PacketSet::default(),
             full_connections: HashSet::new(),
             connections: connections.map(|it| (it.client, it.server)).collect(),
             period,
@@ -131,14 +133,15 @@ impl<'s> Excerpt<'s> {
             for direction in [Direction::Request, Direction::Response] {
                 let message = exchange.message(direction);
                 let origins = message.map(|message| session.bytes(message).origins);
-                let origins = origins.into_iter().flatten();
-                wanted.packets.extend(origins.map(|origin| origin.packet));
+                for origin in origins.into_iter().flatten() {
+                    wanted.packets.insert(origin.packet);
+                }
             }
         }
         let mut excerpt = Excerpt {
             session,
             scan: PacketScan::new(session),
-            numbers: HashSet::new(),
+            numbers: PacketSet::default(),
             survey: WriterProfile::default().prefer(options.format),
             end: 0,
             hosts: BTreeSet::new(),
@@ -212,9 +215,6 @@ impl<'s> Excerpt<'s> {
     }
 
     fn record_payload(&mut self, segment: &Segment) {
-        if segment.payload.len == 0 || has_connection(&self.full_connections, segment.ends()) {
-            return;
-        }
         let payloads = self.payloads.entry(segment.ends()).or_default();
         // A shorter retransmission must not hide the payload that it lies in.
         match payloads.range_mut(..=segment.seq).next_back() {
@@ -239,16 +239,24 @@ impl<'s> Excerpt<'s> {
             recent.push_back(packet);
             for Original { segment, first_copy, .. } in segments.read(packet) {
                 copies.extend(first_copy.map(|first| [first, packet.number]));
-                let stream = streams.entry((segment.source, segment.destination)).or_default();
+                let stream = streams.entry(segment.ends()).or_insert_with_key(|&ends| {
+                    StreamState { period: wanted.period_of(ends), ..StreamState::default() }
+                });
                 let first = segment.seq.wrapping_add(1);
                 // The connection is listed under the addresses of the first copy of the SYN.
                 let is_copy = !stream.has_data && stream.syn.is_some_and(|(_, seq)| seq == first);
                 if segment.flags.has(Flags::SYN) && !is_copy {
                     stream.syn = Some((packet, first));
                 }
-                if wanted.includes(&segment) {
+                let is_in_period = stream
+                    .period
+                    .as_ref()
+                    .is_some_and(|period| period.contains(&segment.payload.time));
+                if is_in_period || wanted.packets.contains(segment.payload.packet) {
                     self.keep(&packet);
-                    self.record_payload(&segment);
+                    if segment.payload.len > 0 && stream.period != Some(ALWAYS) {
+                        self.record_payload(&segment);
+                    }
                     self.keep_fragments(&packet, &segment, &recent);
                     stream.end = Some(segment.seq.wrapping_add(segment.payload.len));
                     let syn = stream.syn.filter(|&(_, first)| first == segment.seq);
@@ -280,7 +288,7 @@ impl<'s> Excerpt<'s> {
     /// Keeps all NAT copies of each kept packet. `copies` pairs the number of a first copy with
     /// that of a later one.
     fn keep_copies(&mut self, mut copies: Vec<[u64; 2]>) {
-        let is_kept = |both: &&[u64; 2]| both.iter().any(|number| self.numbers.contains(number));
+        let is_kept = |both: &&[u64; 2]| both.iter().any(|&number| self.numbers.contains(number));
         let firsts: HashSet<u64> = copies.iter().filter(is_kept).map(|&[first, _]| first).collect();
         copies.retain(|[first, _]| firsts.contains(first));
         let numbers: HashSet<u64> = copies.into_iter().flatten().collect();
@@ -350,17 +358,20 @@ impl Selected {
 }
 
 impl Wanted {
-    fn includes(&self, segment: &Segment) -> bool {
-        self.packets.contains(&segment.payload.packet)
-            || has_connection(&self.full_connections, segment.ends())
-            || self.period.contains(&segment.payload.time)
-                && has_connection(&self.connections, segment.ends())
+    /// The period in which all segments between these addresses are selected.
+    fn period_of(&self, ends: Ends) -> Option<RangeInclusive<i64>> {
+        if has_connection(&self.full_connections, ends) {
+            return Some(ALWAYS);
+        }
+        has_connection(&self.connections, ends).then(|| self.period.clone())
     }
 }
 
 /// The state of one direction of a connection during the scan.
 #[derive(Default)]
 struct StreamState<'a> {
+    /// See [`Wanted::period_of`].
+    period: Option<RangeInclusive<i64>>,
     /// The SYN packet, and the sequence number of the first payload byte.
     syn: Option<(Packet<'a>, u32)>,
     /// Whether the SYN is selected.

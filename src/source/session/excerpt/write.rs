@@ -2,7 +2,7 @@
 
 use std::{
     fs::File,
-    io::{self, BufWriter, Seek, Write},
+    io::{self, Write},
 };
 
 use super::{Excerpt, masks::Masks, patch::PatchingWriter};
@@ -52,23 +52,22 @@ impl Excerpt<'_> {
     /// Does the work of [`Excerpt::write`] and [`Excerpt::indexed`] once.
     pub(crate) fn write_and_index(
         &self,
-        mut out: impl Write,
+        out: impl Write,
         secrecy: Secrecy,
         stop: &dyn Fn() -> bool,
     ) -> io::Result<(Changes, Session)> {
-        let Spooled { mut file, mut changes } = self.spool(secrecy, stop)?;
+        let Spooled { file, mut changes } = self.spool(secrecy, stop)?;
         if secrecy == Secrecy::Hide && self.needs_secrets() {
             changes = self.write(out, secrecy, stop)?;
         } else {
-            file.rewind()?;
-            io::copy(&mut file, &mut out)?;
+            files::copy_from_start(&file, out)?;
         }
         Ok((changes, self.index(&file)?))
     }
 
     fn spool(&self, secrecy: Secrecy, stop: &dyn Fn() -> bool) -> io::Result<Spooled> {
         let file = files::temporary_file()?;
-        let written = self.write_with(&self.key_log, BufWriter::new(&file), secrecy, stop);
+        let written = self.write_with(&self.key_log, files::bulk_writer(&file), secrecy, stop);
         Ok(Spooled { changes: written.map_err(files::in_temporary_directory)?, file })
     }
 
@@ -87,7 +86,7 @@ impl Excerpt<'_> {
         stop: &dyn Fn() -> bool,
     ) -> io::Result<Changes> {
         let n_packets = self.session.index().n_packets();
-        let n_omitted_packets = n_packets.saturating_sub(self.numbers.len() as u64);
+        let n_omitted_packets = n_packets.saturating_sub(self.numbers.len());
         let mut changes = Changes { n_omitted_packets, ..Changes::default() };
         let mut masks = match secrecy {
             Secrecy::Hide => {
@@ -101,7 +100,7 @@ impl Excerpt<'_> {
         writer.hosts(capture.hosts().into_iter().filter(|(it, _)| self.hosts.contains(it)))?;
         let mut writer = PatchingWriter::new(writer);
         for packet in self.scan.packets().take_while(|_| !stop()) {
-            if self.numbers.contains(&packet.number) {
+            if self.numbers.contains(packet.number) {
                 writer.push(packet)?;
             }
             let Some(masks) = &mut masks else {
@@ -109,7 +108,7 @@ impl Excerpt<'_> {
             };
             for original in segments.read(packet) {
                 let piece = original.segment.payload;
-                let len = if self.numbers.contains(&piece.packet) { piece.len } else { 0 };
+                let len = if self.numbers.contains(piece.packet) { piece.len } else { 0 };
                 let payload = capture.bytes(piece.place, len as usize);
                 if let Some(masked) = masks.apply(&original.segment, payload) {
                     let changed = payload.iter().zip(&masked).filter(|(old, new)| old != new);

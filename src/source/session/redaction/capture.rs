@@ -7,11 +7,9 @@ use std::{
     io::{self, Write},
 };
 
-use tempfile::SpooledTempFile;
-
 use super::{
-    boundaries::unconfirmed_exchanges, connection::Connection, packet::PacketWriter,
-    topic_names::naming_exchanges,
+    boundaries::unconfirmed_exchanges, connection::Connection, messages::MessageRedactor,
+    packet::PacketWriter, spool::SpoolWriter, topic_names::naming_exchanges,
 };
 use crate::message::redact::RedactionReport;
 use crate::parallel::map_in_order;
@@ -20,9 +18,6 @@ use crate::source::session::{
     packet_scan::{PacketScan, WriteOptions},
     rewrite::{Selection, connections::Connections, segments::segments},
 };
-
-/// A spool of up to this size stays in memory.
-const MAX_UNSPOOLED_BYTES: usize = 1 << 20;
 
 /// What was removed or changed in a redacted capture.
 #[derive(Default)]
@@ -48,8 +43,9 @@ pub(crate) fn write_redacted_capture(
     options: WriteOptions<'_>,
 ) -> io::Result<RedactedCapture> {
     let mut result = RedactedCapture::default();
-    let mut spool = SpooledTempFile::new(MAX_UNSPOOLED_BYTES);
+    let mut spool = SpoolWriter::new()?;
     let connections = redact_messages(session, selection, &mut spool, &mut result, options.stop)?;
+    let mut spool = spool.finish()?;
     let decrypted = connections.iter().filter(|it| it.is_decrypted && it.is_kept);
     result.n_decrypted_connections = decrypted.count();
     let mut connections = Connections::new(connections.into_iter().map(|mut connection| {
@@ -79,7 +75,7 @@ pub(crate) fn write_redacted_capture(
 fn redact_messages(
     session: &Session,
     selection: &Selection,
-    spool: &mut SpooledTempFile,
+    spool: &mut SpoolWriter,
     result: &mut RedactedCapture,
     stop: &dyn Fn() -> bool,
 ) -> io::Result<Vec<Connection>> {
@@ -109,11 +105,12 @@ fn redact_messages(
         let messages = exchange.request.iter().chain(&exchange.response);
         messages.map(|message| message.captured as usize).sum()
     };
+    let redactor = MessageRedactor::new(session);
     let redact = |exchange: &Exchange| {
         let is_written = is_selected(exchange) && !unconfirmed.contains(&(exchange.n as usize));
         let mut report = RedactionReport::default();
         let messages = directions.map(|direction| {
-            is_written.then(|| session.redacted_bytes(exchange, direction, &mut report))?
+            is_written.then(|| redactor.redact(exchange, direction, &mut report))?
         });
         (messages, report)
     };

@@ -2,13 +2,12 @@
 
 use std::{
     collections::HashMap,
-    io::{self, Read, Seek, SeekFrom, Write},
+    io::{self, Write},
     ops::Range,
 };
 
-use tempfile::SpooledTempFile;
-
 use super::packet::{PacketWriter, Payload, tcp_header};
+use super::spool::{Spool, SpoolWriter};
 use crate::message::redact::Serialized;
 use crate::protocol::wire::gaps;
 use crate::source::session::{
@@ -116,7 +115,7 @@ impl Connection {
         start: i64,
         Serialized { bytes, uncaptured, resized }: Serialized,
         origins: &[Origin],
-        spool: &mut SpooledTempFile,
+        spool: &mut SpoolWriter,
     ) -> io::Result<()> {
         let is_decrypted = self.is_decrypted;
         let (stream, _) = self.streams(direction);
@@ -129,7 +128,7 @@ impl Connection {
                 .push(in_stream(origin.range.clone()));
         }
         let captured_end = origins.last().map_or(0, |origin| origin.range.end);
-        let mut offset = spool.stream_position()?;
+        let mut offset = spool.end();
         let (mut read, mut mapped) = (0, 0);
         for (range, new_len) in resized.into_iter().chain([(captured_end..captured_end, 0)]) {
             let unchanged = gaps::captured(read..range.start, &uncaptured).map(|it| (it.len(), it));
@@ -143,8 +142,8 @@ impl Connection {
                 offset += len as u64;
             }
         }
-        spool.write_all(&bytes)?;
-        if spool.stream_position()? < offset {
+        spool.append(&bytes)?;
+        if spool.end() < offset {
             return Err(io::Error::other("a redacted message is too short"));
         }
         Ok(())
@@ -155,7 +154,7 @@ impl Connection {
         &mut self,
         capture: &Capture,
         original: &Original<'_>,
-        spool: &mut SpooledTempFile,
+        spool: &mut Spool,
         writer: &mut PacketWriter<impl Write>,
     ) -> io::Result<bool> {
         let Original { packet, segment, first_copy, .. } = original;
@@ -284,18 +283,16 @@ impl Stream {
         &self,
         placement: &Placement,
         is_truncated: bool,
-        spool: &mut SpooledTempFile,
+        spool: &mut Spool,
     ) -> io::Result<Vec<(i64, Payload)>> {
         let mut payloads: Vec<(i64, Payload)> = Vec::new();
         let mut end = None;
         let parts = placement.captured.iter().flat_map(|range| self.map.content(range.clone()));
         for (part, offset) in parts {
-            let mut bytes = vec![0; (part.end - part.start) as usize];
-            spool.seek(SeekFrom::Start(offset))?;
-            spool.read_exact(&mut bytes)?;
+            let bytes = spool.read(offset, (part.end - part.start) as usize)?;
             match payloads.last_mut() {
                 Some((_, last)) if end == Some(part.start) => last.bytes.extend(bytes),
-                _ => payloads.push((part.start, Payload { bytes, missing: 0 })),
+                _ => payloads.push((part.start, Payload { bytes: bytes.to_vec(), missing: 0 })),
             }
             end = Some(part.end);
         }

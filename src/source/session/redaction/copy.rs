@@ -3,7 +3,7 @@
 
 use std::{
     fs::File,
-    io::{self, BufWriter, Seek, Write},
+    io::{self, Write},
 };
 
 use super::Numbering;
@@ -24,7 +24,7 @@ impl RedactedCopy {
         options: WriteOptions<'_>,
     ) -> io::Result<RedactedCopy> {
         let file = files::temporary_file()?;
-        let mut out = BufWriter::new(&file);
+        let mut out = files::bulk_writer(&file);
         let written = write_redacted_capture(original, selection, &mut out, options)
             .and_then(|written| out.flush().map(|()| written))
             .map_err(|error| match error.kind() {
@@ -46,10 +46,8 @@ impl RedactedCopy {
         self.session.cited_numbers.get_or_init(numbering)
     }
 
-    pub(crate) fn write_to(&self, mut out: impl Write) -> io::Result<()> {
-        let mut file = &self.file;
-        file.rewind()?;
-        io::copy(&mut file, &mut out).map(drop)
+    pub(crate) fn write_to(&self, out: impl Write) -> io::Result<()> {
+        files::copy_from_start(&self.file, out)
     }
 }
 

@@ -4,8 +4,10 @@ mod boundaries;
 mod capture;
 mod connection;
 mod copy;
+mod messages;
 mod numbering;
 mod packet;
+mod spool;
 mod topic_names;
 
 pub(crate) use boundaries::unconfirmed_exchanges;

@@ -85,8 +85,10 @@ fn frame(
             return Err(io::Error::other("a connection mixes IPv4 and IPv6 addresses"));
         }
     };
-    let (mut frame, segment_len) = (Vec::new(), tcp.header_len() + len);
-    ip.tcp_header(tcp).write(&mut frame, captured).map_err(io::Error::other)?;
+    let segment_len = tcp.header_len() + len;
+    let builder = ip.tcp_header(tcp);
+    let mut frame = Vec::with_capacity(builder.size(captured.len()));
+    builder.write(&mut frame, captured).map_err(io::Error::other)?;
     if captured.len() < len {
         let mut packet = frame.get_mut(Ethernet2Header::LEN..).unwrap_or_default();
         let (mut ip, _) = IpHeaders::from_slice(packet).map_err(io::Error::other)?;

@@ -1,6 +1,6 @@
 //! Reads the TCP segments of a capture again, with the addresses that the index has for them.
 
-use std::iter;
+use std::{collections::VecDeque, iter};
 
 use crate::source::session::{Session, packet_scan::PacketScan, retrieve::AddressRestorer};
 use crate::traffic::capture::Packet;
@@ -55,6 +55,12 @@ pub(crate) fn segments<'s>(
     stop: &dyn Fn() -> bool,
 ) -> impl Iterator<Item = Original<'s>> {
     let mut segments = SegmentScan::new(session);
-    let packets = scan.packets().take_while(move |_| !stop());
-    packets.flat_map(move |packet| Vec::from_iter(segments.read(packet)))
+    let mut packets = scan.packets().take_while(move |_| !stop());
+    let mut pending = VecDeque::new();
+    iter::from_fn(move || {
+        while pending.is_empty() {
+            pending.extend(segments.read(packets.next()?));
+        }
+        pending.pop_front()
+    })
 }

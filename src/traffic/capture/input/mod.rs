@@ -28,6 +28,7 @@ pub(super) use derived_store::DerivedStore;
 pub(super) use finder::ensure_followable;
 pub use finder::{BOOKMARKS_EXTENSION, Finder, FoundInputs};
 pub(super) use followed_file::FollowedFile;
+pub(crate) use map::Map;
 pub use mapped_file::MappedFile;
 pub(crate) use overwrite_guard::InputFiles;
 pub(crate) use peek::{Peeked, StandardInput};
