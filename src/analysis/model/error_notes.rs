@@ -29,7 +29,7 @@ pub fn error_notes(tree: &Tree) -> Vec<ErrorNote> {
         misread.as_ref().is_some_and(|found| found.covers(tree, node)) || tree.is_guessed(node)
     };
     let mut notes: Vec<ErrorNote> = Vec::new();
-    for node in tree.nodes() {
+    for node in tree.notable_nodes() {
         let is_error = tree.node(node).is_some_and(|node| node.role == Role::ErrorCode);
         let Some(Value::Int16(code)) = tree.value(node).filter(|_| is_error) else {
             continue;

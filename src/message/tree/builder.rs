@@ -65,6 +65,7 @@ impl Builder {
         Builder {
             tree: Tree {
                 entries: Vec::new(),
+                notable: Vec::new(),
                 buffers: vec![Buffer::new(Arc::new(bytes), None, 0)],
                 problems: Vec::new(),
                 causes: Default::default(),
@@ -162,13 +163,18 @@ impl Builder {
         builder.set_buffers(tree.buffers.first().cloned());
         builder.tree.secrecy = tree.secrecy;
         if depth == Depth::All {
-            builder.tree.entries.reserve(n_nodes + TYPICAL_DEPTH);
+            builder.reserve(n_nodes);
         }
         builder
     }
 
     pub(super) fn capture_cluster(&self) -> Option<Arc<Cluster>> {
         self.tree.capture_cluster.clone()
+    }
+
+    /// Allocates the arena for `n_nodes` at once.
+    pub(super) fn reserve(&mut self, n_nodes: usize) {
+        self.tree.entries.reserve(n_nodes + TYPICAL_DEPTH);
     }
 
     pub(super) fn set_depth(&mut self, depth: Depth) {
@@ -229,15 +235,19 @@ impl Builder {
         }
     }
 
+    #[inline(always)]
     fn push(&mut self, node: Node, stored: Stored, span: Span) -> NodeId {
         let id = self.next_id();
-        self.tree.entries.push(Entry {
+        let entry = self.tree.entries.push_mut(Entry {
             node,
             stored,
             span,
             parent: self.open.last().map_or(NodeId::ROOT, |&(id, _)| id),
             end: id.0 + 1,
         });
+        if entry.is_notable() {
+            self.tree.notable.push(id);
+        }
         let buffer = self.tree.buffers.get_mut(usize::from(span.buffer.0));
         if let Some(nodes) = buffer.map(|buffer| &mut buffer.nodes) {
             if nodes.end == 0 {

@@ -3,8 +3,9 @@
 use super::{NodeId, Tree};
 use crate::protocol::event::{Role, Severity};
 
+/// Whether any of the [notable nodes](Tree::notable_nodes) has one of the `roles`.
 pub(super) fn has_role(tree: &Tree, roles: &[Role]) -> bool {
-    tree.entries.iter().any(|entry| roles.contains(&entry.node.role))
+    tree.notable_entries().any(|(_, entry)| roles.contains(&entry.node.role))
 }
 
 /// Whether any bytes of a tree are undecoded, or may have been read as the wrong field.

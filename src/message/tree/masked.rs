@@ -36,6 +36,7 @@ impl Tree {
 
     /// The value of a leaf; `None` for a compound. A hidden leaf of any type gives a string with `***`
     /// in place of the secret.
+    #[inline]
     pub fn value(&self, id: NodeId) -> Option<Value<'_>> {
         let value = self.raw_value(id)?;
         let span = self.span(id);
@@ -119,8 +120,9 @@ impl Tree {
     }
 
     /// Whether any byte of `span` must be masked.
+    #[inline]
     pub(crate) fn hides_any(&self, span: Span) -> bool {
-        self.secrecy == Secrecy::Hide && self.has_secret_in(span)
+        !self.hidden().is_empty() && self.has_secret_in(span)
     }
 
     /// Whether any byte of `span` is secret, shown or not.

@@ -15,6 +15,7 @@ mod damage;
 mod masked;
 mod metadata_log;
 mod misread_text;
+mod notable;
 mod outline;
 mod path;
 mod payloads;
@@ -97,6 +98,8 @@ pub struct NodeProblem {
 #[derive(Clone, Debug)]
 pub struct Tree {
     entries: Vec<Entry>,
+    /// See [`Tree::notable_nodes`]. Whatever replaces `entries` must replace this too.
+    notable: Vec<NodeId>,
     buffers: Vec<Buffer>,
     problems: Vec<NodeProblem>,
     causes: causes::Causes,
@@ -202,6 +205,7 @@ impl Tree {
     }
 
     /// Like [`Tree::value`], even if it is secret.
+    #[inline]
     pub(crate) fn raw_value(&self, id: NodeId) -> Option<Value<'_>> {
         let entry = self.entry(id)?;
         let content = |len: u32| {

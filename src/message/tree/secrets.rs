@@ -116,7 +116,7 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, first_log: Log) -> Vec<Spa
     let mut log = first_log;
     let mut leaves = Vec::new();
     let mut spans = Vec::new();
-    for (id, entry) in tree.nodes().zip(&tree.entries) {
+    for (id, entry) in tree.notable_entries() {
         let node = &entry.node;
         match (node.role, node.shape) {
             (Role::Secret, _) => leaves.push(id),

@@ -247,7 +247,8 @@ fn is_embedded(tree: &Tree, id: NodeId) -> bool {
 
 fn has_embedded(tree: &Tree) -> bool {
     let mut parts = tree.deferred_batches().filter_map(|batch| tree.batch_tree(batch.node));
-    tree.nodes().any(|id| is_embedded(tree, id)) || parts.any(|part| has_embedded(&part.tree))
+    tree.notable_nodes().any(|id| is_embedded(tree, id))
+        || parts.any(|part| has_embedded(&part.tree))
 }
 
 /// The embedded structures in wire order.
@@ -256,7 +257,7 @@ struct EmbeddedList<'a>(&'a Tree);
 impl EmbeddedList<'_> {
     fn add_to<L: SerializeSeq>(&self, list: &mut L) -> Result<(), L::Error> {
         let tree = self.0;
-        for id in tree.nodes() {
+        for id in tree.notable_nodes() {
             if is_embedded(tree, id) {
                 list.serialize_element(&Embedded(tree, id))?;
             } else if tree.deferred(id).is_some() {

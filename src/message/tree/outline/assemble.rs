@@ -4,7 +4,7 @@ use super::{
     batch::{Batch, BatchTree},
     buffers::BufferTable,
 };
-use crate::message::tree::{Entry, NodeId, NodeProblem, Tree, payloads::Payloads};
+use crate::message::tree::{Entry, NodeId, NodeProblem, Tree, notable, payloads::Payloads};
 use crate::protocol::wire::{BufferId, Span};
 
 /// The new id of each node of a tree. The nodes of a batch that was closed have that of the batch.
@@ -54,6 +54,7 @@ impl Tree {
             found.node = assembler.node_of(found, ids.of(found.node));
         }
         let mut tree = Tree {
+            notable: notable::of(&assembler.entries),
             entries: assembler.entries,
             buffers: assembler.buffers.buffers,
             problems,

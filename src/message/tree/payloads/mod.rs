@@ -7,7 +7,7 @@ mod splicer;
 
 use std::sync::{Arc, OnceLock};
 
-use super::{Builder, Entry, NodeId, Stored, Tree};
+use super::{Builder, Entry, NodeId, Stored, Tree, damage::has_role, notable};
 use crate::protocol::event::{Prefix, Role, Section, Shape, Value, Walker};
 use crate::protocol::records::Payload;
 use crate::protocol::value_format::{
@@ -272,6 +272,7 @@ impl Tree {
         }
         self.outline.renumber(|id| new_id(&moved, id.idx()));
         self.buffers.append(&mut splicer.buffers);
+        self.notable = notable::of(&splicer.entries);
         self.entries = splicer.entries;
         self.payloads.details = splicer.details;
         self.payloads.values = splicer.values;
@@ -287,9 +288,12 @@ fn lookup<T>(sorted: &[(NodeId, T)], id: NodeId) -> Option<&T> {
 /// Decodes the keys, values and known headers of data records, in wire order.
 fn find(tree: &Tree, kept: &Projection, purpose: Purpose) -> Vec<(NodeId, Expansion)> {
     let mut found = Vec::new();
+    if !has_role(tree, &[Role::Payload]) {
+        return found;
+    }
     let (mut n_fields, mut n_inflated, mut n_buffers) = (0, 0, tree.buffers.len());
     let mut topic = tree.payloads.topic.as_deref();
-    for (id, Entry { node, .. }) in tree.nodes().zip(&tree.entries) {
+    for (id, Entry { node, .. }) in tree.notable_entries() {
         match (node.role, tree.raw_value(id)) {
             (Role::TopicName | Role::TopicId, _) => {
                 topic = topic_named_by(tree, id).unwrap_or(topic)
