@@ -68,10 +68,10 @@ impl ReadableRecord<'_> {
         if let Some(Member::Headers(ids)) = members.get("headers") {
             let header = |&id: &NodeId| json!({"key": part(id, "key"), "value": part(id, "value")});
             let headers = ids.iter().map(header).collect();
-            members.set("headers", Member::Json(headers));
+            members.set("headers", Member::Json(Box::new(headers)));
         }
         let [key_fields, value_fields] = ["key", "value"].map(|name| {
-            members.set(name, Member::Json(part(id, name)));
+            members.set(name, Member::Json(Box::new(part(id, name))));
             let field = tree.field(id, name)?;
             matches!(tree.node(field)?.shape, Shape::Content { ty, .. } if ty != Format::Json.name())
                 .then_some(FieldJson(tree, field))

@@ -4,7 +4,6 @@
 //! Legacy message set entries are presented as batches too, so consumers need not know the format.
 
 use serde::ser::{Serialize, SerializeSeq, Serializer};
-use serde_json::Value as Json;
 
 use super::value::{JsonObject, Member, UNDECODED};
 use crate::message::tree::{BatchTree, NodeId, Tree};
@@ -122,14 +121,14 @@ fn field(tree: &Tree, id: NodeId, members: &mut JsonObject<'_>) {
         node.name,
         match value {
             Some(_) => Member::Node(id),
-            None => Member::Json(Json::Null),
+            None => Member::Null,
         },
     );
     if let (Role::Checksum { computed: Some(computed_crc) }, Some(Value::Uint32(stored))) =
         (node.role, value)
         && computed_crc != stored
     {
-        members.set(format!("computed_{}", node.name), Member::Json(computed_crc.into()));
+        members.set(format!("computed_{}", node.name), Member::Number(computed_crc.into()));
     }
 }
 
@@ -160,7 +159,7 @@ impl Record {
         let mut is_truncated = true;
         let mut members = JsonObject::new(tree);
         for name in ["offset", "timestamp", "key", "value"] {
-            members.set(name, Member::Json(Json::Null));
+            members.set(name, Member::Null);
         }
         members.set("headers", Member::Headers(Vec::new()));
         for child in tree.children(self.id) {
@@ -169,16 +168,16 @@ impl Record {
             };
             match (node.role, node.name) {
                 (Role::Offset { absolute }, _) => {
-                    members.set("offset", Member::Json(absolute.into()));
+                    members.set("offset", Member::Number(absolute.into()));
                 }
                 (Role::Timestamp { millis }, _) => {
-                    members.set("timestamp", Member::Json(millis.into()));
+                    members.set("timestamp", Member::Number(millis.into()));
                     let delta = integer(tree, child).filter(|_| is_record);
                     // With log-append time, the producer's timestamp is stored but overridden.
                     if let (Some(base), Some(delta)) = (self.base_timestamp, delta)
                         && base.wrapping_add(delta) != millis
                     {
-                        members.set("timestamp_delta", Member::Json(delta.into()));
+                        members.set("timestamp_delta", Member::Number(delta.into()));
                     }
                 }
                 (Role::Undecoded, _) => members.set(UNDECODED, Member::Bytes(vec![child])),
@@ -187,13 +186,16 @@ impl Record {
                     if let Some(Value::Int8(bits)) = tree.value(child)
                         && bits != 0
                     {
-                        members.set("attributes", Member::Json(bits.into()));
+                        members.set("attributes", Member::Number(bits.into()));
                     }
                 }
                 (_, "headers") => {
                     let headers = Headers::of(tree, child);
                     if headers.declared_count != Some(headers.ids.len() as i64) {
-                        members.set("headers_count", Member::Json(headers.declared_count.into()));
+                        members.set(
+                            "headers_count",
+                            Member::Json(Box::new(headers.declared_count.into())),
+                        );
                     }
                     is_truncated = headers.is_truncated;
                     members.set("headers", Member::Headers(headers.ids));
@@ -205,7 +207,7 @@ impl Record {
                     };
                     members.set(node.name, value);
                     if let Some(marker) = marker(tree, child) {
-                        members.set("control", Member::Json(marker.into()));
+                        members.set("control", Member::Json(Box::new(marker.into())));
                     }
                 }
                 _ => {}
@@ -286,7 +288,7 @@ fn message(tree: &Tree, id: NodeId) -> JsonObject<'_> {
     let compressed = messages.add(tree, id);
     let records = messages.records;
     let first = records.first().and_then(|record| record.offset(tree));
-    members.set("base_offset", Member::Json(first.into()));
+    members.set("base_offset", Member::Json(Box::new(first.into())));
     for child in tree.children(id) {
         let Some(node) = tree.node(child) else {
             continue;

@@ -6,7 +6,7 @@
 use std::{borrow::Cow, collections::HashMap};
 
 use serde::ser::{Serialize, SerializeMap, Serializer};
-use serde_json::Value as Json;
+use serde_json::{Number, Value as Json};
 
 use super::records::{Batches, Record, headers};
 use crate::analysis::model::hex::{Hex, hex};
@@ -30,10 +30,12 @@ pub(super) struct JsonObject<'t> {
     list: Vec<(Cow<'static, str>, Member)>,
 }
 
-/// The value of a member.
+/// The value of a member. Every field of a message becomes one, so the large variants are boxed.
 pub(super) enum Member {
+    Null,
+    Number(Number),
     /// A small, materialised value.
-    Json(Json),
+    Json(Box<Json>),
     /// The value of a node.
     Node(NodeId),
     /// Repeated elements without an enclosing array node, as in protobuf.
@@ -43,7 +45,7 @@ pub(super) enum Member {
     /// The raw bytes of a content node, without the length prefix.
     Content(NodeId),
     /// Unknown tagged fields.
-    Tags(Tags),
+    Tags(Box<Tags>),
     Records(Vec<Record>),
     /// Headers of a record.
     Headers(Vec<NodeId>),
@@ -119,6 +121,7 @@ impl<'t> JsonObject<'t> {
     }
 
     /// Adds a member, or replaces the one of that name.
+    #[inline]
     pub(super) fn set(&mut self, name: impl Into<Cow<'static, str>>, member: Member) {
         if matches!(member, Member::Node(id) if self.tree.is_missing(id)) {
             return;
@@ -147,11 +150,11 @@ impl<'t> JsonObject<'t> {
             self.set(UNDECODED, Member::Bytes(Vec::new()));
         }
         let before = match self.get(NOT_CAPTURED) {
-            Some(Member::Json(count)) => count.as_u64(),
+            Some(Member::Number(count)) => count.as_u64(),
             _ => None,
         };
         let count = before.unwrap_or(0) + self.tree.span(id).len as u64;
-        self.set(NOT_CAPTURED, Member::Json(count.into()));
+        self.set(NOT_CAPTURED, Member::Number(count.into()));
     }
 
     pub(super) fn add_tagged(&mut self, id: NodeId) {
@@ -174,7 +177,7 @@ impl<'t> JsonObject<'t> {
                 continue;
             }
             if self.get("_unknown").is_none() {
-                self.set("_unknown", Member::Tags(Tags::default()));
+                self.set("_unknown", Member::Tags(Box::default()));
             }
             if let Some(Member::Tags(tags)) = self.get("_unknown") {
                 tags.set(tag, first);
@@ -209,6 +212,8 @@ impl Serialize for MemberValue<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let &MemberValue(tree, member) = self;
         match member {
+            Member::Null => serializer.serialize_unit(),
+            Member::Number(number) => number.serialize(serializer),
             Member::Json(json) => json.serialize(serializer),
             Member::Node(id) => NodeValue(tree, *id).serialize(serializer),
             Member::List(ids) => serializer.collect_seq(ids.iter().map(|&id| NodeValue(tree, id))),

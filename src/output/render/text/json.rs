@@ -63,8 +63,8 @@ impl Formatter for EscapingFormatter {
     where
         W: ?Sized + io::Write,
     {
-        let is_printable = |byte| matches!(byte, b' '..=b'~');
-        if fragment.bytes().all(is_printable) {
+        // Without an early exit, the loop is vectorised.
+        if fragment.bytes().fold(true, |all, byte| all & matches!(byte, b' '..=b'~')) {
             return out.write_all(fragment.as_bytes());
         }
         let mut utf8 = [0; 4];
