@@ -71,7 +71,11 @@ fn is_plain_token(bytes: &[u8]) -> bool {
 
 /// A string field as text, masked as in a tree if it holds a secret.
 pub(crate) fn masked_text(bytes: &[u8]) -> Cow<'_, str> {
-    if has_secret(bytes) { HIDDEN.into() } else { String::from_utf8_lossy(bytes) }
+    if has_secret(bytes) {
+        return HIDDEN.into();
+    }
+    // This validates ASCII several times as fast as the lossy conversion does.
+    str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::Borrowed)
 }
 
 /// `[authzid] NUL authcid NUL passwd` (RFC 4616), split before the first NUL. Two Kafka strings of

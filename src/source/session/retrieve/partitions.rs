@@ -371,6 +371,8 @@ impl Sink for PartitionReader<'_> {
         if is_wanted { Descend::Into } else { Descend::Skip }
     }
 
+    // Each caller has one type of value, so inlining leaves few of the arms.
+    #[inline(always)]
     fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
         let follows_name = std::mem::take(&mut self.position.follows_name);
         if let n_records @ 1.. = self.position.counter.value(node.role, value)

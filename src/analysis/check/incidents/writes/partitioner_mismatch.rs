@@ -61,7 +61,8 @@ type Splits<'k, 'a> = (BTreeMap<&'k Vec<u8>, Split<'a>>, usize);
 /// The keys of one topic in the sample.
 #[derive(Default)]
 struct Keys<'a> {
-    uses: HashMap<Vec<u8>, BTreeMap<ClientKey<'a>, KeyUse>>,
+    /// The uses of each key, sorted by producer. Most keys have only one.
+    uses: HashMap<Vec<u8>, Vec<(ClientKey<'a>, KeyUse)>>,
     /// The producers that sent a key to several partitions, and so do not partition by key.
     unkeyed_producers: BTreeSet<ClientKey<'a>>,
 }
@@ -134,7 +135,12 @@ impl<'a> Keys<'a> {
     fn add(&mut self, key: &[u8], client: ClientKey<'a>, n: u32, ordinal: u32, partition: i32) {
         let placement = Placement { n, ordinal, partition };
         let unused = KeyUse { first: placement, elsewhere: None, n_records: 0 };
-        let usage = self.uses.entry(key.to_vec()).or_default().entry(client).or_insert(unused);
+        let uses = self.uses.entry(key.to_vec()).or_insert_with(|| Vec::with_capacity(1));
+        let idx = uses.partition_point(|(producer, _)| *producer < client);
+        let (_, usage) = match uses.get_mut(idx) {
+            Some(known) if known.0 == client => known,
+            _ => uses.insert_mut(idx, (client, unused)),
+        };
         usage.n_records += 1;
         if usage.first.partition != partition {
             usage.elsewhere.get_or_insert(placement);
@@ -147,7 +153,7 @@ impl<'a> Keys<'a> {
     fn between_producers(&self) -> Option<Splits<'_, 'a>> {
         let shared = self.uses.iter().filter(|(_, producers)| producers.len() > 1);
         let split = shared.clone().filter_map(|(key, producers)| {
-            let all = || producers.iter().map(|(&client, usage)| (client, usage.first));
+            let all = || producers.iter().map(|(client, usage)| (*client, usage.first));
             let keyed = all().find(|(client, _)| !self.unkeyed_producers.contains(client))?;
             let other = all().find(|(_, other)| other.partition != keyed.1.partition)?;
             Some((key, [keyed, other]))
@@ -159,7 +165,10 @@ impl<'a> Keys<'a> {
     /// The keys that one producer sent to several partitions, if that is true of at least half of
     /// those that it repeats. Round robin over two partitions splits that many.
     fn within_producer(&self, client: ClientKey<'a>) -> Option<Splits<'_, 'a>> {
-        let own = self.uses.iter().filter_map(|(key, all)| Some((key, all.get(&client)?)));
+        let own = self.uses.iter().filter_map(|(key, all)| {
+            let idx = all.binary_search_by_key(&client, |(producer, _)| *producer).ok()?;
+            all.get(idx).map(|(_, usage)| (key, usage))
+        });
         let n_repeated = own.clone().filter(|(_, usage)| usage.n_records > 1).count();
         let split = own.filter_map(|(key, usage)| {
             Some((key, [(client, usage.first), (client, usage.elsewhere?)]))
@@ -230,7 +239,8 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
     let mut n_records = 0;
     let mut n_affected = 0;
     for (key, producers) in &keys.uses {
-        let n_with_key: usize = producers.values().map(|usage| usage.n_records).sum();
+        let n_with_key: usize =
+            producers.iter().map(|(_, usage)| usage).map(|usage| usage.n_records).sum();
         n_records += n_with_key;
         n_affected += if split.contains_key(key) { n_with_key } else { 0 };
     }
