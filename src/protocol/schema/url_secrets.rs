@@ -15,12 +15,12 @@ pub(crate) fn secret_ranges(text: &[u8]) -> Vec<Range<usize>> {
     let mut at = 0;
     while let Some(len) = text.get(at..).and_then(scheme_end) {
         let start = at + len;
-        let rest = text.get(start..).unwrap_or_default();
-        let urls = rest.split(|&byte| byte <= b' ').next().unwrap_or_default();
+        let urls = first_word(text.get(start..).unwrap_or_default());
         let found = user_information(urls).chain(parameter_values(urls));
         ranges.extend(found.filter(|it| !it.is_empty()).map(|it| start + it.start..start + it.end));
         at = start + urls.len();
     }
+    ranges.extend(after_variables(text));
     ranges.sort_unstable_by_key(|range| range.start);
     ranges.dedup_by(|next, kept| {
         let overlaps = next.start < kept.end;
@@ -45,6 +45,26 @@ pub(crate) fn masked(text: &[u8]) -> Option<Vec<u8>> {
 fn scheme_end(text: &[u8]) -> Option<usize> {
     let is_pattern = |at: usize| text.get(..at).is_some_and(|before| before.ends_with(b"*"));
     Some(memmem::find_iter(text, AFTER_SCHEME).find(|&at| !is_pattern(at))? + AFTER_SCHEME.len())
+}
+
+/// The values in each query that follows a config provider's variable (KIP-297), which can hold the
+/// scheme and the host, as in `${env:URL}?token=secret`.
+fn after_variables(text: &[u8]) -> Vec<Range<usize>> {
+    let (mut ranges, mut at) = (Vec::new(), 0);
+    while let Some(n_before) = text.get(at..).and_then(|rest| memmem::find(rest, b"${")) {
+        let start = at + n_before;
+        let word = first_word(text.get(start..).unwrap_or_default());
+        let query_at = memchr(b'?', word).unwrap_or(word.len());
+        let values = parameter_values(word.get(query_at..).unwrap_or_default());
+        let shifted = |it: Range<usize>| start + query_at + it.start..start + query_at + it.end;
+        ranges.extend(values.filter(|it| !it.is_empty()).map(shifted));
+        at = start + word.len();
+    }
+    ranges
+}
+
+fn first_word(text: &[u8]) -> &[u8] {
+    text.split(|&byte| byte <= b' ').next().unwrap_or_default()
 }
 
 /// For each URL of a list that lacks its first scheme, all that precedes the last `@`. People write `@`

@@ -31,6 +31,8 @@ fn the_user_information_and_the_values_of_parameters_are_masked() {
         "https://***@idp.example.com:8443/token",
         "redis://***@cache",
         "${env:SCHEME}://***@idp/token",
+        "${env:URL}?secret=***",
+        "${file:/etc/idp.properties:url}/token?id=***&secret=***",
         "<scheme>://***@idp/token",
         "https://***@one,https://***@two",
         "https://bucket/jwks?X-Amz-Signature=***&key=***",
@@ -65,6 +67,8 @@ fn values_that_resemble_credentials_stay_readable() {
         "User:kafka/host@EXAMPLE.COM;User:admin@example.com",
         "https://idp:8443/realms/kafka/token",
         "file:///etc/kafka/jwks.json",
+        "${env:URL}/token",
+        "User:${env:ADMIN}@EXAMPLE.COM;User:CN=admin",
     ] {
         assert_eq!(shown(value), [value; 3]);
     }
