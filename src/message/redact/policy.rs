@@ -74,8 +74,11 @@ pub(super) fn actions(tree: &Tree, untrusted: &[bool]) -> Vec<Action> {
 pub(crate) fn is_public_text(bytes: &[u8]) -> bool {
     let is_plain = |c: char| !c.is_control() && c != char::REPLACEMENT_CHARACTER || c == '\n';
     // The user information or the query of a URL (RFC 3986 section 3).
-    let has_credentials =
-        |text: &str| text.split_once("://").is_some_and(|(_, rest)| rest.contains(['@', '?']));
+    // A config provider's variable can hold its scheme.
+    let has_credentials = |text: &str| {
+        text.split_once("://").is_some_and(|(_, rest)| rest.contains(['@', '?']))
+            || text.contains('?') && text.contains("${")
+    };
     str::from_utf8(bytes).is_ok_and(|text| text.chars().all(is_plain) && !has_credentials(text))
 }
 

@@ -47,20 +47,37 @@ fn scheme_end(text: &[u8]) -> Option<usize> {
     Some(memmem::find_iter(text, AFTER_SCHEME).find(|&at| !is_pattern(at))? + AFTER_SCHEME.len())
 }
 
-/// The values in each query that follows a config provider's variable (KIP-297), which can hold the
-/// scheme and the host, as in `${env:URL}?token=secret`.
+/// The values of the parameters that follow a config provider's variable, which can hold the scheme and
+/// the host, as in `${env:URL}/keys?token=secret`.
 fn after_variables(text: &[u8]) -> Vec<Range<usize>> {
     let (mut ranges, mut at) = (Vec::new(), 0);
-    while let Some(n_before) = text.get(at..).and_then(|rest| memmem::find(rest, b"${")) {
-        let start = at + n_before;
-        let word = first_word(text.get(start..).unwrap_or_default());
-        let query_at = memchr(b'?', word).unwrap_or(word.len());
-        let values = parameter_values(word.get(query_at..).unwrap_or_default());
-        let shifted = |it: Range<usize>| start + query_at + it.start..start + query_at + it.end;
-        ranges.extend(values.filter(|it| !it.is_empty()).map(shifted));
-        at = start + word.len();
+    while let Some(len) = text.get(at..).and_then(variable_end) {
+        at += len;
+        let rest = text.get(at..).unwrap_or_default();
+        if starts_with_parameters(rest) {
+            let url = first_word(rest);
+            let values = parameter_values(url).filter(|it| !it.is_empty());
+            ranges.extend(values.map(|it| at + it.start..at + it.end));
+            at += url.len();
+        }
     }
     ranges
+}
+
+/// The offset after the first `${provider:key}` (KIP-297).
+fn variable_end(text: &[u8]) -> Option<usize> {
+    let start = memmem::find(text, b"${")?;
+    let colon = start + memchr(b':', text.get(start..)?)?;
+    Some(colon + memchr(b'}', text.get(colon..)?)? + 1)
+}
+
+/// Whether `text` has at most a port and a path before `?name=`, or before another delimiter of a
+/// parameter. A regular expression or a list of principals has other characters there.
+fn starts_with_parameters(text: &[u8]) -> bool {
+    let is_in_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"-._~%".contains(byte);
+    let mut rest = text.iter().skip_while(|byte| is_in_name(byte) || b":/".contains(byte));
+    rest.next().is_some_and(|byte| b"?#&;".contains(byte))
+        && rest.find(|byte| !is_in_name(byte) && **byte != b'&') == Some(&b'=')
 }
 
 fn first_word(text: &[u8]) -> &[u8] {

@@ -33,6 +33,10 @@ fn the_user_information_and_the_values_of_parameters_are_masked() {
         "${env:SCHEME}://***@idp/token",
         "${env:URL}?secret=***",
         "${file:/etc/idp.properties:url}/token?id=***&secret=***",
+        "${env:JDBC_URL};user=***;password=***",
+        "${env:URL}&secret=***",
+        "${env:URL}#access_token=***",
+        "${file:/etc/my dir/idp:host}:8443/${env:REALM}?secret=***",
         "<scheme>://***@idp/token",
         "https://***@one,https://***@two",
         "https://bucket/jwks?X-Amz-Signature=***&key=***",
@@ -68,6 +72,9 @@ fn values_that_resemble_credentials_stay_readable() {
         "https://idp:8443/realms/kafka/token",
         "file:///etc/kafka/jwks.json",
         "${env:URL}/token",
+        "${ssm::/kafka/url?ttl=300000},${ssm::/b}",
+        "RULE:^CN=${env:P}(.*?),OU=(.*?),O=(.*?)$/$1/L,DEFAULT",
+        "User:${env:ADMIN};User:CN=admin",
         "User:${env:ADMIN}@EXAMPLE.COM;User:CN=admin",
     ] {
         assert_eq!(shown(value), [value; 3]);
