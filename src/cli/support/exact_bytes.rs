@@ -85,12 +85,14 @@ impl ExactBytes {
     fn write(&self, out: &mut impl Write, place: Place, tree: &Tree) -> io::Result<()> {
         if !tree.hidden().is_empty() {
             self.omit(Cause::Secret, place);
-            Ok(())
-        } else if self.is_hex {
-            writeln!(out, "{}", hex(&tree.masked_frame()))
-        } else {
-            out.write_all(&tree.masked_frame())
+            return Ok(());
         }
+        self.frame(out, &tree.masked_frame())
+    }
+
+    /// Writes a whole message that has no masked secret.
+    pub(in crate::cli) fn frame(&self, out: &mut impl Write, bytes: &[u8]) -> io::Result<()> {
+        if self.is_hex { writeln!(out, "{}", hex(bytes)) } else { out.write_all(bytes) }
     }
 
     fn omit(&self, cause: Cause, place: Place) {

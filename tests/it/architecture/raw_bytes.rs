@@ -47,9 +47,10 @@ const DECODER_CALLERS: &[&str] = &[
     "src/analysis/stats/clients/build.rs",
     "src/source/record_scan/clusters.rs",
     "src/source/record_scan/coordinator.rs",
-    // They implement the decoders, or mask an export.
+    // They implement the decoders, or find what an export must mask.
     "src/source/session/excerpt/message_mask.rs",
     "src/source/session/retrieve/decode_sink.rs",
+    "src/source/session/retrieve/secret_free.rs",
 ];
 
 #[test]

@@ -211,6 +211,10 @@ impl Printer<'_> {
         exchange: &Exchange,
     ) -> io::Result<()> {
         for direction in self.directions() {
+            if let Some(frame) = self.session.secret_free_frame(exchange, direction) {
+                writer.frame(out, &frame)?;
+                continue;
+            }
             let catalogue = Catalogue::current();
             let opened =
                 self.session.open_message(catalogue, exchange, direction, TreeBudget::USUAL);

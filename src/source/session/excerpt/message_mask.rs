@@ -3,9 +3,9 @@
 use std::ops::Range;
 
 use crate::message::redact::{InPlace, mask_in_place};
-use crate::message::tree::{SecretSigns, TreeBudget};
+use crate::message::tree::TreeBudget;
 use crate::protocol::event::{Node, Role, Scope, Shape};
-use crate::protocol::{schema::secrets::may_quote_secrets, wire::gaps};
+use crate::protocol::wire::gaps;
 use crate::source::session::{Direction, Exchange, Kind, Session, Status};
 
 const SIZE_PREFIX_LEN: usize = 4;
@@ -32,7 +32,7 @@ impl MessageMask {
         direction: Direction,
     ) -> Option<MessageMask> {
         let sent = exchange.message(direction).filter(|it| !it.place.is_derived())?;
-        if sent.is_fully_captured() && !may_have_secrets(session, exchange, direction) {
+        if sent.is_fully_captured() && !session.may_have_secrets(exchange, direction) {
             let kept = Vec::from_iter(std::iter::once(0..sent.size as usize));
             return Some(MessageMask { kept, ..MessageMask::default() });
         }
@@ -62,15 +62,6 @@ impl MessageMask {
         let kept = public.take_while(|part| part.start < end).map(|it| it.start..it.end.min(end));
         Some(MessageMask { kept: kept.collect(), ..MessageMask::default() })
     }
-}
-
-/// Whether a fully captured message is worth a tree.
-fn may_have_secrets(session: &Session, exchange: &Exchange, direction: Direction) -> bool {
-    let mut signs = SecretSigns::default();
-    exchange.problems > 0
-        || may_quote_secrets(exchange.api_key())
-        || session.raw_decode_dyn(exchange, direction, &mut signs).is_none()
-        || signs.has_any
 }
 
 /// Includes an `Acks` of 0, without which the request would seem unanswered.

@@ -14,6 +14,7 @@ mod projection;
 mod reassembly;
 mod redacted;
 mod redecode;
+mod secret_free;
 mod shared_cluster_ids;
 mod topic_instances;
 mod validation;
