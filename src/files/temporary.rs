@@ -32,7 +32,7 @@ pub(crate) fn bulk_writer<W: Write>(file: W) -> BufWriter<W> {
     BufWriter::with_capacity(BULK_BYTES, file)
 }
 
-/// Copies all of such a file to `out`.
+/// Copies a whole file to `out`.
 pub(crate) fn copy_from_start(mut file: &File, mut out: impl Write) -> io::Result<()> {
     file.rewind()?;
     io::copy(&mut BufReader::with_capacity(BULK_BYTES, file), &mut out).map(drop)

@@ -22,7 +22,7 @@ pub(crate) struct Serialized {
 }
 
 impl Serialized {
-    /// A message that lacks no byte, and in which no size has changed.
+    /// A fully captured message in which no size has changed.
     pub(crate) fn whole(bytes: Vec<u8>) -> Serialized {
         Serialized { bytes, uncaptured: Vec::new(), resized: Vec::new() }
     }

@@ -173,7 +173,7 @@ impl Builder {
     }
 
     /// Allocates the arena for `n_nodes` at once.
-    pub(super) fn reserve(&mut self, n_nodes: usize) {
+    pub(crate) fn reserve(&mut self, n_nodes: usize) {
         self.tree.entries.reserve(n_nodes + TYPICAL_DEPTH);
     }
 

@@ -7,8 +7,9 @@ use super::{Entry, NodeId, Stored, Tree};
 use crate::protocol::event::{Role, Shape, Value};
 
 impl Tree {
-    /// The nodes in wire order, without plain numbers, structs, arrays and tagged fields. Error codes
-    /// other than 0 are included.
+    /// The nodes in wire order, except structs, arrays, tagged fields and most numbers. The numbers
+    /// that are left out have no role, or are lengths, partitions, broker ids, offsets, timestamps or
+    /// the error code 0.
     pub(crate) fn notable_nodes(&self) -> impl Iterator<Item = NodeId> {
         self.notable.iter().copied()
     }

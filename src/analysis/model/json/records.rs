@@ -192,10 +192,7 @@ impl Record {
                 (_, "headers") => {
                     let headers = Headers::of(tree, child);
                     if headers.declared_count != Some(headers.ids.len() as i64) {
-                        members.set(
-                            "headers_count",
-                            Member::Json(Box::new(headers.declared_count.into())),
-                        );
+                        members.set("headers_count", Member::optional(headers.declared_count));
                     }
                     is_truncated = headers.is_truncated;
                     members.set("headers", Member::Headers(headers.ids));
@@ -288,7 +285,7 @@ fn message(tree: &Tree, id: NodeId) -> JsonObject<'_> {
     let compressed = messages.add(tree, id);
     let records = messages.records;
     let first = records.first().and_then(|record| record.offset(tree));
-    members.set("base_offset", Member::Json(Box::new(first.into())));
+    members.set("base_offset", Member::optional(first));
     for child in tree.children(id) {
         let Some(node) = tree.node(child) else {
             continue;

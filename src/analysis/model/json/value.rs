@@ -51,6 +51,12 @@ pub(super) enum Member {
     Headers(Vec<NodeId>),
 }
 
+impl Member {
+    pub(super) fn optional(number: Option<i64>) -> Member {
+        number.map_or(Member::Null, |number| Member::Number(number.into()))
+    }
+}
+
 /// Tag numbers and their values. A repeated tag keeps its first position and its last value.
 #[derive(Default)]
 pub(super) struct Tags {

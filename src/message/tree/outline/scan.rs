@@ -27,9 +27,6 @@ use crate::protocol::wire::{BufferId, Span};
 /// The slots that problems in deferred batches leave for the batches that are opened.
 const MIN_FREE_SLOTS: usize = 8192;
 
-/// Messages without records, which have the most nodes for their size, rarely have fewer bytes for each.
-const BYTES_PER_FIELD: usize = 2;
-
 impl Builder {
     /// Like [`Builder::decode`], but the tree is an outline if it would exceed `budget`.
     pub(crate) fn decode_within<T>(
@@ -41,9 +38,6 @@ impl Builder {
         let cluster = self.capture_cluster();
         let run = |mut builder: Builder, max_weight| {
             builder.set_depth(Depth::BatchesUpTo(max_weight));
-            builder.reserve(
-                (bytes.len() / BYTES_PER_FIELD).min(max_weight).min(TreeBudget::USUAL.max_weight),
-            );
             let result = decode(&bytes, &mut builder);
             (builder, result)
         };
@@ -61,7 +55,6 @@ impl Builder {
             builder.into_unmasked().scanned(skipped, budget.stop)
         };
         tree.max_weight = budget.max_weight;
-        tree.entries.shrink_to(2 * tree.len());
         (tree, result)
     }
 }

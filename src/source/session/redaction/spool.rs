@@ -8,7 +8,7 @@ use std::{
 use crate::files;
 use crate::traffic::capture::Map;
 
-/// After this many bytes have been read, their pages are unmapped, which bounds the resident memory.
+/// After this many bytes have been read, their pages are unmapped, which on Unix bounds the resident memory.
 const MAX_MAPPED_BYTES: usize = 16 << 20;
 
 pub(super) struct SpoolWriter {
@@ -17,6 +17,7 @@ pub(super) struct SpoolWriter {
 }
 
 impl SpoolWriter {
+    /// Like the other errors of the spool, its error does not name the temporary directory.
     pub(super) fn new() -> io::Result<SpoolWriter> {
         Ok(SpoolWriter { out: files::bulk_writer(tempfile::tempfile()?), len: 0 })
     }

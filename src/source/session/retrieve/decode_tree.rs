@@ -18,6 +18,12 @@ use crate::source::session::{Exchange, Kind, Message, Session, Termination};
 /// The number of candidate APIs listed for a response without its request.
 const MAX_LISTED_CANDIDATES: usize = 6;
 
+/// A message rarely has more than one node for every two bytes.
+const MIN_BYTES_PER_NODE: usize = 2;
+
+/// The nodes to allocate for a message with records, whose size says little about their number.
+const NODES_OF_ONE_RECORD: usize = 56;
+
 /// A decoded message and its captured bytes.
 #[derive(Debug)]
 pub struct DecodedMessage {
@@ -130,7 +136,11 @@ impl Session {
         budget: TreeBudget<'_>,
         bytes: Vec<u8>,
     ) -> (Tree, Option<Decoded>) {
-        let builder = Builder::with_cluster(self.cluster());
+        let mut builder = Builder::with_cluster(self.cluster());
+        let has_records = exchange.api_key().records_direction() == Some(direction);
+        let max_nodes =
+            if has_records { NODES_OF_ONE_RECORD } else { TreeBudget::USUAL.max_weight };
+        builder.reserve((bytes.len() / MIN_BYTES_PER_NODE).min(max_nodes));
         match (exchange.kind, exchange.api, direction) {
             (Kind::SaslToken, _, _) => {
                 let (tree, ()) = builder.decode(bytes, |bytes, sink| {

@@ -35,7 +35,7 @@ pub(crate) struct SummaryWorker<'a> {
     /// For each topic, by name id, the number of the set that holds only that topic; 0 if unknown.
     singleton_sets: Vec<u32>,
     facts: Facts,
-    /// Valid until a message tells something new of the cluster, such as the name of a topic id.
+    /// Cleared when a message adds a topic name or a broker address, which can change a summary.
     repeated: RepeatedMetadata<MessageSummary>,
     /// Reassembly buffer for messages that span several packets.
     scratch: Vec<u8>,

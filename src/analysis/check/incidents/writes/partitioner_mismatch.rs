@@ -239,8 +239,7 @@ fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Inc
     let mut n_records = 0;
     let mut n_affected = 0;
     for (key, producers) in &keys.uses {
-        let n_with_key: usize =
-            producers.iter().map(|(_, usage)| usage).map(|usage| usage.n_records).sum();
+        let n_with_key: usize = producers.iter().map(|(_, usage)| usage.n_records).sum();
         n_records += n_with_key;
         n_affected += if split.contains_key(key) { n_with_key } else { 0 };
     }
