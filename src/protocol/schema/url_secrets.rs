@@ -47,37 +47,24 @@ fn scheme_end(text: &[u8]) -> Option<usize> {
     Some(memmem::find_iter(text, AFTER_SCHEME).find(|&at| !is_pattern(at))? + AFTER_SCHEME.len())
 }
 
-/// The values of the parameters that follow a config provider's variable, which can hold the scheme and
-/// the host, as in `${env:URL}/keys?token=secret`.
+/// The values of the parameters in each word that starts with a config provider's variable (KIP-297).
+/// That can hold the scheme and the host, as in `${env:URL}/keys?token=secret`.
 fn after_variables(text: &[u8]) -> Vec<Range<usize>> {
     let (mut ranges, mut at) = (Vec::new(), 0);
-    while let Some(len) = text.get(at..).and_then(variable_end) {
-        at += len;
-        let rest = text.get(at..).unwrap_or_default();
-        if starts_with_parameters(rest) {
-            let url = first_word(rest);
-            let values = parameter_values(url).filter(|it| !it.is_empty());
-            ranges.extend(values.map(|it| at + it.start..at + it.end));
-            at += url.len();
+    for start in memmem::find_iter(text, b"${") {
+        let (before, variable) = text.split_at(start);
+        let starts_word = before.last().is_none_or(|it| *it <= b' ' || b"\"'([,".contains(it));
+        if start < at || !starts_word {
+            continue;
         }
+        let Some(len) = memchr(b'}', variable) else { break };
+        at = start + len + 1;
+        let url = first_word(text.get(at..).unwrap_or_default());
+        let values = parameter_values(url).filter(|it| !it.is_empty());
+        ranges.extend(values.map(|it| at + it.start..at + it.end));
+        at += url.len();
     }
     ranges
-}
-
-/// The offset after the first `${provider:key}` (KIP-297).
-fn variable_end(text: &[u8]) -> Option<usize> {
-    let start = memmem::find(text, b"${")?;
-    let colon = start + memchr(b':', text.get(start..)?)?;
-    Some(colon + memchr(b'}', text.get(colon..)?)? + 1)
-}
-
-/// Whether `text` has at most a port and a path before `?name=`, or before another delimiter of a
-/// parameter. A regular expression or a list of principals has other characters there.
-fn starts_with_parameters(text: &[u8]) -> bool {
-    let is_in_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"-._~%".contains(byte);
-    let mut rest = text.iter().skip_while(|byte| is_in_name(byte) || b":/".contains(byte));
-    rest.next().is_some_and(|byte| b"?#&;".contains(byte))
-        && rest.find(|byte| !is_in_name(byte) && **byte != b'&') == Some(&b'=')
 }
 
 fn first_word(text: &[u8]) -> &[u8] {

@@ -37,6 +37,8 @@ fn the_user_information_and_the_values_of_parameters_are_masked() {
         "${env:URL}&secret=***",
         "${env:URL}#access_token=***",
         "${file:/etc/my dir/idp:host}:8443/${env:REALM}?secret=***",
+        "${URL}/users/a@example.com/keys?filter[a]=***&token=***",
+        "${file:${env:DIR}/idp:url};ssl;password=***",
         "<scheme>://***@idp/token",
         "https://***@one,https://***@two",
         "https://bucket/jwks?X-Amz-Signature=***&key=***",
@@ -74,6 +76,7 @@ fn values_that_resemble_credentials_stay_readable() {
         "${env:URL}/token",
         "${ssm::/kafka/url?ttl=300000},${ssm::/b}",
         "RULE:^CN=${env:P}(.*?),OU=(.*?),O=(.*?)$/$1/L,DEFAULT",
+        "RULE:^${env:P}-?CN=(.*)$/$1/L,DEFAULT",
         "User:${env:ADMIN};User:CN=admin",
         "User:${env:ADMIN}@EXAMPLE.COM;User:CN=admin",
     ] {
