@@ -137,9 +137,10 @@ impl Session {
         bytes: Vec<u8>,
     ) -> (Tree, Option<Decoded>) {
         let mut builder = Builder::with_cluster(self.cluster());
-        let has_records = exchange.api_key().records_direction() == Some(direction);
+        let may_have_records =
+            exchange.api.is_none() || exchange.api_key().records_direction() == Some(direction);
         let max_nodes =
-            if has_records { NODES_OF_ONE_RECORD } else { TreeBudget::USUAL.max_weight };
+            if may_have_records { NODES_OF_ONE_RECORD } else { TreeBudget::USUAL.max_weight };
         builder.reserve((bytes.len() / MIN_BYTES_PER_NODE).min(max_nodes));
         match (exchange.kind, exchange.api, direction) {
             (Kind::SaslToken, _, _) => {
