@@ -7,4 +7,5 @@ mod large_fetches;
 mod live_window;
 mod log_segments;
 mod partitions;
+mod repeated_metadata;
 mod tcp_segments;
