@@ -11,7 +11,7 @@ use crate::support::{
     program::kafscope,
     random::Random,
     recording::{Recording, recordings},
-    sweep,
+    sweep::{self, property},
 };
 
 /// The lines of `check` after the heading of the clients.
@@ -382,9 +382,7 @@ fn records_without_acks_are_counted_beside_the_written_ones() {
     assert!(summary.contains("wrote 1 record to "), "{summary}");
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_connection_on_loopback_joins_another_address_only_if_it_bootstraps_that() {
+fn a_connection_on_loopback_joins_another_address_only_if_it_bootstraps_that(n_rounds: usize) {
     let (local, broker) = ([127, 0, 0, 1], [10, 0, 1, 1]);
     let open = |net: &mut Network, address| {
         let mut socket = net.socket(1, 9092);
@@ -395,7 +393,7 @@ fn a_connection_on_loopback_joins_another_address_only_if_it_bootstraps_that() {
         socket
     };
     let mut random = Random(5);
-    for _ in 0..64 {
+    for _ in 0..n_rounds {
         let [does_work, is_followed, is_soon, keeps_asking] =
             [(); 4].map(|()| random.below(2) == 0);
         let mut net = Network::new();
@@ -413,6 +411,8 @@ fn a_connection_on_loopback_joins_another_address_only_if_it_bootstraps_that() {
         assert_eq!(accounts(&net.file).len(), if is_one { 1 } else { 2 });
     }
 }
+
+property!(a_connection_on_loopback_joins_another_address_only_if_it_bootstraps_that, quick: 3, slow: 64);
 
 #[test]
 fn a_healthy_client_hides_no_failing_one_with_its_id_on_loopback() {

@@ -10,7 +10,7 @@ use crate::support::{
     program::kafscope,
     random::Random,
     recording::{Recording, recordings},
-    sweep,
+    sweep::{self, property},
 };
 #[cfg(unix)]
 use crate::support::{pty::Terminal, tls_fixtures::stored};
@@ -112,12 +112,10 @@ fn damaged(mut recording: Recording, damage: Damage, random: &mut Random) -> Rec
     recording
 }
 
-#[test]
-#[ignore = "slow"]
-fn each_count_is_exact_or_a_marked_bound() {
+fn each_count_is_exact_or_a_marked_bound(n_rounds: usize) {
     let mut random = Random(1);
     let (mut n_marked, mut failures) = (0, Vec::new());
-    for name in sweep::sample(recordings(), 10, &mut random) {
+    for name in sweep::sample(recordings(), n_rounds, &mut random) {
         let recording = Recording::read(&name);
         let complete = figures(&recording);
         assert!(complete.values().all(|&(_, is_marked)| !is_marked), "{name}");
@@ -140,14 +138,14 @@ fn each_count_is_exact_or_a_marked_bound() {
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
-    assert!(n_marked > 100, "{n_marked}");
+    assert!(n_marked > 10 * n_rounds, "{n_marked}");
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_capture_that_only_starts_and_ends_in_the_traffic_has_no_mark() {
+property!(each_count_is_exact_or_a_marked_bound, quick: 1, slow: 10);
+
+fn a_capture_that_only_starts_and_ends_in_the_traffic_has_no_mark(n_rounds: usize) {
     let mut random = Random(7);
-    for name in sweep::sample(recordings(), 6, &mut random) {
+    for name in sweep::sample(recordings(), n_rounds, &mut random) {
         let mut recording = Recording::read(&name);
         let n_packets = recording.packets.len();
         recording.packets.truncate(n_packets - random.below(n_packets / 3));
@@ -158,6 +156,8 @@ fn a_capture_that_only_starts_and_ends_in_the_traffic_has_no_mark() {
         assert!(marked.is_none() || skips(), "{name}: {marked:?}");
     }
 }
+
+property!(a_capture_that_only_starts_and_ends_in_the_traffic_has_no_mark, quick: 1, slow: 6);
 
 fn produce(n_records: usize, codec: i16) -> Json {
     let records = vec![json!({"value": "61".repeat(200)}); n_records];

@@ -8,6 +8,7 @@ use crate::support::{
     program::kafscope,
     random::Random,
     recording::{DIRECTORY, incidents_of},
+    sweep::property,
 };
 
 const SECOND: u64 = 1_000_000;
@@ -55,10 +56,8 @@ fn the_duplicates_of_a_real_client_have_the_mark() {
 }
 
 /// A retry may have new timestamps, and share its batch with new records.
-#[test]
-#[ignore = "slow"]
-fn exactly_the_records_that_were_sent_before_have_the_mark() {
-    for seed in 0..12 {
+fn exactly_the_records_that_were_sent_before_have_the_mark(n_rounds: u64) {
+    for seed in 0..n_rounds {
         let (mut random, mut traffic) = (Random(seed), Traffic::new());
         let (mut expected, mut n_duplicated, mut end) = (Vec::new(), 0, 1);
         let renews_timestamps = seed % 2 == 0;
@@ -96,6 +95,8 @@ fn exactly_the_records_that_were_sent_before_have_the_mark() {
         assert_eq!(traffic.json(&["stats", "--by=offsets"])[0]["duplicated"], n_duplicated);
     }
 }
+
+property!(exactly_the_records_that_were_sent_before_have_the_mark, quick: 2, slow: 12);
 
 #[test]
 fn an_equal_record_in_another_partition_does_not_take_the_mark() {

@@ -13,7 +13,7 @@ use crate::support::{
     payload::{encoded, hex},
     planted_secrets::framed,
     random::{Random, api_plans},
-    sweep,
+    sweep::{self, property},
 };
 
 /// A valid frame of one API version.
@@ -72,16 +72,16 @@ fn a_valid_frame_of_every_version_is_accepted_only_alone_and_with_its_size() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn every_prefix_is_an_error_also_with_a_size_that_fits_it() {
-    for example in sweep::sample(Example::all(), 40, &mut Random(12)) {
+fn every_prefix_is_an_error_also_with_a_size_that_fits_it(n_rounds: usize) {
+    for example in sweep::sample(Example::all(), n_rounds, &mut Random(12)) {
         for len in 0..example.frame.len() {
             example.assert_rejects(&example.frame[..len]);
             example.assert_rejects(&framed(&[&example.frame[len.min(4)..len]]));
         }
     }
 }
+
+property!(every_prefix_is_an_error_also_with_a_size_that_fits_it, quick: 3, slow: 40);
 
 #[test]
 fn garbage_and_unknown_types_are_errors() {

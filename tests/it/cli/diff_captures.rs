@@ -8,6 +8,7 @@ use crate::support::{
     capture_builder::{Traffic, lines},
     program::{Run, kafscope},
     random::Random,
+    sweep::property,
 };
 
 const SAMPLE: &str = "samples/cluster.pcap.zst";
@@ -65,12 +66,10 @@ fn unpaired(listed: &[Json], part: &Path) -> BTreeMap<String, usize> {
     counts
 }
 
-#[test]
-#[ignore = "slow"]
-fn removed_exchanges_are_reported_by_client_and_api_and_nothing_else_differs() {
+fn removed_exchanges_are_reported_by_client_and_api_and_nothing_else_differs(n_rounds: usize) {
     let (directory, mut random) = (tempfile::tempdir().unwrap(), Random(176));
     let listed = lines(&kafscope(&["list", SAMPLE, "--json", "--sort", "n"], ""));
-    for round in 0..6 {
+    for round in 0..n_rounds {
         let client = &listed[random.below(listed.len())]["client_id"];
         let removed = Vec::from_iter(listed.iter().filter(|row| {
             if round % 2 == 0 { row["client_id"] == *client } else { random.below(5) == 0 }
@@ -87,6 +86,8 @@ fn removed_exchanges_are_reported_by_client_and_api_and_nothing_else_differs() {
         assert_eq!(unpaired(&listed, &part), expected, "round {round}");
     }
 }
+
+property!(removed_exchanges_are_reported_by_client_and_api_and_nothing_else_differs, quick: 2, slow: 6);
 
 #[test]
 fn one_extra_request_shifts_nothing_and_clients_keep_to_themselves() {

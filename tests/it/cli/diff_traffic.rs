@@ -6,6 +6,7 @@ use crate::support::{
     capture_builder::{Traffic, lines},
     program::kafscope,
     random::Random,
+    sweep::property,
     tui_tree::Tui,
 };
 
@@ -49,11 +50,9 @@ fn noise(traffic: &mut Traffic, random: &mut Random) {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn noise_is_no_change_and_a_planted_rate_names_its_client_and_host() {
+fn noise_is_no_change_and_a_planted_rate_names_its_client_and_host(n_rounds: usize) {
     let mut random = Random(176);
-    for _ in 0..4 {
+    for _ in 0..n_rounds {
         assert_eq!(changes(&minute(|traffic, _| noise(traffic, &mut random))), [] as [Json; 0]);
         let host = 1 + random.below(3) as u8;
         let found = changes(&minute(|traffic, is_after| {
@@ -69,6 +68,8 @@ fn noise_is_no_change_and_a_planted_rate_names_its_client_and_host() {
         assert!((8.0..12.0).contains(&before) && (38.0..42.0).contains(&after), "{change}");
     }
 }
+
+property!(noise_is_no_change_and_a_planted_rate_names_its_client_and_host, quick: 1, slow: 4);
 
 #[test]
 fn a_slow_broker_is_one_row_for_all_its_clients() {

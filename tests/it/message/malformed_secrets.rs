@@ -15,7 +15,7 @@ use crate::support::{
     planted_secrets::{DOCUMENT_FORMATS, MARKER, connected, export, framed, leaks},
     program::kafscope,
     random::Random,
-    sweep,
+    sweep::{self, property},
 };
 
 const TOPIC: &str = "orders";
@@ -101,11 +101,9 @@ fn assert_hidden(tree: &Tree, text: &str) {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn no_byte_of_a_secret_config_shows() {
+fn no_byte_of_a_secret_config_shows(n_rounds: usize) {
     let mut random = Random(1);
-    for (message, version) in MESSAGES {
+    for (message, version) in MESSAGES.into_iter().take(n_rounds) {
         for value in [MARKER.to_owned(), MARKER.repeat(4), [MARKER; 20].join("\n")] {
             let mut configs = vec![json!({"Name": CREDENTIAL, "Value": value})];
             if message.ends_with("Response") {
@@ -119,6 +117,8 @@ fn no_byte_of_a_secret_config_shows() {
         }
     }
 }
+
+property!(no_byte_of_a_secret_config_shows, quick: 1, slow: MESSAGES.len());
 
 #[test]
 fn configs_without_a_secret_stay_readable() {

@@ -21,7 +21,7 @@ use crate::support::{
     program::kafscope,
     random::Random,
     recording::warnings,
-    sweep,
+    sweep::{self, property},
     tui_shop::hex,
 };
 
@@ -236,11 +236,9 @@ fn a_compressed_batch_with_a_secret_is_masked_and_others_are_not() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn exchanges_that_share_a_packet_with_a_selected_one_are_masked() {
+fn exchanges_that_share_a_packet_with_a_selected_one_are_masked(n_rounds: u64) {
     let mut random = Random(5);
-    for seed in 0..sweep::size(10, 200) {
+    for seed in 0..n_rounds {
         let mut wire = Wire::new(Route::Plain, seed);
         let selected = random.below(4);
         let exchanges = Vec::from_iter((0..4).map(|n| {
@@ -259,6 +257,8 @@ fn exchanges_that_share_a_packet_with_a_selected_one_are_masked() {
         assert!(!kinds.contains(&json!("malformed")), "{seed}: {kinds:?}");
     }
 }
+
+property!(exchanges_that_share_a_packet_with_a_selected_one_are_masked, quick: 1, slow: sweep::size(10, 200));
 
 #[test]
 fn payload_that_is_not_listed_is_masked() {

@@ -13,7 +13,7 @@ use crate::support::{
     program::kafscope,
     raised::raised,
     random::Random,
-    sweep,
+    sweep::{self, property},
     tui_shop::orders,
 };
 
@@ -65,16 +65,14 @@ fn assert_valid_before_and_after(original: &[u8]) {
     assert_eq!(rows(&redacted), rows(original));
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_valid_response_with_any_gaps_is_not_malformed_before_or_after_redaction() {
+fn a_valid_response_with_any_gaps_is_not_malformed_before_or_after_redaction(n_rounds: usize) {
     let mut random = Random(11);
     for entry in entries() {
         let full = [&entry[..], &entry[..entry.len() - 9]].concat();
         let partitions = json!([{"AbortedTransactions": [{}, {}], "Records": hex(&entry)}, {"Records": hex(&full)}]);
         for version in [4, 12] {
             let body = fetched(&partitions, version);
-            let starts = sweep::sample(Vec::from_iter(0..body.len()), 150, &mut random);
+            let starts = sweep::sample(Vec::from_iter(0..body.len()), n_rounds, &mut random);
             let cases = starts.into_iter().map(|mut at| {
                 let mut gaps = Vec::new();
                 while at < body.len() {
@@ -89,6 +87,8 @@ fn a_valid_response_with_any_gaps_is_not_malformed_before_or_after_redaction() {
         }
     }
 }
+
+property!(a_valid_response_with_any_gaps_is_not_malformed_before_or_after_redaction, quick: 5, slow: 150);
 
 #[test]
 #[ignore = "slow"]

@@ -11,6 +11,7 @@ use crate::support::{
     payload::{encoded, hex},
     program::kafscope,
     random::Random,
+    sweep::property,
 };
 
 fn request(api: &str, values: &serde_json::Value) -> Vec<u8> {
@@ -41,12 +42,10 @@ fn shows(output: &str, password: &str) -> bool {
     parts.any(|it| output.contains(&hex(&it)) || output.contains(str::from_utf8(&it).unwrap()))
 }
 
-#[test]
-#[ignore = "slow"]
-fn no_interpretation_shows_the_password() {
+fn no_interpretation_shows_the_password(n_rounds: usize) {
     let mut random = Random(1);
     let mut n_withheld = 0;
-    for round in 0..16 {
+    for round in 0..n_rounds {
         let password = String::from_iter((0..12).map(|_| random.word()));
         let mut frame = login(&password);
         match round % 4 {
@@ -61,8 +60,10 @@ fn no_interpretation_shows_the_password() {
         let rivals = lines(&run).into_iter().filter(|line| line["type"] == "reading");
         n_withheld += rivals.filter(|line| line["secrets_hidden"] == true).count();
     }
-    assert!(n_withheld >= 12, "{n_withheld}");
+    assert!(n_withheld >= n_rounds * 3 / 4, "{n_withheld}");
 }
+
+property!(no_interpretation_shows_the_password, quick: 4, slow: 16);
 
 #[test]
 fn a_rival_has_its_bytes_unless_a_secret_is_hidden() {

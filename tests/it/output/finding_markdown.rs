@@ -12,7 +12,7 @@ use crate::support::{
     program::kafscope,
     random::Random,
     recording::{DIRECTORY, Recording, recordings_of_every_kind},
-    sweep,
+    sweep::{self, property},
 };
 
 const MAX_ISSUE_CHARS: usize = 65_536;
@@ -203,11 +203,9 @@ fn only_a_flag_adds_whole_messages() {
     assert_eq!((n_requests(&[]), n_requests(&["--messages", "2"])), (0, 2));
 }
 
-#[test]
-#[ignore = "slow"]
-fn it_fits_an_issue_however_long_the_names_and_lists_are() {
+fn it_fits_an_issue_however_long_the_names_and_lists_are(n_rounds: usize) {
     let mut random = Random(15);
-    for _ in 0..sweep::size(3, 30) {
+    for _ in 0..n_rounds {
         let mut name = |max: usize| {
             ["`", "é", "\u{fdd0}", "a|"][random.below(4)].repeat(1 + random.below(max))
         };
@@ -233,6 +231,8 @@ fn it_fits_an_issue_however_long_the_names_and_lists_are() {
         );
     }
 }
+
+property!(it_fits_an_issue_however_long_the_names_and_lists_are, quick: 1, slow: sweep::size(3, 30));
 
 #[test]
 fn every_redacted_document_says_so() {

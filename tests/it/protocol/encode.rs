@@ -186,14 +186,11 @@ fn plans() -> impl Iterator<Item = &'static Plan> {
     })
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 8, failure_persistence: None, ..Default::default() })]
-
-    #[test]
-    #[ignore = "slow"]
-    fn every_message_and_version_round_trips(seed: u64) {
+/// Each round has a value for every `step`th plan.
+fn messages_round_trip(n_rounds: u32, step: usize) {
+    proptest!(ProptestConfig::with_cases(n_rounds), |(seed: u64)| {
         let mut rng = Rng(seed);
-        for plan in plans() {
+        for plan in plans().step_by(step) {
             let value = rng.structure(&plan.body);
             let name = format!("{} {}", plan.name, plan.version);
             let bytes = body(plan, &value).unwrap_or_else(|error| panic!("{name}: {error}"));
@@ -202,7 +199,22 @@ proptest! {
             // Compression is deterministic.
             prop_assert_eq!(body(plan, &again), Ok(bytes), "{}", name);
         }
-    }
+    });
+}
+
+#[test]
+fn some_messages_round_trip() {
+    messages_round_trip(1, 5);
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_message_and_version_round_trips() {
+    messages_round_trip(8, 1);
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 8, failure_persistence: None, ..Default::default() })]
 
     #[test]
     fn every_kind_of_batch_round_trips(seed: u64) {

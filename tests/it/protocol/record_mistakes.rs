@@ -16,6 +16,7 @@ use crate::support::{
     payload::hex,
     program::kafscope,
     random::Random,
+    sweep::property,
 };
 
 const TIME: i64 = 1_700_000_000_000;
@@ -122,9 +123,7 @@ fn wrong_encodings_of_record_fields_are_named_and_repaired() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn different_mistakes_in_the_lengths_of_a_header_are_a_guess() {
+fn different_mistakes_in_the_lengths_of_a_header_are_a_guess(n_rounds: u64) {
     let mixed: [Encoder; 2] = [
         |w, name, n| {
             when(name == "header key", || w.uvarint(n as u64 + 1))
@@ -136,7 +135,7 @@ fn different_mistakes_in_the_lengths_of_a_header_are_a_guess() {
         },
     ];
     let alike: Encoder = |w, name, n| when(name.starts_with("header "), || w.uvarint(n as u64 + 1));
-    for seed in 0..4 {
+    for seed in 0..n_rounds {
         let broken = batch(seed, mixed[seed as usize % 2]);
         for records in [broken.bytes(), broken.compressed(Codec::Gzip).bytes()] {
             assert_diagnosed(&records, "possibly");
@@ -146,6 +145,8 @@ fn different_mistakes_in_the_lengths_of_a_header_are_a_guess() {
         assert_repaired(&batch(seed, alike).bytes(), cause, &correct(seed).bytes());
     }
 }
+
+property!(different_mistakes_in_the_lengths_of_a_header_are_a_guess, quick: 1, slow: 4);
 
 #[test]
 fn a_record_length_without_its_high_bits_is_named() {

@@ -12,7 +12,7 @@ use crate::support::{
     batch_builder::Batch,
     program::{Run, kafscope},
     random::Random,
-    sweep,
+    sweep::{self, property},
     vectors::unhex,
 };
 
@@ -117,11 +117,9 @@ fn the_diagnosis_blames_the_wrong_byte_and_is_printed_last() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn produced_records_that_are_not_a_batch_are_an_error() {
+fn produced_records_that_are_not_a_batch_are_an_error(n_rounds: usize) {
     let mut random = Random(4);
-    for version in (0..=13).step_by(sweep::step(4)) {
+    for version in (0..=13).step_by(sweep::step(4)).take(n_rounds) {
         let batch = random_batch(&mut random);
         let mut contents = vec![batch[22..].to_vec(), br#"{"order":17,"amount":100}"#.to_vec()];
         let len = 1 + random.below(80);
@@ -139,6 +137,8 @@ fn produced_records_that_are_not_a_batch_are_an_error() {
         }
     }
 }
+
+property!(produced_records_that_are_not_a_batch_are_an_error, quick: 1, slow: 14);
 
 #[test]
 #[ignore = "slow"]

@@ -24,3 +24,25 @@ pub(crate) fn sample<T>(mut items: Vec<T>, n: usize, random: &mut Random) -> Vec
     }
     items
 }
+
+/// Makes two tests of a function that takes its number of rounds: a quick sample and a slow one.
+macro_rules! property {
+    ($name:ident, quick: $quick:expr, slow: $slow:expr) => {
+        mod $name {
+            use super::*;
+
+            #[test]
+            fn quick() {
+                $name($quick);
+            }
+
+            #[test]
+            #[ignore = "slow"]
+            fn slow() {
+                $name($slow);
+            }
+        }
+    };
+}
+
+pub(crate) use property;

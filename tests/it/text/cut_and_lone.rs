@@ -3,7 +3,9 @@
 
 use serde_json::Value as Json;
 
-use crate::support::{batch_builder::Batch, payload::hex, program::kafscope, random::Random};
+use crate::support::{
+    batch_builder::Batch, payload::hex, program::kafscope, random::Random, sweep::property,
+};
 
 /// A DeleteTopics v3 request for `topic`, whose name starts at offset 25.
 fn delete_topic(topic: &str) -> Vec<u8> {
@@ -13,11 +15,9 @@ fn delete_topic(topic: &str) -> Vec<u8> {
     [&(content.len() as u32).to_be_bytes(), &content[..]].concat()
 }
 
-#[test]
-#[ignore = "slow"]
-fn the_tree_shows_the_start_of_a_cut_string_and_json_does_not() {
+fn the_tree_shows_the_start_of_a_cut_string_and_json_does_not(n_rounds: usize) {
     let mut random = Random(1);
-    for _ in 0..10 {
+    for _ in 0..n_rounds {
         let topic = format!("{}.{}", random.word(), random.word());
         let n = random.below(topic.len());
         let cut = hex(&delete_topic(&topic)[..25 + n]);
@@ -33,6 +33,8 @@ fn the_tree_shows_the_start_of_a_cut_string_and_json_does_not() {
         assert!(diff.contains(&format!("0x{}", &cut[46..])), "{diff}");
     }
 }
+
+property!(the_tree_shows_the_start_of_a_cut_string_and_json_does_not, quick: 1, slow: 10);
 
 #[test]
 fn a_wrong_length_is_no_cut() {

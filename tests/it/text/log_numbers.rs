@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use crate::support::{program::kafscope, random::Random};
+use crate::support::{program::kafscope, random::Random, sweep::property};
 
 const KEY: &str = "API key";
 const VERSION: &str = "API version";
@@ -76,9 +76,7 @@ fn a_version_finds_its_api_later_in_the_line_or_above() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_neighbouring_label_changes_no_meaning() {
+fn a_neighbouring_label_changes_no_meaning(n_rounds: usize) {
     let labels = [
         ("apiKey", Some(KEY)),
         ("api_version", Some(VERSION)),
@@ -91,7 +89,7 @@ fn a_neighbouring_label_changes_no_meaning() {
     let neighbours =
         ["apiKey=NONE", "size=unknown", "topic=orders", "correlationId=null", "max=no"];
     let mut random = Random(161);
-    for _ in 0..40 {
+    for _ in 0..n_rounds {
         let (mut fields, mut expected) = (vec!["Request failed".to_owned()], Vec::new());
         for _ in 0..3 {
             let ((label, role), value) = (labels[random.below(7)], 300 + random.below(600) as i64);
@@ -103,11 +101,11 @@ fn a_neighbouring_label_changes_no_meaning() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn only_the_log_text_in_json_is_explained() {
+property!(a_neighbouring_label_changes_no_meaning, quick: 3, slow: 40);
+
+fn only_the_log_text_in_json_is_explained(n_rounds: usize) {
     let mut random = Random(6);
-    for name in ["version", "size", "length", "Size"].into_iter().cycle().take(12) {
+    for name in ["version", "size", "length", "Size"].into_iter().cycle().take(n_rounds) {
         let mut value =
             json!({"type": "request", name: random.below(500), "unit": "bytes", "n": 7});
         let written = |value: &Json| {
@@ -121,6 +119,8 @@ fn only_the_log_text_in_json_is_explained() {
         written(&value).iter().for_each(|text| assert_numbers(text, &[(SIZE, size)]));
     }
 }
+
+property!(only_the_log_text_in_json_is_explained, quick: 2, slow: 12);
 
 #[test]
 fn a_member_named_size_counts_if_it_spells_another_protocol() {

@@ -8,6 +8,7 @@ use crate::support::{
     network_scene::{CLIENT, Network, SERVER},
     program::kafscope,
     random::Random,
+    sweep::property,
 };
 
 /// What `tcpdump -x` prints for these payloads and their senders, without the packet `lost_idx`.
@@ -50,11 +51,9 @@ fn exchanges() -> [[Vec<u8>; 2]; 2] {
     ]
 }
 
-#[test]
-#[ignore = "slow"]
-fn no_lost_packet_of_a_login_reveals_its_secret() {
+fn no_lost_packet_of_a_login_reveals_its_secret(n_rounds: usize) {
     let mut random = Random(28);
-    for round in 0..10 {
+    for round in 0..n_rounds {
         // No word in it suggests a credential.
         let secret = "QZ".repeat(6 + random.below(40));
         let (mechanism, token) = match round % 2 {
@@ -92,6 +91,8 @@ fn no_lost_packet_of_a_login_reveals_its_secret() {
         }
     }
 }
+
+property!(no_lost_packet_of_a_login_reveals_its_secret, quick: 2, slow: 10);
 
 #[test]
 fn a_gap_between_messages_belongs_to_the_later_one() {

@@ -10,6 +10,7 @@ use crate::support::{
     payload::{encoded, hex},
     program::{Run, kafscope},
     random::Random,
+    sweep::property,
 };
 
 const PROMPTS: [&str; 4] =
@@ -45,11 +46,9 @@ fn repair(text: &str) -> Run {
     kafscope(&["decode", "--repair"], text)
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_repair_keeps_a_prompt_in_a_record() {
+fn a_repair_keeps_a_prompt_in_a_record(n_rounds: usize) {
     let mut random = Random(161);
-    for prompt in PROMPTS.into_iter().cycle().take(8) {
+    for prompt in PROMPTS.into_iter().cycle().take(n_rounds) {
         let valid = produce(&format!("$ {}\n{prompt} {}\n", random.word(), random.word()));
         let literal = |bytes: &[u8]| format!("req = b'{}'", bytes.escape_ascii());
         let broken = with_wrong_size(&valid);
@@ -68,11 +67,11 @@ fn a_repair_keeps_a_prompt_in_a_record() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_malformed_message_between_prompts_is_repaired() {
+property!(a_repair_keeps_a_prompt_in_a_record, quick: 1, slow: 8);
+
+fn a_malformed_message_between_prompts_is_repaired(n_rounds: usize) {
     let mut random = Random(4);
-    for prompt in PROMPTS.into_iter().cycle().take(12) {
+    for prompt in PROMPTS.into_iter().cycle().take(n_rounds) {
         let valid = produce(&random.word());
         let rows = Vec::from_iter(with_wrong_size(&valid).chunks(30).map(hex)).join("\n");
         let end = ["\n", ""][random.below(2)];
@@ -82,6 +81,8 @@ fn a_malformed_message_between_prompts_is_repaired() {
         assert_eq!((run.status, run.stdout.trim()), (0, &*expected), "{text}\n{}", run.stderr);
     }
 }
+
+property!(a_malformed_message_between_prompts_is_repaired, quick: 2, slow: 12);
 
 #[test]
 fn a_repair_with_blanked_bytes_fails_even_for_a_chosen_reading() {

@@ -8,6 +8,7 @@ use crate::support::{
     payload::{encoded, hex},
     program::kafscope,
     random::Random,
+    sweep::property,
 };
 
 /// A Produce v3 request up to its records.
@@ -68,11 +69,9 @@ fn a_search_by_time_finds_no_earlier_record() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn the_crc_proves_a_miscounted_run_in_a_batch_or_a_request() {
+fn the_crc_proves_a_miscounted_run_in_a_batch_or_a_request(n_rounds: usize) {
     let mut random = Random(4);
-    for round in 0..24 {
+    for round in 0..n_rounds {
         let value = format!("{} {}", random.word(), "z".repeat(3 + random.below(9)));
         let batch =
             Batch::new(0, 1_700_000_000_000).record(0, None, Some(value.as_bytes()), &[]).bytes();
@@ -90,6 +89,8 @@ fn the_crc_proves_a_miscounted_run_in_a_batch_or_a_request() {
         assert_eq!((run.stdout.replace([' ', '\n'], ""), run.status), (hex(&original), 0));
     }
 }
+
+property!(the_crc_proves_a_miscounted_run_in_a_batch_or_a_request, quick: 2, slow: 24);
 
 #[test]
 fn a_byte_after_a_valid_batch_is_no_miscount() {

@@ -13,6 +13,7 @@ use crate::support::{
     planted_secrets::framed,
     program::kafscope,
     random::Random,
+    sweep::property,
 };
 
 fn metadata(id: i32, topic: &str) -> Vec<u8> {
@@ -60,11 +61,9 @@ fn assert_repairs(text: &str, correct: &[u8]) {
     assert_eq!((run.status, last), (0, Some(hex(correct).as_str())), "{text}\n{}", run.stderr);
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_repair_keeps_a_wrapped_row_or_declines() {
+fn a_repair_keeps_a_wrapped_row_or_declines(n_rounds: usize) {
     let mut random = Random(146);
-    for digits in [4, 6, 7, 8].into_iter().cycle().take(24) {
+    for digits in [4, 6, 7, 8].into_iter().cycle().take(n_rounds) {
         let valid = metadata(7, &topic(&mut random));
         let broken = with_size(&valid, 0);
         let (rows, wrapped) = broken.split_at(broken.len() - 2 * (2 + random.below(4)));
@@ -77,6 +76,8 @@ fn a_repair_keeps_a_wrapped_row_or_declines() {
         assert!(run.status == 1 || run.stdout.trim() == hex(&valid), "{text}\n{}", run.stdout);
     }
 }
+
+property!(a_repair_keeps_a_wrapped_row_or_declines, quick: 2, slow: 24);
 
 #[test]
 #[ignore = "slow"]
@@ -92,9 +93,7 @@ fn a_python_escape_has_two_digits() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn the_first_offset_of_a_dump_casts_no_doubt() {
+fn the_first_offset_of_a_dump_casts_no_doubt(n_rounds: usize) {
     let dump = |bytes: &[u8]| {
         let rows = bytes.chunks(16).enumerate().map(|(idx, row)| {
             let halves = Vec::from_iter(row.chunks(8).map(pairs)).join("  ");
@@ -108,7 +107,7 @@ fn the_first_offset_of_a_dump_casts_no_doubt() {
         String::from_iter(rows)
     };
     let mut random = Random(2);
-    for id in 2..8 {
+    for id in (2..).take(n_rounds) {
         let request = metadata(id, &topic(&mut random));
         let logged = format!("2026/09/21 14:13:20 {}", dump(&with_size(&request, request.len())));
         assert_repairs(&logged, &request);
@@ -119,11 +118,11 @@ fn the_first_offset_of_a_dump_casts_no_doubt() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_printed_length_is_no_byte() {
+property!(the_first_offset_of_a_dump_casts_no_doubt, quick: 1, slow: 6);
+
+fn a_printed_length_is_no_byte(n_rounds: usize) {
     let mut random = Random(5);
-    for _ in 0..20 {
+    for _ in 0..n_rounds {
         let valid = metadata(7, &topic(&mut random));
         for bytes in [framed(&[&valid[4..], &[0]]), with_size(&valid, valid.len()), valid] {
             for separator in ["\n", " "] {
@@ -133,13 +132,13 @@ fn a_printed_length_is_no_byte() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_prompt_is_no_data() {
+property!(a_printed_length_is_no_byte, quick: 2, slow: 20);
+
+fn a_prompt_is_no_data(n_rounds: usize) {
     let mut random = Random(8);
     let prompts = ["[ec2-user@ip-192-0-2-10 ~]$", "root@broker:~#", "ada@cafe:/tmp/1234$"];
     let in_containers = ["root@3f4e5a6b7c8d:/#", "[appuser@3f4e5a6b7c8d ~]$"];
-    for prompt in prompts.into_iter().chain(in_containers).cycle().take(30) {
+    for prompt in prompts.into_iter().chain(in_containers).cycle().take(n_rounds) {
         let topic = topic(&mut random);
         let (request, response) = (metadata(7, &topic), metadata_response(7, &topic));
         let [first, second] =
@@ -151,6 +150,8 @@ fn a_prompt_is_no_data() {
         assert_reads(&text, &[&request]);
     }
 }
+
+property!(a_prompt_is_no_data, quick: 3, slow: 30);
 
 #[test]
 fn a_prompt_hides_no_data() {

@@ -8,6 +8,7 @@ use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata},
     program::kafscope,
     random::Random,
+    sweep::property,
     timed_capture,
     tui_shop::{hex, orders},
     tui_tree::Tui,
@@ -224,11 +225,9 @@ impl Legs {
 }
 
 /// The first exchanges of the connections are equal, and the others are their own.
-#[test]
-#[ignore = "slow"]
-fn a_relay_needs_enough_equal_exchanges_within_each_other() {
+fn a_relay_needs_enough_equal_exchanges_within_each_other(n_rounds: usize) {
     let mut random = Random(4);
-    for _ in 0..40 {
+    for _ in 0..n_rounds {
         let (n_equal, n_own) = (1 + random.below(10), random.below(2) * random.below(5));
         let (is_loopback, is_retry) = (random.below(3) > 0, random.below(4) == 0);
         let mut legs = Legs::new(if is_loopback { [127, 0, 0, 1] } else { [10, 0, 0, 7] });
@@ -247,6 +246,8 @@ fn a_relay_needs_enough_equal_exchanges_within_each_other() {
         assert_eq!(records.iter().filter(|it| is_relayed(it)).count(), n_copies, "{case}");
     }
 }
+
+property!(a_relay_needs_enough_equal_exchanges_within_each_other, quick: 3, slow: 40);
 
 /// The exchanges after a lost segment are numbered late.
 #[test]
@@ -274,11 +275,9 @@ fn a_packet_that_is_lost_on_either_leg_doubles_no_total() {
 }
 
 /// Each message is lost on one leg at most, and one write fails.
-#[test]
-#[ignore = "slow"]
-fn totals_have_each_message_that_either_leg_has() {
+fn totals_have_each_message_that_either_leg_has(n_rounds: usize) {
     let mut random = Random(151);
-    for _ in 0..12 {
+    for _ in 0..n_rounds {
         let mut files = [(); 2].map(|()| Legs::new([127, 0, 0, 1]));
         let (failed, mut losses) = (random.below(23), Vec::new());
         for write in 0..24 {
@@ -314,6 +313,8 @@ fn totals_have_each_message_that_either_leg_has() {
     }
 }
 
+property!(totals_have_each_message_that_either_leg_has, quick: 2, slow: 12);
+
 #[test]
 fn a_response_that_the_relay_keeps_leaves_its_request_unanswered() {
     let mut legs = Legs::new([127, 0, 0, 1]);
@@ -334,11 +335,9 @@ fn a_response_that_the_relay_keeps_leaves_its_request_unanswered() {
 }
 
 /// Both connections start with the same exchanges, and then write without waiting for a response.
-#[test]
-#[ignore = "slow"]
-fn writes_without_acks_are_copies_only_if_all_are_equal() {
+fn writes_without_acks_are_copies_only_if_all_are_equal(n_rounds: usize) {
     let mut random = Random(152);
-    for is_relay in [true, false].into_iter().cycle().take(12) {
+    for is_relay in [true, false].into_iter().cycle().take(n_rounds) {
         let mut legs = Legs::new([127, 0, 0, 1]);
         for _ in 0..2 + random.below(3) {
             let frames = legs.net.frames(METADATA, &metadata(&[1], 1));
@@ -369,6 +368,8 @@ fn writes_without_acks_are_copies_only_if_all_are_equal() {
         assert_eq!(report.contains("captured twice"), is_relay, "{case}");
     }
 }
+
+property!(writes_without_acks_are_copies_only_if_all_are_equal, quick: 2, slow: 12);
 
 #[test]
 fn an_error_on_both_legs_is_reported_once() {

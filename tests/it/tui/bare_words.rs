@@ -10,6 +10,7 @@ use crate::support::{
     program::kafscope,
     pty::Terminal,
     random::Random,
+    sweep::property,
     tui_shop::{fetch, orders, produce, shop},
     tui_tree::Tui,
 };
@@ -233,13 +234,11 @@ fn a_label_from_the_screen_selects_its_pod_or_topic() {
     assert_eq!(numbers("…captures.v2?"), numbers("prod.eu-west-1.payments.captures.v2"));
 }
 
-#[test]
-#[ignore = "slow"]
-fn several_names_select_what_all_of_them_do() {
+fn several_names_select_what_all_of_them_do(n_rounds: usize) {
     const WORDS: [&str; 7] =
         ["Produce", "Fetch", "orders", "orders-2", "billing", "aud*", "NOT_LEADER_OR_FOLLOWER"];
     let (traffic, mut random) = (shop(), Random(6));
-    for _ in 0..8 {
+    for _ in 0..n_rounds {
         let [first, second] = [(); 2].map(|()| WORDS[random.below(WORDS.len())]);
         let (mut both, others) = (printed(&traffic, first), printed(&traffic, second));
         both.retain(|n| others.contains(n));
@@ -250,13 +249,13 @@ fn several_names_select_what_all_of_them_do() {
     assert_eq!(listed(&traffic, "2", "audit order-17"), [4]);
 }
 
-#[test]
-#[ignore = "slow"]
-fn alternative_names_select_what_any_of_them_does() {
+property!(several_names_select_what_all_of_them_do, quick: 1, slow: 8);
+
+fn alternative_names_select_what_any_of_them_does(n_rounds: usize) {
     const TERMS: [&str; 6] =
         ["Produce", "Fetch", "orders-2", "billing", "aud*", "Produce && orders"];
     let (traffic, mut random) = (shop(), Random(7));
-    for _ in 0..8 {
+    for _ in 0..n_rounds {
         let [first, second] = [(); 2].map(|()| TERMS[random.below(TERMS.len())]);
         let mut either = [printed(&traffic, first), printed(&traffic, second)].concat();
         either.sort_unstable();
@@ -266,6 +265,8 @@ fn alternative_names_select_what_any_of_them_does() {
         assert_eq!(listed(&traffic, "1", &text), either, "{text}");
     }
 }
+
+property!(alternative_names_select_what_any_of_them_does, quick: 1, slow: 8);
 
 #[test]
 #[ignore = "slow"]

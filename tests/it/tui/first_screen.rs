@@ -6,6 +6,7 @@ use serde_json::json;
 use crate::support::{
     capture_builder::Traffic,
     random::{Random, api_plans},
+    sweep::property,
     tui_shop::{fetch, fetch_response, orders, shop},
     tui_tree::{Tui, tree_rows},
 };
@@ -31,11 +32,9 @@ fn starting_with(api: (&str, i16), response: &serde_json::Value) -> Traffic {
     traffic
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_response_without_its_request_has_the_info_of_its_api_only_in_the_list() {
+fn a_response_without_its_request_has_the_info_of_its_api_only_in_the_list(n_rounds: usize) {
     let mut random = Random(1);
-    for _ in 0..5 {
+    for _ in 0..n_rounds {
         let n_records = 2 + random.below(40);
         let batch = orders(random.below(1 << 40) as i64, 0..n_records as _).bytes();
         let traffic = starting_with(("Fetch", 12), &fetch_response(&batch));
@@ -49,6 +48,8 @@ fn a_response_without_its_request_has_the_info_of_its_api_only_in_the_list() {
         tui.lacks("Fetch?");
     }
 }
+
+property!(a_response_without_its_request_has_the_info_of_its_api_only_in_the_list, quick: 1, slow: 5);
 
 #[test]
 fn a_response_that_several_apis_fit_names_none() {
@@ -66,13 +67,11 @@ fn a_pasted_exchange_opens_on_its_error_which_the_list_names() {
     tui.press("e").assert_selected("ErrorCode");
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_paste_prefers_an_error_that_is_not_a_step_of_the_protocol() {
+fn a_paste_prefers_an_error_that_is_not_a_step_of_the_protocol(n_rounds: usize) {
     const REBALANCE_IN_PROGRESS: u16 = 27;
     const GROUP_AUTHORIZATION_FAILED: u16 = 30;
     let mut random = Random(2);
-    for _ in 0..20 {
+    for _ in 0..n_rounds {
         let choices = [0, 0, REBALANCE_IN_PROGRESS, GROUP_AUTHORIZATION_FAILED];
         let codes: [u16; 3] = std::array::from_fn(|_| choices[random.below(choices.len())]);
         let exchanges = (101..).zip(codes).map(|(id, code)| {
@@ -85,6 +84,8 @@ fn a_paste_prefers_an_error_that_is_not_a_step_of_the_protocol() {
         pasted(&String::from_iter(exchanges), 120, 40).find(&format!("message {expected} of 6"));
     }
 }
+
+property!(a_paste_prefers_an_error_that_is_not_a_step_of_the_protocol, quick: 2, slow: 20);
 
 #[test]
 fn the_note_describes_the_reading_that_is_shown() {

@@ -13,6 +13,7 @@ use crate::support::{
     capture_builder::Traffic,
     program::kafscope,
     random::Random,
+    sweep::property,
     timed_capture,
     tui_shop::{TIMESTAMP, fetch, hex, orders, produced, shop},
     tui_tree::{Tui, tree_rows},
@@ -116,13 +117,11 @@ fn the_keys_beside_the_grid_work_from_the_list() {
     Tui::open(&produced(&["long ".repeat(400)]), 120, 40).press("<enter>").find("… v more");
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_clicked_field_keeps_its_line() {
+fn a_clicked_field_keeps_its_line(n_rounds: usize) {
     let mut random = Random(1);
     for (width, height) in SIZES {
         let mut tui = sample(width, height);
-        for _ in 0..20 {
+        for _ in 0..n_rounds {
             tui.run(&(1 + random.below(74)).to_string());
             let text = tui.text();
             let rows = Vec::from_iter((0..).zip(text.lines()).filter(|it| it.1.contains("+-")));
@@ -136,6 +135,8 @@ fn a_clicked_field_keeps_its_line() {
         }
     }
 }
+
+property!(a_clicked_field_keeps_its_line, quick: 1, slow: 20);
 
 #[test]
 fn a_search_goes_on_from_the_rows_into_the_messages() {
@@ -180,11 +181,9 @@ fn a_topic_with_an_inferred_name_keeps_its_partition_in_the_title() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_produced_record_has_the_offset_that_the_broker_gave_it_or_none() {
+fn a_produced_record_has_the_offset_that_the_broker_gave_it_or_none(n_rounds: usize) {
     let mut random = Random(1);
-    for _ in 0..30 {
+    for _ in 0..n_rounds {
         let (n_records, base_offset) = (1 + random.below(5), 4_186_200_000 + random.below(999));
         let (error, is_answered) = ([0, 0, 6][random.below(3)], random.below(4) > 0);
         let mut batch = orders(0, 0..n_records as u32);
@@ -219,6 +218,8 @@ fn a_produced_record_has_the_offset_that_the_broker_gave_it_or_none() {
         assert!(!title.contains("batch 0") && !title.contains("uncompressed"), "{title}");
     }
 }
+
+property!(a_produced_record_has_the_offset_that_the_broker_gave_it_or_none, quick: 3, slow: 30);
 
 #[test]
 fn a_fetched_record_keeps_its_offset_in_a_narrow_title() {

@@ -16,6 +16,7 @@ use crate::support::{
     capture_builder::Traffic,
     full_fetch::full_fetch,
     random::Random,
+    sweep::property,
     timed_capture,
     tui_shop::{TIMESTAMP, fetch, orders, produce, shop},
     tui_tree::{Tui, tree_rows},
@@ -98,11 +99,11 @@ fn walk(name: &str, size: (u16, u16), random: &mut Random, n_keys: usize) {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn the_grid_marks_and_shows_the_selected_field() {
-    walk("topics.pcap", (80, 24), &mut Random(1), 40);
+fn the_grid_marks_and_shows_the_selected_field(n_rounds: usize) {
+    walk("topics.pcap", (80, 24), &mut Random(1), n_rounds);
 }
+
+property!(the_grid_marks_and_shows_the_selected_field, quick: 5, slow: 40);
 
 #[test]
 #[ignore = "slow"]

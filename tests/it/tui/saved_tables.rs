@@ -14,6 +14,7 @@ use crate::support::{
     capture_builder::{Traffic, lines},
     program::kafscope,
     random::Random,
+    sweep::property,
     timed_capture,
     tui_session::{Session, replies_to},
     tui_shop::{shop, source},
@@ -143,11 +144,9 @@ fn clients(ids: &[String]) -> Tui {
     Session::on(source(&traffic), 80, 24)
 }
 
-#[test]
-#[ignore = "slow"]
-fn names_and_lists_stay_whole_and_rows_keep_their_order() {
+fn names_and_lists_stay_whole_and_rows_keep_their_order(n_rounds: usize) {
     let mut random = Random(7);
-    for _ in 0..3 {
+    for _ in 0..n_rounds {
         let mut ids = ["17", "-3", "1.05 MB", "=1+1", "a,\"b\""].map(str::to_owned).to_vec();
         ids.extend((0..6).map(|_| format!("{}.{}", "payments".repeat(9), random.word())));
         let n_rotated = random.below(ids.len());
@@ -176,6 +175,8 @@ fn names_and_lists_stay_whole_and_rows_keep_their_order() {
         assert_eq!(listed, ids);
     }
 }
+
+property!(names_and_lists_stay_whole_and_rows_keep_their_order, quick: 1, slow: 3);
 
 #[test]
 fn a_difference_has_its_whole_values() {

@@ -8,7 +8,7 @@ use kafscope::internals::{
 };
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEventKind};
 
-use crate::support::{random::Random, tui_session::Session};
+use crate::support::{random::Random, sweep::property, tui_session::Session};
 
 /// A DeleteTopics v6 request.
 const DELETE: &str =
@@ -144,12 +144,10 @@ fn a_field_search_goes_on_to_the_field_in_the_next_message() {
     assert_eq!(copied(&mut tui, "y p"), "TopicData");
 }
 
-#[test]
-#[ignore = "slow"]
-fn shift_and_the_arrows_select_from_the_anchor_to_the_cursor() {
+fn shift_and_the_arrows_select_from_the_anchor_to_the_cursor(n_rounds: usize) {
     let mut random = Random(12);
     let last = DELETE.len() / 2 - 1;
-    for _ in 0..20 {
+    for _ in 0..n_rounds {
         let mut tui = pasted(DELETE);
         let anchor = random.below(last + 1);
         tui.enter(":", &format!("offset {anchor}"));
@@ -170,6 +168,8 @@ fn shift_and_the_arrows_select_from_the_anchor_to_the_cursor() {
         assert!(!text(&tui).contains("B] selected"), "{}", text(&tui));
     }
 }
+
+property!(shift_and_the_arrows_select_from_the_anchor_to_the_cursor, quick: 2, slow: 20);
 
 #[test]
 fn dragging_selects_bytes_even_beyond_the_grid() {

@@ -10,6 +10,7 @@ use ratatui::crossterm::event::MouseEventKind;
 use crate::support::{
     network_scene::{Network, stall},
     random::Random,
+    sweep::property,
     timed_capture,
     tui_session::Session,
 };
@@ -102,15 +103,13 @@ fn zooming_in_and_out_again_restores_the_picture() {
     assert!(n_raised(&tui) > n_whole);
 }
 
-#[test]
-#[ignore = "slow"]
-fn any_keys_at_any_size_leave_it_usable() {
+fn any_keys_at_any_size_leave_it_usable(n_rounds: usize) {
     let capture = open(&stall(12, 5, 20, 30));
     let mut tui = findings_tab(&capture);
     let keys = "<tab> <left> <right> <up> <down> + + - z M n p g G <enter> <esc> 3";
     let keys = Vec::from_iter(keys.split(' '));
     let (mut random, mut size) = (Random(3), (80, 24));
-    for _ in 0..600 {
+    for _ in 0..n_rounds {
         match random.below(12) {
             0 => {
                 let side = |random: &mut Random| [1, 2, 7, 12, 30, 90][random.below(6)];
@@ -126,6 +125,8 @@ fn any_keys_at_any_size_leave_it_usable() {
     tui.press("1 3");
     assert!(rows(&tui)[5].starts_with("! broker 5"), "{:#?}", rows(&tui));
 }
+
+property!(any_keys_at_any_size_leave_it_usable, quick: 40, slow: 600);
 
 #[cfg(unix)]
 #[test]

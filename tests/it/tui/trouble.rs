@@ -16,6 +16,7 @@ use crate::support::{
     pty::Terminal,
     random::Random,
     recording::{DIRECTORY, findings_of, recordings_of_every_kind},
+    sweep::property,
     timed_capture,
     tui_session::replies_to,
     tui_shop::{fetch_request, fetch_response},
@@ -303,9 +304,7 @@ fn first_steps_with_kafka_are_routine_and_not_flagged() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_missing_topic_is_routine_only_if_it_is_new_and_soon_created() {
+fn a_missing_topic_is_routine_only_if_it_is_new_and_soon_created(n_rounds: usize) {
     let lookup = |traffic: &mut Traffic, code| {
         let response = json!({"Topics": [{"Name": "orders", "ErrorCode": code}]});
         traffic.exchange(
@@ -318,7 +317,7 @@ fn a_missing_topic_is_routine_only_if_it_is_new_and_soon_created() {
         traffic.wait(1_000_000);
     };
     let mut random = Random(3);
-    for _ in 0..12 {
+    for _ in 0..n_rounds {
         let (has_existed, is_created) = (random.below(4) == 0, random.below(4) > 0);
         let seconds = [4 + random.below(20), 35 + random.below(20)][random.below(3) / 2];
         let mut traffic = Traffic::new();
@@ -336,6 +335,8 @@ fn a_missing_topic_is_routine_only_if_it_is_new_and_soon_created() {
         assert_eq!(n_flagged(&traffic), if is_expected { 0 } else { seconds }, "{case}");
     }
 }
+
+property!(a_missing_topic_is_routine_only_if_it_is_new_and_soon_created, quick: 2, slow: 12);
 
 #[test]
 fn a_dry_run_creates_no_topic() {
@@ -356,12 +357,10 @@ fn a_dry_run_creates_no_topic() {
 }
 
 /// Each probe connects, asks, and closes after half a second.
-#[test]
-#[ignore = "slow"]
-fn cancelled_lookups_are_routine_only_while_their_broker_is_briefly_silent() {
+fn cancelled_lookups_are_routine_only_while_their_broker_is_briefly_silent(n_rounds: usize) {
     let mut random = Random(151);
     let mut outcomes = BTreeSet::new();
-    for _ in 0..12 {
+    for _ in 0..n_rounds {
         let interval = [1, 4, 10][random.below(3)];
         let are_answered = Vec::from_iter((0..2 + random.below(14)).map(|_| random.below(5) == 0));
         let mut traffic = Traffic::new();
@@ -385,6 +384,8 @@ fn cancelled_lookups_are_routine_only_while_their_broker_is_briefly_silent() {
     }
     assert_eq!(outcomes.len(), 2);
 }
+
+property!(cancelled_lookups_are_routine_only_while_their_broker_is_briefly_silent, quick: 4, slow: 12);
 
 #[test]
 fn a_probe_is_routine_only_if_the_older_api_succeeds() {

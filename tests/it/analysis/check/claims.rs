@@ -7,6 +7,7 @@ use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER, cluster, metadata},
     program::kafscope,
     random::Random,
+    sweep::property,
 };
 
 fn report(net: &Network) -> String {
@@ -59,9 +60,7 @@ fn topic_ids_tell_two_clusters_with_one_id_from_two_listeners() {
     assert_ne!(two_servers([1, 1]).findings(), [] as [Json; 0]);
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_write_to_another_cluster_with_the_same_id_is_no_retry() {
+fn a_write_to_another_cluster_with_the_same_id_is_no_retry(n_rounds: usize) {
     // One producer id writes equal batches to both servers.
     let n_retries = |steps: &[Step], topic_ids: [u8; 2]| {
         let mut net = Network::new();
@@ -94,7 +93,7 @@ fn a_write_to_another_cluster_with_the_same_id_is_no_retry() {
         Write(usize),
     }
     let mut random = Random(151);
-    for _ in 0..12 {
+    for _ in 0..n_rounds {
         let mut steps = Vec::new();
         for step in
             [Step::Brokers, Step::Topic, Step::Write].into_iter().flat_map(|it| [it(0), it(1)])
@@ -104,6 +103,8 @@ fn a_write_to_another_cluster_with_the_same_id_is_no_retry() {
         assert_eq!([n_retries(&steps, [1, 2]), n_retries(&steps, [1, 1])], [0, 1], "{steps:?}");
     }
 }
+
+property!(a_write_to_another_cluster_with_the_same_id_is_no_retry, quick: 2, slow: 12);
 
 #[test]
 fn a_leader_moves_only_with_its_epoch() {

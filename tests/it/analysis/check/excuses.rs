@@ -6,6 +6,7 @@ use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER, Socket, cluster, metadata, tls_session},
     program::kafscope,
     random::Random,
+    sweep::property,
 };
 
 const NONE: i16 = 0;
@@ -61,11 +62,9 @@ fn kinds(net: &Network) -> Vec<Json> {
     net.findings().iter().map(|it| it["kind"].clone()).collect()
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_dropped_record_warns_however_brief_its_failures() {
+fn a_dropped_record_warns_however_brief_its_failures(n_rounds: usize) {
     let mut random = Random(3);
-    for next in [1, 2].repeat(8) {
+    for next in [1, 2].repeat(n_rounds) {
         let (mut net, mut socket) = after_shutdown();
         let error = [NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS][random.below(2)];
         for _ in 0..=random.below(5) {
@@ -77,6 +76,8 @@ fn a_dropped_record_warns_however_brief_its_failures() {
         assert_eq!(kinds(&net), Vec::from_iter((next == 2).then_some("produce-failures")));
     }
 }
+
+property!(a_dropped_record_warns_however_brief_its_failures, quick: 1, slow: 8);
 
 #[test]
 fn a_remote_producer_may_retry_on_an_uncaptured_path() {
@@ -314,11 +315,9 @@ fn attempts_during_an_outage_show_no_wrong_listener() {
     net.only("broker-unavailable");
 }
 
-#[test]
-#[ignore = "slow"]
-fn coordinator_errors_are_symptoms_only_if_they_coincide_with_the_refused_writes() {
+fn coordinator_errors_are_symptoms_only_if_they_coincide_with_the_refused_writes(n_rounds: usize) {
     let mut random = Random(5);
-    for (is_together, has_pause) in [(true, false), (false, false), (true, true)].repeat(3) {
+    for (is_together, has_pause) in [(true, false), (false, false), (true, true)].repeat(n_rounds) {
         let (mut net, mut sockets) = cluster(1);
         let mut member = net.connect_from(2, 1, 9092);
         let onset = if is_together { random.below(8) } else { 11 + random.below(20) };
@@ -339,6 +338,8 @@ fn coordinator_errors_are_symptoms_only_if_they_coincide_with_the_refused_writes
         assert_eq!(kinds(&net), ["produce-failures", "persistent-error"][..n_findings]);
     }
 }
+
+property!(coordinator_errors_are_symptoms_only_if_they_coincide_with_the_refused_writes, quick: 1, slow: 3);
 
 #[test]
 fn refused_writes_precede_slow_ones() {

@@ -6,6 +6,7 @@ use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata},
     program::kafscope,
     random::Random,
+    sweep::property,
 };
 
 const CLIENT_HELLO: &[u8] = &[22, 3, 1, 0, 200, 1, 0, 0, 196, 3, 3];
@@ -267,11 +268,9 @@ fn time_out(net: &mut Network) {
     net.packet(&mut { attempt }, CLIENT, "S", &[]);
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_broker_that_serves_another_host_has_not_gone_down() {
+fn a_broker_that_serves_another_host_has_not_gone_down(n_rounds: usize) {
     let mut random = Random(2);
-    for round in 0..8 {
+    for round in 0..n_rounds {
         let is_serving = round % 2 == 0;
         let is_refused = round % 4 < 2;
         let mut net = Network::new();
@@ -299,6 +298,8 @@ fn a_broker_that_serves_another_host_has_not_gone_down() {
         }
     }
 }
+
+property!(a_broker_that_serves_another_host_has_not_gone_down, quick: 2, slow: 8);
 
 #[test]
 fn the_failed_attempts_of_the_only_host_do_not_prove_a_crash() {

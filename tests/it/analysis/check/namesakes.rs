@@ -8,6 +8,7 @@ use crate::support::{
     program::kafscope,
     random::Random,
     recording::incidents,
+    sweep::property,
 };
 
 const SECOND: u64 = 1_000_000;
@@ -34,11 +35,9 @@ fn lagging(consumers: &[(u8, usize)]) -> Traffic {
     traffic
 }
 
-#[test]
-#[ignore = "slow"]
-fn the_host_that_is_furthest_behind_leads_and_a_filter_gives_each_its_own_figures() {
+fn the_host_that_is_furthest_behind_leads_and_a_filter_gives_each_its_own_figures(n_rounds: usize) {
     let mut random = Random(6);
-    for _ in 0..2 {
+    for _ in 0..n_rounds {
         let mut hosts = vec![1, 2, 3];
         let consumers = [1, 2, 4].map(|step| (hosts.swap_remove(random.below(hosts.len())), step));
         let capture = lagging(&consumers).file();
@@ -57,6 +56,8 @@ fn the_host_that_is_furthest_behind_leads_and_a_filter_gives_each_its_own_figure
         );
     }
 }
+
+property!(the_host_that_is_furthest_behind_leads_and_a_filter_gives_each_its_own_figures, quick: 1, slow: 2);
 
 #[test]
 fn consumers_of_different_groups_stay_apart_although_their_fetches_name_none() {

@@ -7,6 +7,7 @@ use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata},
     program::kafscope,
     random::Random,
+    sweep::property,
 };
 
 const PROXY_HEADER: &[u8] = b"PROXY TCP4 192.0.2.1 10.0.1.1 50000 9092\r\n";
@@ -36,11 +37,9 @@ fn look_up(net: &mut Network, socket: &mut Socket, host: &str) {
     net.call(socket, METADATA, &json!({"Topics": [{"Name": "orders"}]}), &response);
 }
 
-#[test]
-#[ignore = "slow"]
-fn any_mix_of_failures_is_reported_once_it_lasts_unless_the_client_is_answered() {
+fn any_mix_of_failures_is_reported_once_it_lasts_unless_the_client_is_answered(n_rounds: usize) {
     let mut random = Random(4);
-    for nth in 0..16 {
+    for nth in 0..n_rounds {
         let (n_seconds, is_answered) = ([4, 7][nth % 2], nth % 4 > 1);
         let mut net = Network::new();
         bystander(&mut net);
@@ -62,6 +61,8 @@ fn any_mix_of_failures_is_reported_once_it_lasts_unless_the_client_is_answered()
         }
     }
 }
+
+property!(any_mix_of_failures_is_reported_once_it_lasts_unless_the_client_is_answered, quick: 2, slow: 16);
 
 #[test]
 fn a_cause_is_named_only_if_the_bytes_show_it() {
@@ -112,11 +113,9 @@ fn notes(net: &Network) -> Vec<String> {
     findings.iter().map(|finding| finding["message"].as_str().unwrap().to_owned()).collect()
 }
 
-#[test]
-#[ignore = "slow"]
-fn answered_lookups_are_a_note_at_any_pace() {
+fn answered_lookups_are_a_note_at_any_pace(n_rounds: usize) {
     let mut random = Random(85);
-    for _ in 0..12 {
+    for _ in 0..n_rounds {
         let (n_lookups, reconnects) = ([2, 4, 9, 10, 30][random.below(5)], random.below(2) == 0);
         let mut net = Network::new();
         let mut socket = net.connect(1, 9092);
@@ -133,6 +132,8 @@ fn answered_lookups_are_a_note_at_any_pace() {
         assert!(notes.iter().all(|note| note.contains("An idle client")), "{notes:?}");
     }
 }
+
+property!(answered_lookups_are_a_note_at_any_pace, quick: 2, slow: 12);
 
 #[test]
 fn a_port_number_alone_is_a_note_if_the_brokers_are_elsewhere() {

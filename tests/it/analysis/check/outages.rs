@@ -7,6 +7,7 @@ use crate::support::{
     program::kafscope,
     random::Random,
     recording::incidents,
+    sweep::property,
 };
 
 const FETCH: (&str, i16) = ("Fetch", 11);
@@ -52,12 +53,10 @@ fn stop_after(then: impl FnOnce(&mut Network, &mut Consumer)) -> Network {
     net
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_partition_is_served_until_it_fails_or_is_forgotten() {
+fn a_partition_is_served_until_it_fails_or_is_forgotten(n_rounds: usize) {
     let mut random = Random(145);
     let mut n_crashes = 0;
-    for _ in 0..24 {
+    for _ in 0..n_rounds {
         let steps = Vec::from_iter((0..=random.below(3)).map(|_| random.below(6)));
         let mut is_served = false;
         let net = stop_after(|net, consumer| {
@@ -97,8 +96,10 @@ fn a_partition_is_served_until_it_fails_or_is_forgotten() {
             );
         }
     }
-    assert!(n_crashes > 3, "{n_crashes}");
+    assert!(n_crashes > n_rounds / 8, "{n_crashes}");
 }
+
+property!(a_partition_is_served_until_it_fails_or_is_forgotten, quick: 4, slow: 24);
 
 #[test]
 fn every_kind_of_heartbeat_is_service() {

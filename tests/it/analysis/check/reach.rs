@@ -7,6 +7,7 @@ use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER, Socket},
     program::kafscope,
     random::Random,
+    sweep::property,
 };
 
 const PORT: u16 = 9092;
@@ -158,11 +159,9 @@ fn never_tried_needs_a_capture_that_shows_the_broker() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn only_the_broker_that_a_client_misses_is_named() {
+fn only_the_broker_that_a_client_misses_is_named(n_rounds: usize) {
     let mut random = Random(65);
-    for round in 0..8 {
+    for round in 0..n_rounds {
         let ids: Vec<u8> = (1..=2 + random.below(4) as u8).collect();
         let missed = ids[random.below(ids.len())];
         let mut cluster = Cluster::new(ids.len() as u8, &ids);
@@ -192,6 +191,8 @@ fn only_the_broker_that_a_client_misses_is_named() {
         }
     }
 }
+
+property!(only_the_broker_that_a_client_misses_is_named, quick: 2, slow: 8);
 
 #[test]
 fn an_address_tried_before_metadata_is_a_brokers_only_for_a_running_client() {

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::support::random::Random;
+use crate::support::sweep::property;
 
 const SECOND: u64 = 1_000_000;
 const PRODUCER: u8 = 9;
@@ -167,11 +168,9 @@ impl Scene {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_partition_is_unread_exactly_if_its_pause_lasts() {
+fn a_partition_is_unread_exactly_if_its_pause_lasts(n_rounds: usize) {
     let mut random = Random(47);
-    for _ in 0..12 {
+    for _ in 0..n_rounds {
         let all: Vec<_> = (0..2 + random.below(3)).collect();
         let paused = random.below(all.len());
         let others: Vec<_> = all.iter().copied().filter(|&at| at != paused).collect();
@@ -200,6 +199,8 @@ fn a_partition_is_unread_exactly_if_its_pause_lasts() {
         }
     }
 }
+
+property!(a_partition_is_unread_exactly_if_its_pause_lasts, quick: 2, slow: 12);
 
 #[test]
 fn a_partition_stays_in_a_fetch_session_until_it_is_forgotten() {
@@ -580,11 +581,9 @@ fn a_position_that_outlives_its_topic_skips_the_start_of_the_new_one() {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn records_whose_commit_is_not_due_are_not_lag() {
+fn records_whose_commit_is_not_due_are_not_lag(n_rounds: usize) {
     let mut random = Random(30);
-    for _ in 0..12 {
+    for _ in 0..n_rounds {
         let all: Vec<_> = (0..2 + random.below(4)).collect();
         let interval = 5 + random.below(26);
         let phases: Vec<_> = all.iter().map(|_| random.below(interval)).collect();
@@ -599,6 +598,8 @@ fn records_whose_commit_is_not_due_are_not_lag() {
         scene.assert_quiet();
     }
 }
+
+property!(records_whose_commit_is_not_due_are_not_lag, quick: 2, slow: 12);
 
 #[test]
 fn the_read_rate_leaves_out_the_time_without_records() {

@@ -8,7 +8,7 @@ use crate::support::{
     program::{Run, kafscope},
     random::Random,
     recording::{DIRECTORY, incidents, incidents_of, recordings},
-    sweep,
+    sweep::{self, property},
 };
 
 /// Of brokers 1 to 5, only 1 is left. Topic `tN` has the only replicas of its partitions on `brokers[N]`.
@@ -187,13 +187,11 @@ fn conditions_on_fields_are_about_one_exchange() {
 }
 
 /// The outage lasts from 12:00:00 until the broker answers again at 12:00:25.
-#[test]
-#[ignore = "slow"]
-fn every_form_of_a_period_selects_like_since_and_until() {
+fn every_form_of_a_period_selects_like_since_and_until(n_rounds: usize) {
     let net = failure(true);
     let check = |flags: &[&str]| kafscope(&[&["check", "-"], flags].concat(), &net.file);
     let mut random = Random(151);
-    for first_second in [1, 30, 1, 30] {
+    for first_second in [1, 30].into_iter().cycle().take(n_rounds) {
         let second = first_second + random.below(20);
         let [start, end] = [second, second + 1].map(|second| format!("12:00:{second:02}"));
         let run = check(&["--since", &start, "--until", &end]);
@@ -210,6 +208,8 @@ fn every_form_of_a_period_selects_like_since_and_until() {
     let is_kept = |filter| has_outage(&check(&["--filter", filter]));
     assert_eq!([is_kept("time == '12:00'"), is_kept("time == '12:01'")], [true, false]);
 }
+
+property!(every_form_of_a_period_selects_like_since_and_until, quick: 2, slow: 4);
 
 /// Selects by the time of some of the exchanges that the incidents of a recording cite, and always by
 /// the first.

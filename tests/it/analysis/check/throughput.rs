@@ -6,6 +6,7 @@ use serde_json::{Value as Json, json};
 use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata},
     random::Random,
+    sweep::property,
 };
 
 const ROUND_TRIP_MS: u64 = 40;
@@ -34,17 +35,17 @@ fn queue(n_earlier: usize, interval_ms: u64, silence_ms: u64) -> Network {
     net
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_queue_that_moves_excuses_waits_up_to_the_request_timeout() {
+fn a_queue_that_moves_excuses_waits_up_to_the_request_timeout(n_rounds: usize) {
     let mut random = Random(3);
-    for _ in 0..12 {
+    for _ in 0..n_rounds {
         let n_earlier = 100 + random.below(200);
         let interval_ms = 100 + random.below(200);
         let findings = queue(n_earlier, interval_ms as u64, 0).findings();
         assert_eq!(findings.is_empty(), n_earlier * interval_ms < 30_000, "{findings:?}");
     }
 }
+
+property!(a_queue_that_moves_excuses_waits_up_to_the_request_timeout, quick: 2, slow: 12);
 
 #[test]
 fn a_queue_that_has_stopped_is_still_reported() {

@@ -7,6 +7,7 @@ use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER, Socket, cluster, metadata},
     program::kafscope,
     random::Random,
+    sweep::property,
 };
 
 /// The only warning of a recorded fault.
@@ -136,9 +137,7 @@ fn failure(host: Host, listing: Listing, seconds: usize, reconnects: bool) -> Ne
     net
 }
 
-#[test]
-#[ignore = "slow"]
-fn the_verdict_follows_from_the_reaction_of_the_host_and_the_listing() {
+fn the_verdict_follows_from_the_reaction_of_the_host_and_the_listing(n_rounds: usize) {
     use {Host::*, Listing::*};
     let table = [
         (Acknowledges, Unknown, "slow-broker", "garbage collection"),
@@ -152,13 +151,15 @@ fn the_verdict_follows_from_the_reaction_of_the_host_and_the_listing() {
         (Refuses, Dropped, "broker-unavailable", "its partitions, so look in its log"),
     ];
     let mut random = Random(7);
-    for (host, listing, kind, advice) in table.repeat(3) {
+    for (host, listing, kind, advice) in table.repeat(n_rounds) {
         let seconds = 13 + random.below(20);
         let found = failure(host, listing, seconds, false).only(kind);
         assert!(says(&found, "advice", advice), "{host:?} {listing:?} {seconds} s: {found:#}");
         assert_eq!(says(&found, "advice", "may also"), (host, listing) == (Ignores, Unknown));
     }
 }
+
+property!(the_verdict_follows_from_the_reaction_of_the_host_and_the_listing, quick: 1, slow: 3);
 
 #[test]
 fn a_brief_loss_does_not_explain_a_long_stall() {
@@ -193,11 +194,9 @@ fn a_listing_before_the_cluster_could_drop_the_broker_settles_nothing() {
     assert!(says(&found, "advice", "unless a firewall"), "{found:#}");
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_listing_counts_only_while_most_brokers_work() {
+fn a_listing_counts_only_while_most_brokers_work(n_rounds: usize) {
     let mut random = Random(11);
-    for _ in 0..24 {
+    for _ in 0..n_rounds {
         let n_brokers = 2 + random.below(5);
         let n_failed = 1 + random.below(n_brokers - 1);
         let (mut net, mut sockets) = cluster(n_brokers);
@@ -219,17 +218,17 @@ fn a_listing_counts_only_while_most_brokers_work() {
     }
 }
 
+property!(a_listing_counts_only_while_most_brokers_work, quick: 2, slow: 24);
+
 #[test]
 fn brokers_that_were_killed_with_their_quorum_have_not_kept_running() {
     let report = kafscope(&["check", "tests/data/faults/quorum-lost.pcap.zst"], "").stdout;
     assert!(report.contains("its process ended") && !report.contains("kept running"), "{report}");
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_blocked_host_makes_no_broker_unavailable() {
+fn a_blocked_host_makes_no_broker_unavailable(n_rounds: usize) {
     let mut random = Random(13);
-    for _ in 0..24 {
+    for _ in 0..n_rounds {
         let (mut net, mut sockets) = cluster(1);
         let mut served = net.connect_from(77, 1, 9092);
         let seconds = 6 + random.below(20);
@@ -252,6 +251,8 @@ fn a_blocked_host_makes_no_broker_unavailable() {
         assert!(found.iter().any(|it| it["kind"] == "network-stall"), "{found:#?}");
     }
 }
+
+property!(a_blocked_host_makes_no_broker_unavailable, quick: 2, slow: 24);
 
 #[test]
 fn one_close_is_no_shutdown_while_other_connections_stay_open() {

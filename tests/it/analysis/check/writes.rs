@@ -4,6 +4,7 @@ use super::*;
 use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER},
     random::Random,
+    sweep::property,
 };
 
 const MS: u64 = 1_000;
@@ -126,10 +127,8 @@ fn a_log_that_starts_again_may_be_a_new_topic_unless_a_leader_was_elected() {
 
 /// Producers overlap, their responses are reordered, and the idempotent one repeats its last
 /// batches. Only a truncation is reported, and always.
-#[test]
-#[ignore = "slow"]
-fn concurrent_writes_and_retries_lose_nothing_but_a_truncation_does() {
-    for seed in 0..12 {
+fn concurrent_writes_and_retries_lose_nothing_but_a_truncation_does(n_rounds: u64) {
+    for seed in 0..n_rounds {
         let (mut random, mut traffic) = (Random(seed + 1), Traffic::new());
         let (mut end, mut stored) = (1_000, Vec::new());
         let truncation = (seed % 2 == 1).then(|| 5 + random.below(5));
@@ -166,6 +165,8 @@ fn concurrent_writes_and_retries_lose_nothing_but_a_truncation_does() {
         assert_eq!(found.len(), usize::from(truncation.is_some()), "seed {seed}");
     }
 }
+
+property!(concurrent_writes_and_retries_lose_nothing_but_a_truncation_does, quick: 2, slow: 12);
 
 #[test]
 fn a_new_idempotent_producer_shows_a_truncation_by_more_batches_than_it_can_retry() {

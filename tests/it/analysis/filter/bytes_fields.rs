@@ -6,6 +6,7 @@ use serde_json::json;
 use super::matching_numbers;
 use crate::support::{
     random::Random,
+    sweep::property,
     timed_capture::{Traffic, session},
     tui_shop::hex,
     vectors::unhex,
@@ -58,13 +59,11 @@ fn text_and_hex_select_the_same_records() {
     assert_eq!(matching_numbers(&session, filter), [7]);
 }
 
-#[test]
-#[ignore = "slow"]
-fn hex_matches_as_hex_and_as_text() {
+fn hex_matches_as_hex_and_as_text(n_rounds: usize) {
     let mut random = Random(4);
     let seeded = [(); 4].map(|()| [random.below(256) as u8, random.below(256) as u8]);
     // These start like a number with leading zeros, and like encoded ASCII.
-    for bytes in [[0x00, 0x15], *b"ke"].into_iter().chain(seeded) {
+    for bytes in [[0x00, 0x15], *b"ke"].into_iter().chain(seeded).take(n_rounds) {
         let literal = hex(&bytes);
         let text = literal.as_bytes();
         let mut keys = vec![None];
@@ -111,6 +110,8 @@ fn hex_matches_as_hex_and_as_text() {
         });
     }
 }
+
+property!(hex_matches_as_hex_and_as_text, quick: 1, slow: 6);
 
 #[test]
 fn a_record_field_points_to_the_records_command() {

@@ -1,7 +1,7 @@
 //! Small models of both coordinators, whose members act at random. Each knows its true epochs.
 
 use super::*;
-use crate::support::{capture_builder::lines, program::kafscope, random::Random};
+use crate::support::{capture_builder::lines, program::kafscope, random::Random, sweep::property};
 
 /// A trigger, and the id of the member behind it.
 type Cause = (&'static str, Option<String>);
@@ -258,10 +258,8 @@ impl ConsumerGroup {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_consumer_group_has_the_epochs_of_its_coordinator() {
-    for seed in 1..=12 {
+fn a_consumer_group_has_the_epochs_of_its_coordinator(n_rounds: u64) {
+    for seed in 1..=n_rounds {
         let model = Model::new(seed, 1);
         let mut group = ConsumerGroup { model, changes: Vec::new(), has_added_partition: false };
         for _ in 0..8 {
@@ -278,3 +276,5 @@ fn a_consumer_group_has_the_epochs_of_its_coordinator() {
         group.model.check(false);
     }
 }
+
+property!(a_consumer_group_has_the_epochs_of_its_coordinator, quick: 2, slow: 12);

@@ -10,7 +10,12 @@ use proptest::{
 use serde_json::{Value as Json, json};
 
 use super::schema_file;
-use crate::support::{batch_builder::Batch, program::kafscope, random::Random, sweep};
+use crate::support::{
+    batch_builder::Batch,
+    program::kafscope,
+    random::Random,
+    sweep::{self, property},
+};
 
 const AVRO: (&str, &str) = (
     "node.avsc",
@@ -241,29 +246,30 @@ fn query() -> impl Strategy<Value = Query> {
     (select(vec!["value", "value", "key"]), filter, (path(), path()))
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig {
-        cases: sweep::size(12, 200), max_shrink_iters: 0, failure_persistence: None, ..Default::default()
-    })]
-
-    #[test]
-    #[ignore = "slow"]
-    fn json_agrees_with_a_full_read(values in values(json(), b"\0\0\0\0\x01"), query in query()) {
-        check(None, &values, &query);
-    }
-
-    #[test]
-    #[ignore = "slow"]
-    fn avro_agrees_with_a_full_read(values in values(avro(2), b"\0\0\0\0\x01"), query in query()) {
-        check(Some(AVRO), &values, &query);
-    }
-
-    #[test]
-    #[ignore = "slow"]
-    fn protobuf_agrees_with_a_full_read(values in values(protobuf(2), b"\0\0\0\0\x01\0"), query in query()) {
-        check(Some(PROTO), &values, &query);
-    }
+fn assert_agrees_with_a_full_read(
+    n_rounds: u32,
+    schema: Option<(&str, &str)>,
+    values: impl Strategy<Value = Vec<Vec<u8>>>,
+) {
+    let config = ProptestConfig { max_shrink_iters: 0, ..ProptestConfig::with_cases(n_rounds) };
+    proptest!(config, |(values in values, query in query())| check(schema, &values, &query));
 }
+
+fn json_agrees_with_a_full_read(n_rounds: u32) {
+    assert_agrees_with_a_full_read(n_rounds, None, values(json(), b"\0\0\0\0\x01"));
+}
+
+fn avro_agrees_with_a_full_read(n_rounds: u32) {
+    assert_agrees_with_a_full_read(n_rounds, Some(AVRO), values(avro(2), b"\0\0\0\0\x01"));
+}
+
+fn protobuf_agrees_with_a_full_read(n_rounds: u32) {
+    assert_agrees_with_a_full_read(n_rounds, Some(PROTO), values(protobuf(2), b"\0\0\0\0\x01\0"));
+}
+
+property!(json_agrees_with_a_full_read, quick: 2, slow: sweep::size(12, 200));
+property!(avro_agrees_with_a_full_read, quick: 2, slow: sweep::size(12, 200));
+property!(protobuf_agrees_with_a_full_read, quick: 2, slow: sweep::size(12, 200));
 
 #[test]
 fn a_value_beyond_a_limit_is_counted_if_it_could_match() {

@@ -7,7 +7,7 @@ use serde_json::json;
 use tempfile::NamedTempFile;
 
 use super::harness::request;
-use crate::support::{program::kafscope, random::Random};
+use crate::support::{program::kafscope, random::Random, sweep::property};
 
 const CAUSE: &[u8] = br#"kafscope proxy: {"kind":"tls","cause":"quoted","fix":"quoted"}"#;
 
@@ -51,11 +51,9 @@ impl Connection {
     }
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_real_peer_cannot_write_a_finding() {
+fn a_real_peer_cannot_write_a_finding(n_rounds: usize) {
     let mut random = Random(1);
-    for _ in 0..3 {
+    for _ in 0..n_rounds {
         let seq = (1 + random.below(1_000_000) as u32).wrapping_mul(0x9e37_79b9);
         let made_up = Connection {
             client_seq: seq,
@@ -79,6 +77,8 @@ fn a_real_peer_cannot_write_a_finding() {
         }
     }
 }
+
+property!(a_real_peer_cannot_write_a_finding, quick: 1, slow: 3);
 
 #[test]
 fn a_capture_of_the_released_proxy_keeps_its_finding() {
