@@ -159,8 +159,7 @@ fn time_groups_tab(file: &str) -> Duration {
 fn time_short_names(file: &str) -> Duration {
     let start = Instant::now();
     let mut terminal = Terminal::shell(&format!("exec '{}' {file}", kafscope()), 120, 30);
-    let is_final_title =
-        |line: &str| line.contains("exchange 1 of ") && line.trim_end().ends_with("000");
+    let is_final_title = |line: &str| line.contains("exchange 1 of ") && line.contains("000 ━");
     terminal.first_frame("all exchanges", |screen| screen.contents().lines().any(is_final_title));
     terminal.send("zG");
     terminal.first_frame("short names", |screen| {

@@ -218,6 +218,8 @@ pub(super) fn batch(n_records: u32, records: &[u8], is_compressed: bool) -> Vec<
         let info = FrameInfo::new().block_size(BlockSize::Max64KB);
         let mut encoder = FrameEncoder::with_frame_info(info, &mut checked);
         encoder.write_all(records).unwrap();
+        // Otherwise a frame of one block would state its content size, which Java's does not.
+        encoder.flush().unwrap();
         encoder.finish().unwrap();
     } else {
         checked.put_slice(records);
