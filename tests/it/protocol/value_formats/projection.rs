@@ -74,7 +74,9 @@ fn select_and_count_skipped(
         args.extend(["--filter", &filter, "--columns", &columns]);
         args.extend([&*flag, &schema].iter().filter(|_| !name.is_empty()));
         let run = kafscope(&args, "");
-        assert_eq!(run.status == 2, run.stderr.contains("exceeds a limit"), "{}", run.stderr);
+        let has_met_limit =
+            ["exceeds a limit", "beyond a limit"].iter().any(|it| run.stderr.contains(it));
+        assert_eq!(run.status == 2, has_met_limit, "{}", run.stderr);
         // Only a value that is decoded can be ambiguous.
         let notes = run.stderr.lines().filter(|it| !it.contains("without framing"));
         let notes = notes.filter(|it| !it.contains("the results are incomplete"));
