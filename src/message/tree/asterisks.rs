@@ -11,7 +11,8 @@ const MIN_RUN_IN_BATCH: usize = 15;
 
 impl Tree {
     /// Whether there is an error, and a field that cannot be decoded starts in a run of asterisks. Records
-    /// often have some, as in a card number, so there the run must be long and reach the end of its batch.
+    /// often have some, as in a card number, so there the run must reach the end of its batch, and be long
+    /// or follow a gap.
     pub(crate) fn fails_at_asterisks(&self) -> bool {
         let is_error = |it: &&Problem| it.severity == Severity::Error && it.code != Code::Checksum;
         let errors = || self.decoding_problems().map(|found| &found.problem).filter(is_error);
@@ -26,9 +27,9 @@ impl Tree {
         let mut runs = Vec::from_iter(asterisks::runs(&frame.raw_bytes));
         runs.retain(|run| {
             let batch = batches.get(batches.partition_point(|batch| batch.end() <= run.start));
-            batch.is_none_or(|batch| {
-                run.start < batch.at || run.end >= batch.end() && run.len() >= MIN_RUN_IN_BATCH
-            })
+            let may_be_mask = run.len() >= MIN_RUN_IN_BATCH
+                || self.gap_at(BufferId::FRAME, run.start.saturating_sub(1)).is_some();
+            batch.is_none_or(|batch| run.start < batch.at || run.end >= batch.end() && may_be_mask)
         });
         let is_in_run = |span: Span| {
             // A field that is missing at the end follows the last byte.

@@ -25,8 +25,8 @@ pub(super) fn in_cut_batch(tree: &Tree, batch: NodeId, log: Log) -> Vec<Span> {
 }
 
 /// The bytes after a gap that may be the rest of a Connect config, because a JSON member in them has a
-/// dotted name, or they decompress to one. Logs have such names too, but the config topic has only
-/// partition 0 and its own keys.
+/// dotted name, they decompress to one, or they end like one after the start of its key. Logs have such
+/// names too, but the config topic has only partition 0 and its own keys.
 pub(super) fn after_gaps(tree: &Tree) -> Vec<Span> {
     if !tree.has_gaps() || tree.api().is_some_and(|api| api.records_direction().is_none()) {
         return Vec::new();
@@ -67,6 +67,8 @@ struct Remains {
     /// Whether to look at the undecoded bytes within `records` fields, or at those outside them.
     is_in_records: bool,
     follows_gap: bool,
+    /// Whether a gap has cut a record whose key, as far as it was captured, is that of a config.
+    has_cut_config: bool,
     after_gaps: Vec<Span>,
     has_config: bool,
     has_foreign_record: bool,
@@ -102,13 +104,19 @@ impl Remains {
                 self.has_foreign_record |= connect_secrets::is_foreign_key(bytes);
             }
             Role::Undecoded if follows_gap && is_in_records == self.is_in_records => {
-                self.has_config |=
-                    connect_secrets::has_dotted_member(bytes) || has_compressed_config(bytes);
+                self.has_config |= connect_secrets::has_dotted_member(bytes)
+                    || self.has_cut_config && connect_secrets::has_config_end(bytes)
+                    || has_compressed_config(bytes);
                 self.after_gaps.push(span);
             }
-            Role::Undecoded if !follows_gap && node.section == Section::Record => {
-                self.has_foreign_record |= span.buffer == BufferId::FRAME
-                    && connect_secrets::starts_foreign_record(bytes) == Some(true);
+            Role::Undecoded
+                if !follows_gap
+                    && node.section == Section::Record
+                    && span.buffer == BufferId::FRAME =>
+            {
+                self.has_foreign_record |=
+                    connect_secrets::starts_foreign_record(bytes) == Some(true);
+                self.has_cut_config |= connect_secrets::may_start_config_record(bytes);
             }
             _ => {}
         }

@@ -220,7 +220,7 @@ fn in_message(tree: &Tree, message: NodeId, leaves: &mut Vec<NodeId>) {
             // A gap in the capture may hide the config name that marks these bytes as secret.
             Role::Undecoded => carries_secrets || tree.has_gaps(),
             _ if is_misaligned => node.section != Section::Header || !is_plain_text(tree, id),
-            _ => fields.contains(&node.name) && applies(tree, id, sensitivity),
+            _ => fields.contains(&node.name) && applies(tree, message, id, sensitivity),
         };
         if is_secret {
             leaves.push(id);
@@ -272,27 +272,36 @@ fn url_spans(tree: &Tree, text: Span) -> impl Iterator<Item = Span> {
     ranges.map(move |range| within(text, range))
 }
 
-/// The rest of a frame that does not decode as its supposed type, if it looks like a message with
-/// secrets. Its type may be a wrong guess, or its version unknown.
-fn in_misidentified(tree: &Tree) -> Option<Span> {
-    if has_role(tree, &[Role::Records, Role::Batch, Role::Message]) {
-        return None;
+/// The secrets of a frame that does not decode as its supposed type, if it looks like a message that
+/// has some. Its type may be a wrong guess, or its version unknown.
+fn in_misidentified(tree: &Tree) -> Vec<Span> {
+    let is_known =
+        |root: &Node| root.name.ends_with("Request") && secret_fields(root.name).is_some();
+    if has_role(tree, &[Role::Records, Role::Batch, Role::Message])
+        || tree.node(NodeId::ROOT).is_none_or(is_known)
+    {
+        return Vec::new();
     }
-    let root = tree.node(NodeId::ROOT)?;
-    if root.name.ends_with("Request") && secret_fields(root.name).is_some() {
-        return None;
+    let frame = tree.buffers.first().map_or(&[][..], |it| &it.raw_bytes);
+    let rest = |start| Span::new(BufferId::FRAME, start, frame.len());
+    if let Some(start) = secret_request_start(frame) {
+        return vec![rest(start)];
     }
-    let frame = &tree.buffers.first()?.raw_bytes;
-    let start = secret_request_start(frame).or_else(|| {
-        let final_gap = tree.gap_at(BufferId::FRAME, frame.len().saturating_sub(1));
-        let searched =
-            Condensed::new(frame.get(..final_gap.map_or(frame.len(), |gap| gap.at))?, &tree.gaps);
-        if !config_secrets::has_configs(&searched.bytes) {
-            return None;
-        }
-        config_secrets::first_sensitive(&searched.bytes).map(|at| searched.original(at))
-    });
-    Some(Span::new(BufferId::FRAME, start?, frame.len()))
+    let final_gap = tree.gap_at(BufferId::FRAME, frame.len().saturating_sub(1));
+    let captured = final_gap.and_then(|gap| frame.get(..gap.at)).unwrap_or(frame);
+    let searched = Condensed::new(captured, &tree.gaps);
+    let has_configs = config_secrets::has_configs(&searched.bytes);
+    if !has_configs && !config_secrets::has_public_name(&searched.bytes) {
+        return Vec::new();
+    }
+    let sensitive = config_secrets::first_sensitive(&searched.bytes).filter(|_| has_configs);
+    url_secrets::secret_ranges(&searched.bytes)
+        .into_iter()
+        .map(|it| {
+            Span::new(BufferId::FRAME, searched.original(it.start), searched.original(it.end))
+        })
+        .chain(sensitive.map(|at| rest(searched.original(at))))
+        .collect()
 }
 
 /// Whatever has the form of a token or of a quoted credential in a frame whose fields may be misread,
@@ -308,15 +317,24 @@ fn in_stray_tokens(tree: &Tree) -> Vec<Span> {
         .collect()
 }
 
-fn applies(tree: &Tree, id: NodeId, sensitivity: Sensitivity) -> bool {
+fn applies(tree: &Tree, message: NodeId, id: NodeId, sensitivity: Sensitivity) -> bool {
     match sensitivity {
         Sensitivity::Always | Sensitivity::IfUndecoded => true,
         Sensitivity::UnlessPublicConfig => !tree.config_name(id).is_some_and(is_public_config),
         Sensitivity::IfSensitiveConfig => {
             // The flag of a config also covers its synonyms.
             let flag = tree.ancestors(id).find_map(|id| tree.field(id, "IsSensitive"));
-            flag.and_then(|flag| tree.raw_value(flag)) == Some(Value::Bool(true))
-                || tree.config_name(id).is_some_and(is_credential_config)
+            let name = tree.config_name(id);
+            let may_be_flagged = match flag.and_then(|flag| tree.raw_value(flag)) {
+                Some(Value::Bool(is_set)) => is_set,
+                // A response has the flag after the value, where a gap can hide it.
+                _ => {
+                    tree.has_gaps()
+                        && tree.node(message).is_some_and(|it| it.name.ends_with("Response"))
+                        && !name.is_some_and(is_public_config)
+                }
+            };
+            may_be_flagged || name.is_some_and(is_credential_config)
         }
     }
 }

@@ -34,6 +34,11 @@ pub(crate) fn has_configs(bytes: &[u8]) -> bool {
         .any(|run| run.is_dotted() && (run.is_public() || run.is_credential() && run.has_value()))
 }
 
+/// Whether bytes hold the compact name of a config that Kafka defines, even if a long value joins it.
+pub(crate) fn has_public_name(bytes: &[u8]) -> bool {
+    runs(bytes).any(|run| run.is_dotted() && run.starts_with_public_name())
+}
+
 fn runs(bytes: &[u8]) -> impl Iterator<Item = Run<'_>> {
     std::iter::successors(Run::find(bytes, 0), |run| Run::find(bytes, run.range.end))
 }
@@ -58,6 +63,16 @@ impl<'a> Run<'a> {
 
     fn is_public(&self) -> bool {
         is_public_config(self.text()) || self.text().get(1..).is_some_and(is_public_config)
+    }
+
+    /// Whether a compact string at the start is a name that Kafka defines.
+    fn starts_with_public_name(&self) -> bool {
+        let name_after = |at: usize| {
+            let (&prefix, rest) = self.bytes.get(at..)?.split_first()?;
+            rest.get(..usize::from(prefix).checked_sub(1)?)
+        };
+        let prefixes = [self.range.start.saturating_sub(1), self.range.start];
+        prefixes.into_iter().filter_map(name_after).any(is_public_config)
     }
 
     fn is_credential(&self) -> bool {

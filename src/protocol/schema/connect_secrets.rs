@@ -138,6 +138,17 @@ pub(crate) fn has_dotted_member(bytes: &[u8]) -> bool {
     member_names(bytes).any(|name| name.contains(&b'.'))
 }
 
+/// Whether bytes have the end of a config: that of a string, and of the two objects around it.
+pub(crate) fn has_config_end(bytes: &[u8]) -> bool {
+    fn after_brace(bytes: &[u8]) -> Option<&[u8]> {
+        bytes.trim_ascii_start().strip_prefix(b"}")
+    }
+    bytes
+        .split(|&byte| byte == b'"')
+        .skip(1)
+        .any(|it| after_brace(it).and_then(after_brace).is_some())
+}
+
 /// The names of the string members in a fragment of JSON.
 fn member_names(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     let has_string =
@@ -157,6 +168,21 @@ pub(crate) fn is_foreign_key(start: &[u8]) -> bool {
 /// Whether `bytes` are the start of a record that cannot be in the config topic; `None` if they end
 /// before its key.
 pub(crate) fn starts_foreign_record(bytes: &[u8]) -> Option<bool> {
+    let (key, n_left) = captured_key(bytes)?;
+    let has_other_value =
+        is_config_key(key) && n_left >= MAX_OPENING_LEN && !may_contain_secrets(bytes);
+    Some(is_foreign_key(key) || has_other_value)
+}
+
+/// Whether `bytes` are the start of a record whose key, as far as they have it, is that of a config.
+pub(crate) fn may_start_config_record(bytes: &[u8]) -> bool {
+    let is_cut_prefix = |key: &[u8]| RECORD_TYPES.iter().any(|(prefix, _)| prefix.starts_with(key));
+    captured_key(bytes)
+        .is_some_and(|(key, _)| is_config_key(key) || !key.is_empty() && is_cut_prefix(key))
+}
+
+/// What the start of a record has of its key, and the number of bytes after that.
+fn captured_key(bytes: &[u8]) -> Option<(&[u8], usize)> {
     let mut cursor = Cursor::new(bytes, BufferId::FRAME);
     let (_length, _attributes) = (cursor.varint().ok()?, cursor.u8().ok()?);
     let (_timestamp_delta, _offset_delta) = (cursor.varlong().ok()?, cursor.varint().ok()?);
@@ -164,10 +190,7 @@ pub(crate) fn starts_foreign_record(bytes: &[u8]) -> Option<bool> {
     if key_len > 0 && cursor.left() == 0 {
         return None;
     }
-    let key = cursor.take(key_len.min(cursor.left())).ok()?;
-    let has_other_value =
-        is_config_key(key) && cursor.left() >= MAX_OPENING_LEN && !may_contain_secrets(bytes);
-    Some(is_foreign_key(key) || has_other_value)
+    Some((cursor.take(key_len.min(cursor.left())).ok()?, cursor.left()))
 }
 
 /// The members of a JSON object in order, including those whose name repeats.

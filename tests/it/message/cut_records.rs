@@ -56,6 +56,28 @@ fn dotted_members_after_a_gap_are_masked_where_the_config_topic_can_be() {
 }
 
 #[test]
+fn the_end_of_a_config_is_masked_after_the_start_of_its_key() {
+    let mut random = Random(8);
+    for (partition, key, end, is_masked) in [
+        (0, "connector-cdc", "}}", true),
+        (0, "task-cdc-0", "\n  }\n}", true),
+        (0, "target-state-cdc", "}}", false),
+        (0, "task-17", r#"},"n":1}"#, false),
+        (3, "task-17", "}}", false),
+        (0, "order-17", "}}", false),
+    ] {
+        let value = format!(r#"{{"properties":{{"database.password":"{MARKER}"{end}"#);
+        let batch = Batch::new(0, 0).record(0, Some(key.as_bytes()), Some(value.as_bytes()), &[]);
+        let frame = produce(partition, &batch);
+        let at = |text: &str| memchr::memmem::find(&frame, text.as_bytes()).unwrap();
+        for _ in 0..4 {
+            let shown = shown_without(&frame, at(key) + 3 + random.below(20)..at("word"));
+            assert_eq!(!leaks(&shown), is_masked, "{partition} {key}: {shown}");
+        }
+    }
+}
+
+#[test]
 fn a_cut_compressed_batch_is_masked_only_if_its_start_has_a_secret() {
     let mut random = Random(7);
     for (key, is_masked) in [("connector-cdc", true), ("order-17", false)] {

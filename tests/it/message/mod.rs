@@ -2,6 +2,7 @@
 
 mod canary;
 mod comparison;
+mod cut_configs;
 mod cut_records;
 mod faithful_export;
 mod innocent_masks;

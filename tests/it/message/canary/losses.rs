@@ -5,7 +5,7 @@ use std::fs;
 use memchr::memmem;
 
 use super::planting::{Damage, Planted, plant};
-use super::{Leaks, commands::run_each, ways_in::lossy_capture};
+use super::{Leaks, commands::run_each, search::inflated, ways_in::lossy_capture};
 use crate::support::{planted_secrets::export, program::kafscope, recording::warnings, sweep};
 
 const LINES: [&str; 4] = [
@@ -48,7 +48,13 @@ fn is_exception(planted: &Planted, len: usize, nth: usize) -> bool {
     let stream = Vec::from_iter(planted.frames.iter().flat_map(|(_, frame)| frame.clone()));
     let start_of = |bytes: &[u8]| memmem::find(&stream, bytes);
     let batch_at = planted.batch.as_deref().and_then(start_of);
-    let Some((batch_at, secret_at)) = batch_at.zip(start_of(&planted.canary.secret)) else {
+    // The literals of gzip are Huffman codes, which can be read again after a gap.
+    let opening_end = || {
+        let has_opening = |end| memmem::find(&inflated(&stream[..end]), br#"{"properties":{"#);
+        (0..stream.len()).find(|&end| has_opening(end).is_some())
+    };
+    let secret_at = start_of(&planted.canary.secret).or_else(opening_end);
+    let Some((batch_at, secret_at)) = batch_at.zip(secret_at) else {
         return false;
     };
     // What shows the batch to have a secret cannot be decompressed, but the secret is a literal.
