@@ -32,6 +32,9 @@ pub(crate) struct Silence {
     /// Whether clients retransmitted in vain meanwhile.
     pub(super) has_loss: bool,
     pub(crate) waiting: Vec<Exchange>,
+    /// The numbers of the waiting requests, without those that were long overdue while the server
+    /// still answered others.
+    pub(crate) held_up: Vec<u32>,
 }
 
 impl Silence {
@@ -99,12 +102,16 @@ pub(super) fn find(history: &History<'_>, connections: &[&TcpConnection<'_>]) ->
             is_acknowledged: false,
             has_loss: false,
             waiting: Vec::new(),
+            held_up: Vec::new(),
         });
         silence.period.start = silence.period.start.min(overdue.start);
         silence.last_wait = silence.last_wait.max(overdue.end);
         // A host that vanishes has acknowledged the requests of its last moments.
         silence.is_acknowledged |=
             part == WaitPart::Broker && exchange.time().saturating_sub(gap.start) >= MIN_SILENCE;
+        if gap.start.saturating_sub(end.saturating_sub(nanos)) < MIN_SILENCE {
+            silence.held_up.push(exchange.n);
+        }
         silence.waiting.push(exchange);
     }
     for (gap, silence) in &mut silences {

@@ -45,7 +45,10 @@ impl<'a> Served<'a> {
                 let mut apis = connection.exchanges().map(|exchange| exchange.api_key());
                 apis.any(|api| !api.is_start_up())
             };
-            match topology.broker_of(connection.n, connection.info.server, i64::MAX) {
+            // Another cluster may have the address later, and a bootstrap precedes the Metadata that
+            // shows the change.
+            let time = connection.last_heard().unwrap_or(connection.tcp.start);
+            match topology.broker_of(connection.n, connection.info.server, time) {
                 Some(node) => by_broker.entry(node).or_default().push(connection),
                 None if is_decoded && (has_work() || is_advertised()) => {
                     unidentified.push(connection);

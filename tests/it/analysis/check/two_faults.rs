@@ -146,6 +146,29 @@ fn a_longer_capture_keeps_the_warning_of_a_group() {
     assert!(n_warnings > 0);
 }
 
+/// Moves both to the future, where the second begins `pause` after the first has ended.
+fn in_sequence([first, second]: [Recording; 2], pause: Duration) -> Recording {
+    let (end, start) = (first.packets.last().unwrap().time, second.packets[0].time);
+    let first = first.delayed(start.saturating_sub(end));
+    first.merged(second.delayed(end.saturating_sub(start) + pause))
+}
+
+#[test]
+fn a_later_cluster_at_the_same_addresses_hides_no_eviction() {
+    let parts = ["two-faults/earlier-eviction", "faults/frozen-broker"].map(read);
+    let groups = troubled_groups(&parts[0], Duration::MAX);
+    let both = in_sequence(parts, Duration::from_millis(1_510));
+    assert_eq!(groups.len(), 1);
+    assert!(groups.is_subset(&troubled_groups(&both, Duration::MAX)));
+}
+
+#[test]
+fn a_stall_does_not_explain_a_request_that_was_already_overdue() {
+    let parts = ["two-faults/killed-together", "two-faults/lost-response"].map(read);
+    let both = in_sequence(parts, Duration::from_millis(140));
+    assert!(assert_causes_come_first(&both, "killed-together, lost-response") > 0);
+}
+
 #[test]
 #[ignore = "slow"]
 fn a_later_fault_of_the_same_hosts_explains_nothing_earlier() {
@@ -156,11 +179,8 @@ fn a_later_fault_of_the_same_hosts_explains_nothing_earlier() {
         let [first, second] = names.map(read);
         let groups = troubled_groups(&first, Duration::MAX);
         assert!(!groups.is_empty(), "{names:?}");
-        // Both are moved to the future, where the second begins soon after the first has ended.
         let pause = Duration::from_millis(random.below(5_000) as u64);
-        let (end, start) = (first.packets.last().unwrap().time, second.packets[0].time);
-        let first = first.delayed(start.saturating_sub(end));
-        let both = first.merged(second.delayed(end.saturating_sub(start) + pause));
+        let both = in_sequence([first, second], pause);
         assert!(groups.is_subset(&troubled_groups(&both, Duration::MAX)), "{names:?}, {pause:?}");
         n_symptoms += assert_causes_come_first(&both, &format!("{names:?}, {pause:?}"));
     }

@@ -366,7 +366,7 @@ fn incident(
         ],
         primary: delays.iter().position(|delay| delay.nanos() == longest),
         periods: delays.iter().map(Delay::period).collect(),
-        explained_exchanges: silences.flat_map(|it| &it.waiting).map(|it| it.n).collect(),
+        explained_exchanges: silences.flat_map(|it| &it.held_up).copied().collect(),
         end: delays.iter().map(|delay| delay.stall.end).max(),
         impact: match cause {
             StallCause::Retransmission if longest >= BLOCKING_STALL => Impact::Outage,
