@@ -5,43 +5,34 @@
 //! of a large message is an outline, whose batches are decoded when they are needed.
 
 mod assigned_offsets;
-mod asterisks;
 mod budget;
 mod builder;
 mod causes;
-mod cut_records;
 mod cut_string;
-mod damage;
-mod masked;
-mod metadata_log;
 mod misread_text;
 mod notable;
 mod outline;
 mod path;
 mod payloads;
-mod quoted_secrets;
 mod readings;
 mod recovered;
 mod repair;
 mod row_fault;
 mod searched_offsets;
-mod secret_signs;
 mod secrets;
-mod spans;
 mod undo;
 
 pub(crate) use assigned_offsets::AssignedOffset;
 pub use budget::TreeBudget;
 pub use builder::Builder;
 pub(crate) use cut_string::CutString;
-pub use masked::Secrecy;
 pub(crate) use outline::{Batch, BatchTree, Renumbering};
 pub(crate) use readings::{MAX_READINGS, Reading, ReadingType, TypeGuess};
 pub(crate) use recovered::Recovery;
 pub(crate) use repair::{NoRepair, RepairStep, Repaired};
 pub(crate) use row_fault::RowFault;
-pub(crate) use secret_signs::SecretSigns;
-pub(crate) use secrets::Awaited;
+pub use secrets::Secrecy;
+pub(crate) use secrets::{Awaited, SecretSigns};
 
 use std::{ops::Range, sync::Arc};
 
@@ -105,7 +96,7 @@ pub struct Tree {
     causes: causes::Causes,
     /// Secret bytes, sorted by buffer and offset.
     secrets: Vec<Span>,
-    partly_masked: masked::PartlyMasked,
+    partly_masked: secrets::PartlyMasked,
     /// Whether this is a response whose whole request is known, and with it the secrets that it may quote.
     has_request: bool,
     /// Byte ranges that were not captured, in order.

@@ -6,25 +6,17 @@
 
 mod api;
 mod catalogue;
-pub(crate) mod config_secrets;
-pub(crate) mod connect_secrets;
 mod definition;
 mod embedded;
 pub(crate) mod error_codes;
-pub(crate) mod error_secrets;
-pub(crate) mod fixed_errors;
-pub(crate) mod jaas;
 mod load;
-pub(crate) mod metadata_secrets;
 mod narrow;
 mod nearest;
 mod plan;
 mod release;
 mod renames;
 pub(crate) mod secrets;
-pub(crate) mod token_secrets;
 mod unknown_version;
-pub(crate) mod url_secrets;
 mod versions;
 
 pub(crate) use api::{ApiFamily, ApiProperty};

@@ -7,9 +7,7 @@ use crate::message::tree::Builder;
 use crate::protocol::decode::structure;
 use crate::protocol::event::Topic;
 use crate::protocol::payload::{self, ContentFormat};
-use crate::protocol::schema::{
-    connect_secrets, metadata_secrets, secrets::is_secret_metadata_record,
-};
+use crate::protocol::schema::secrets::{connect, is_secret_metadata_record, metadata};
 use crate::protocol::wire::{BufferId, Span};
 
 /// A copy of a data record's value with asterisks for its secret bytes; `None` if it has none. `topic`
@@ -17,10 +15,10 @@ use crate::protocol::wire::{BufferId, Span};
 #[inline]
 pub(super) fn masked(topic: Option<Topic>, key: Option<&[u8]>, value: &[u8]) -> Option<Vec<u8>> {
     let has_secret_fields = is_secret_metadata_record(value)
-        || topic.is_none() && metadata_secrets::starts_secret_record(value);
+        || topic.is_none() && metadata::starts_secret_record(value);
     let topic = topic.unwrap_or_default();
     if topic != Topic::ClusterMetadata && !has_secret_fields {
-        return with_asterisks(value, connect_secrets::secret_ranges(key?, value));
+        return with_asterisks(value, connect::secret_ranges(key?, value));
     }
     match payload::value(topic, None, value) {
         ContentFormat::Structure(_) if !has_secret_fields => None,
@@ -46,7 +44,7 @@ pub(super) fn masked_misread(
     let payloads = key_and_value.into_iter().flatten();
     // The first byte of a metadata record may have been read as the length.
     let searched = payloads.map(|it| it.start.saturating_sub(1)..it.end);
-    let ranges = searched.flat_map(|it| metadata_secrets::secret_ranges(buffer, it));
+    let ranges = searched.flat_map(|it| metadata::secret_ranges(buffer, it));
     with_asterisks(buffer, ranges.collect())
 }
 

@@ -18,7 +18,7 @@ use super::{
 };
 use crate::message::tree::Secrecy;
 use crate::protocol::decode::{RequestHeader, Requests};
-use crate::protocol::schema::{Catalogue, connect_secrets::is_config_fragment};
+use crate::protocol::schema::{Catalogue, secrets::connect::is_config_fragment};
 use crate::source::log_segment::METADATA_TOPIC;
 use crate::text::hextext::Part;
 

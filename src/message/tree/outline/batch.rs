@@ -6,8 +6,7 @@ use crate::message::tree::{
     Builder, NodeId, Tree,
     budget::weight,
     builder::Depth,
-    metadata_log::Log,
-    secrets::{self, Damage},
+    secrets::{self, Damage, Log},
 };
 use crate::protocol::decode::{StoredEntry, resume_entry};
 use crate::protocol::event::{Code, RecordSet, Section, Sink};

@@ -12,16 +12,15 @@ use crate::message::tree::{
     Builder, NodeId, NodeProblem, Tree,
     budget::{TreeBudget, weight},
     builder::{Depth, Skipped},
-    metadata_log::Log,
     payloads::topic_named_by,
-    secrets::{self, Damage},
+    secrets::{self, Damage, Log},
 };
 use crate::protocol::event::{
     Descend, DynSink, FieldRef, Node, Problem, RejectedAt, Role, Section, Severity, Shape, Sink,
     Value,
 };
 use crate::protocol::records::MAGIC_AT;
-use crate::protocol::schema::connect_secrets;
+use crate::protocol::schema::secrets::connect;
 use crate::protocol::wire::{BufferId, Span};
 
 /// The slots that problems in deferred batches leave for the batches that are opened.
@@ -199,7 +198,7 @@ impl Sink for Counter {
     fn buffer(&mut self, _: BufferId, _: Span, bytes: &Arc<Vec<u8>>) {
         self.batch.own.n_buffers += 1;
         self.batch.own.n_decompressed += bytes.len();
-        self.is_unusual |= connect_secrets::may_contain_secrets(bytes);
+        self.is_unusual |= connect::may_contain_secrets(bytes);
     }
 }
 

@@ -7,7 +7,7 @@ mod splicer;
 
 use std::sync::{Arc, OnceLock};
 
-use super::{Builder, Entry, NodeId, Stored, Tree, damage::has_role, notable};
+use super::{Builder, Entry, NodeId, Stored, Tree, notable, secrets::has_role};
 use crate::protocol::event::{Prefix, Role, Section, Shape, Value, Walker};
 use crate::protocol::records::Payload;
 use crate::protocol::value_format::{

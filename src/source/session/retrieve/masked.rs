@@ -10,9 +10,10 @@ use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Descend, DynSink, Node, Problem, RejectedAt, Sink, Value};
 use crate::protocol::schema::{
     ApiKey, Catalogue,
-    secrets::{HIDDEN, fits_secret_request, is_error_message, may_quote_secrets, secret_fields},
-    token_secrets::has_secret,
-    url_secrets,
+    secrets::{
+        HIDDEN, fits_secret_request, is_error_message, may_quote_secrets, secret_fields,
+        tokens::has_secret, urls,
+    },
 };
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Direction, Exchange, Session};
@@ -156,7 +157,7 @@ impl Sink for Mask<'_> {
                 self.sink.value(node, masked, span);
             }
             Value::String(text, prefix) if is_error_message(node.name) => {
-                let masked = url_secrets::masked(text);
+                let masked = urls::masked(text);
                 self.sink.value(
                     node,
                     Value::String(masked.as_deref().unwrap_or(text), prefix),

@@ -11,7 +11,7 @@ use crate::protocol::event::{
     Descend, Node, Problem, RejectedAt, Role, Severity, Shape, Sink, Value,
 };
 use crate::protocol::explain::Cluster;
-use crate::protocol::schema::{Catalogue, Direction, token_secrets::masked_text};
+use crate::protocol::schema::{Catalogue, Direction, secrets::tokens::masked_text};
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::session::{Endpoint, Exchange, Kind, Session, record_counter::RecordCounter};
 

@@ -11,7 +11,7 @@ use super::facts::{Facts, Summariser};
 use super::masking::{MaskedValues, fails_at_asterisks, has_masked_body};
 use super::sparse::SparseMessage;
 use crate::protocol::explain::{Cluster, ErrorCode};
-use crate::protocol::schema::{ApiKey, Direction, token_secrets::has_secret};
+use crate::protocol::schema::{ApiKey, Direction, secrets::tokens::has_secret};
 use crate::protocol::wire::{Pieces, asterisks};
 use crate::source::session::index::{Interner, MessageSummary, NameId, Summaries};
 use crate::source::session::repeated_metadata::{RepeatedMetadata, is_worth_remembering};

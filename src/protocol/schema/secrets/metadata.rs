@@ -6,11 +6,7 @@
 
 use std::ops::{Range, RangeInclusive};
 
-use super::{
-    config_secrets,
-    secrets::{is_public_config, is_text},
-    url_secrets,
-};
+use super::{configs, is_public_config, is_text, urls};
 use crate::protocol::wire::{BufferId, Cursor};
 
 /// How far after the start of a damaged config its name and value are looked for. The name of its
@@ -107,8 +103,8 @@ fn config(bytes: &[u8], at: usize) -> Option<Range<usize>> {
     let near = bytes.get(at..bytes.len().min(at + MAX_CONFIG_DISTANCE))?;
     let may_be_secret = config.is_some_and(|it| !is_public_config(it.name))
         || has_garbled_name(bytes, at) == Some(true)
-        || config_secrets::first_sensitive(near).is_some()
-        || !url_secrets::secret_ranges(near).is_empty();
+        || configs::first_sensitive(near).is_some()
+        || !urls::secret_ranges(near).is_empty();
     may_be_secret.then_some(at..bytes.len())
 }
 
@@ -149,7 +145,7 @@ impl<'a> Config<'a> {
 
     fn secret_value(&self, bytes: &[u8]) -> Option<Range<usize>> {
         let value = self.value.clone()?;
-        let has_secret_url = !url_secrets::secret_ranges(bytes.get(value.clone())?).is_empty();
+        let has_secret_url = !urls::secret_ranges(bytes.get(value.clone())?).is_empty();
         (!is_public_config(self.name) || has_secret_url).then_some(value)
     }
 }

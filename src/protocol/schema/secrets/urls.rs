@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use memchr::{memchr, memmem, memrchr};
 
-use super::secrets::HIDDEN;
+use super::HIDDEN;
 
 const AFTER_SCHEME: &[u8] = b"://";
 

@@ -1,6 +1,15 @@
 //! The fields that hold credentials. Kafka's message definitions do not mark them; this table
 //! follows what Kafka redacts in its own request and metadata logs.
 
+pub(crate) mod configs;
+pub(crate) mod connect;
+pub(crate) mod fixed_errors;
+pub(crate) mod jaas;
+pub(crate) mod metadata;
+pub(crate) mod rejections;
+pub(crate) mod tokens;
+pub(crate) mod urls;
+
 use std::{collections::HashSet, sync::LazyLock};
 
 use super::{ApiKey, Catalogue, Direction, Plan};

@@ -1,26 +1,36 @@
 //! Finds the bytes of a decoded message that outputs must mask.
 
+mod asterisks;
+mod cut_records;
+mod damage;
+mod masked;
+mod metadata_log;
+mod quotes;
+mod signs;
+mod spans;
+
+pub(super) use damage::has_role;
+pub(super) use masked::PartlyMasked;
+pub use masked::Secrecy;
+pub(super) use metadata_log::Log;
+pub(crate) use signs::SecretSigns;
+
 use std::sync::Arc;
 
-use super::{
-    NodeId, Stored, Tree,
-    cut_records::{after_gaps, in_cut_batch},
-    damage::{has_role, is_damaged, is_malformed},
-    metadata_log::{Log, in_stray_metadata_records, is_metadata_secret},
-    quoted_secrets::{in_rejections, withheld},
-    spans::{disjoint, within, without},
-};
+use super::{NodeId, Stored, Tree};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Node, Role, Section, Shape, Value};
-use crate::protocol::schema::{
-    config_secrets, connect_secrets, error_secrets, metadata_secrets,
-    secrets::{
-        HIDDEN, Sensitivity, is_credential_config, is_error_message, is_public_config,
-        is_secret_metadata_record, secret_fields, secret_request_start,
-    },
-    token_secrets, url_secrets,
+use crate::protocol::schema::secrets::{
+    HIDDEN, Sensitivity, configs, connect, is_credential_config, is_error_message,
+    is_public_config, is_secret_metadata_record, metadata, rejections, secret_fields,
+    secret_request_start, tokens, urls,
 };
 use crate::protocol::wire::{BufferId, Span, gaps::Condensed};
+use cut_records::{after_gaps, in_cut_batch};
+use damage::{is_damaged, is_malformed};
+use metadata_log::{in_stray_metadata_records, is_metadata_secret};
+use quotes::{in_rejections, withheld};
+use spans::{disjoint, within, without};
 
 /// Whether the response to a pending request carries credentials.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,7 +62,7 @@ impl Damage {
         if let (Role::Undecoded, Value::Bytes(bytes, _), BufferId::FRAME) =
             (node.role, value, span.buffer)
         {
-            self.in_frame.has_fragment |= connect_secrets::is_config_fragment(bytes);
+            self.in_frame.has_fragment |= connect::is_config_fragment(bytes);
         }
     }
 
@@ -74,9 +84,9 @@ impl ConfigTraces {
         let searched = condensed(tree, buffer);
         let mut contents = undecoded_in(tree, buffer).filter_map(|id| tree.raw_data(id));
         ConfigTraces {
-            first_secret: connect_secrets::first_secret_value(&searched.bytes)
+            first_secret: connect::first_secret_value(&searched.bytes)
                 .map(|at| searched.original(at)),
-            has_fragment: contents.any(connect_secrets::is_config_fragment),
+            has_fragment: contents.any(connect::is_config_fragment),
         }
     }
 }
@@ -93,9 +103,9 @@ pub(super) fn may_be_secret(node: &Node, value: Value<'_>) -> bool {
     match (node.role, value) {
         (Role::Secret | Role::Undecoded | Role::NotCaptured, _) => true,
         (Role::Payload, Value::Bytes(bytes, _)) => {
-            connect_secrets::is_config_key(bytes)
+            connect::is_config_key(bytes)
                 || is_secret_metadata_record(bytes)
-                || metadata_secrets::starts_secret_record(bytes)
+                || metadata::starts_secret_record(bytes)
         }
         _ => false,
     }
@@ -128,9 +138,7 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, first_log: Log) -> Vec<Spa
                 leaves.push(id)
             }
             (Role::Payload, _) if node.name == "value" => in_record_value(tree, id, &mut spans),
-            (Role::Undecoded, _)
-                if tree.raw_data(id).is_some_and(connect_secrets::may_contain_secrets) =>
-            {
+            (Role::Undecoded, _) if tree.raw_data(id).is_some_and(connect::may_contain_secrets) => {
                 leaves.push(id);
             }
             (Role::Batch | Role::Message, _) => spans.extend(in_cut_batch(tree, id, log)),
@@ -143,7 +151,7 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, first_log: Log) -> Vec<Spa
             _ => {}
         }
         if matches!(entry.stored, Stored::String(..)) && node.section != Section::Record {
-            if tree.raw_data(id).is_some_and(token_secrets::has_secret) {
+            if tree.raw_data(id).is_some_and(tokens::has_secret) {
                 leaves.push(id);
             } else if is_error_message(node.name) {
                 spans.extend(url_spans(tree, tree.value_span(id)));
@@ -176,7 +184,7 @@ fn in_record_value(tree: &Tree, id: NodeId, spans: &mut Vec<Span>) {
     let Some((key, value)) = key.zip(tree.raw_data(id)) else {
         return;
     };
-    let ranges = connect_secrets::secret_ranges(key, value).into_iter();
+    let ranges = connect::secret_ranges(key, value).into_iter();
     spans.extend(ranges.map(|range| within(tree.value_span(id), range)));
 }
 
@@ -244,9 +252,9 @@ fn in_malformed_configs(tree: &Tree, message: NodeId) -> Option<Span> {
     }
     let span = tree.span(message);
     let start = if node.name.ends_with("Request") {
-        config_secrets::first_credential(tree.raw_bytes(span))
+        configs::first_credential(tree.raw_bytes(span))
     } else {
-        config_secrets::first_sensitive(tree.raw_bytes(span))
+        configs::first_sensitive(tree.raw_bytes(span))
     };
     Some(Span::new(span.buffer, span.at + start?, span.end()))
 }
@@ -268,7 +276,7 @@ fn in_urls(tree: &Tree, message: NodeId) -> Vec<Span> {
 }
 
 fn url_spans(tree: &Tree, text: Span) -> impl Iterator<Item = Span> {
-    let ranges = url_secrets::secret_ranges(tree.raw_bytes(text)).into_iter();
+    let ranges = urls::secret_ranges(tree.raw_bytes(text)).into_iter();
     ranges.map(move |range| within(text, range))
 }
 
@@ -290,12 +298,12 @@ fn in_misidentified(tree: &Tree) -> Vec<Span> {
     let final_gap = tree.gap_at(BufferId::FRAME, frame.len().saturating_sub(1));
     let captured = final_gap.and_then(|gap| frame.get(..gap.at)).unwrap_or(frame);
     let searched = Condensed::new(captured, &tree.gaps);
-    let has_configs = config_secrets::has_configs(&searched.bytes);
-    if !has_configs && !config_secrets::has_public_name(&searched.bytes) {
+    let has_configs = configs::has_configs(&searched.bytes);
+    if !has_configs && !configs::has_public_name(&searched.bytes) {
         return Vec::new();
     }
-    let sensitive = config_secrets::first_sensitive(&searched.bytes).filter(|_| has_configs);
-    url_secrets::secret_ranges(&searched.bytes)
+    let sensitive = configs::first_sensitive(&searched.bytes).filter(|_| has_configs);
+    urls::secret_ranges(&searched.bytes)
         .into_iter()
         .map(|it| {
             Span::new(BufferId::FRAME, searched.original(it.start), searched.original(it.end))
@@ -311,8 +319,8 @@ fn in_stray_tokens(tree: &Tree) -> Vec<Span> {
         return Vec::new();
     }
     let frame = condensed(tree, BufferId::FRAME);
-    token_secrets::secret_ranges(&frame.bytes)
-        .chain(error_secrets::secret_ranges(&frame.bytes))
+    tokens::secret_ranges(&frame.bytes)
+        .chain(rejections::secret_ranges(&frame.bytes))
         .map(|it| Span::new(BufferId::FRAME, frame.original(it.start), frame.original(it.end)))
         .collect()
 }

@@ -4,7 +4,7 @@
 use super::{NodeId, Tree, metadata_log::Log};
 use crate::protocol::event::{DynSink, FieldSink, Node, Role, Scope, Section, Value};
 use crate::protocol::records::{decompressed_start, stray_streams};
-use crate::protocol::schema::{connect_secrets, metadata_secrets};
+use crate::protocol::schema::secrets::{connect, metadata};
 use crate::protocol::wire::{BufferId, Span};
 
 /// The undecoded bytes of the entry `batch`, if it is compressed and the part that decompresses has a
@@ -18,9 +18,9 @@ pub(super) fn in_cut_batch(tree: &Tree, batch: NodeId, log: Log) -> Vec<Span> {
     let first_gap = tree.children(batch).find(|&id| role(tree, id) == Some(Role::NotCaptured));
     let end = first_gap.map_or(span.end(), |gap| tree.span(gap).at);
     let start = decompressed_start(tree.raw_bytes(Span::new(span.buffer, span.at, end)));
-    let has_secret = connect_secrets::may_contain_secrets(&start)
+    let has_secret = connect::may_contain_secrets(&start)
         || log == Log::Unknown
-            && !metadata_secrets::after_intact_headers(&start, 0..start.len()).is_empty();
+            && !metadata::after_intact_headers(&start, 0..start.len()).is_empty();
     if has_secret { undecoded().map(|id| tree.value_span(id)).collect() } else { Vec::new() }
 }
 
@@ -44,9 +44,8 @@ pub(super) fn after_gaps(tree: &Tree) -> Vec<Span> {
 
 /// Whether a batch whose header is missing has a config. The search ends at a record of another topic.
 fn has_compressed_config(bytes: &[u8]) -> bool {
-    let may_be_own =
-        |records: &Vec<u8>| connect_secrets::starts_foreign_record(records) != Some(true);
-    stray_streams(bytes).take_while(may_be_own).any(|it| connect_secrets::may_contain_secrets(&it))
+    let may_be_own = |records: &Vec<u8>| connect::starts_foreign_record(records) != Some(true);
+    stray_streams(bytes).take_while(may_be_own).any(|it| connect::may_contain_secrets(&it))
 }
 
 fn partition(tree: &Tree, records: NodeId) -> Option<i32> {
@@ -101,11 +100,11 @@ impl Remains {
         let is_in_records = matches!(node.section, Section::Record | Section::RecordBatch);
         match node.role {
             Role::Payload if node.name == "key" => {
-                self.has_foreign_record |= connect_secrets::is_foreign_key(bytes);
+                self.has_foreign_record |= connect::is_foreign_key(bytes);
             }
             Role::Undecoded if follows_gap && is_in_records == self.is_in_records => {
-                self.has_config |= connect_secrets::has_dotted_member(bytes)
-                    || self.has_cut_config && connect_secrets::has_config_end(bytes)
+                self.has_config |= connect::has_dotted_member(bytes)
+                    || self.has_cut_config && connect::has_config_end(bytes)
                     || has_compressed_config(bytes);
                 self.after_gaps.push(span);
             }
@@ -114,9 +113,8 @@ impl Remains {
                     && node.section == Section::Record
                     && span.buffer == BufferId::FRAME =>
             {
-                self.has_foreign_record |=
-                    connect_secrets::starts_foreign_record(bytes) == Some(true);
-                self.has_cut_config |= connect_secrets::may_start_config_record(bytes);
+                self.has_foreign_record |= connect::starts_foreign_record(bytes) == Some(true);
+                self.has_cut_config |= connect::may_start_config_record(bytes);
             }
             _ => {}
         }

@@ -4,7 +4,7 @@ use super::{NodeId, Tree};
 use crate::protocol::event::{Role, Severity};
 
 /// Whether any of the [notable nodes](Tree::notable_nodes) has one of the `roles`.
-pub(super) fn has_role(tree: &Tree, roles: &[Role]) -> bool {
+pub(in crate::message::tree) fn has_role(tree: &Tree, roles: &[Role]) -> bool {
     tree.notable_entries().any(|(_, entry)| roles.contains(&entry.node.role))
 }
 

@@ -7,7 +7,7 @@ use super::{
     damage::{is_damaged, is_malformed},
 };
 use crate::protocol::event::{Node, Role, Section, Value};
-use crate::protocol::schema::{metadata_secrets, secrets::is_secret_metadata_record};
+use crate::protocol::schema::secrets::{is_secret_metadata_record, metadata};
 use crate::protocol::wire::{Span, gaps};
 
 const METADATA_TOPIC: &[u8] = b"__cluster_metadata";
@@ -15,7 +15,7 @@ const METADATA_TOPIC_ID: Uuid = Uuid::from_u128(1);
 
 /// What is known about the topic of some records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Log {
+pub(in crate::message::tree) enum Log {
     Unknown,
     Metadata,
     Other,
@@ -23,12 +23,12 @@ pub(super) enum Log {
 
 impl Log {
     /// The log of the records in `tree` whose topic no node names.
-    pub(super) fn of(tree: &Tree) -> Log {
+    pub(in crate::message::tree) fn of(tree: &Tree) -> Log {
         tree.topic().map_or(Log::Unknown, |name| Log::known(name.as_bytes() == METADATA_TOPIC))
     }
 
     /// The log of the records after node `id`, which may name their topic.
-    pub(super) fn after(self, tree: &Tree, id: NodeId) -> Log {
+    pub(in crate::message::tree) fn after(self, tree: &Tree, id: NodeId) -> Log {
         let leaf = tree.node(id).zip(tree.raw_value(id));
         leaf.and_then(|(node, value)| is_metadata_log(node, value)).map_or(self, Log::known)
     }
@@ -51,18 +51,15 @@ pub(super) fn is_metadata_log(node: &Node, value: Value<'_>) -> Option<bool> {
 pub(super) fn is_metadata_secret(tree: &Tree, id: NodeId, log: Log) -> bool {
     tree.raw_data(id).is_some_and(|bytes| {
         is_secret_metadata_record(bytes)
-            || log == Log::Unknown && metadata_secrets::starts_secret_record(bytes)
+            || log == Log::Unknown && metadata::starts_secret_record(bytes)
     })
 }
 
 /// The secrets of the metadata records among the leaves of a tree whose fields may be misread. If
 /// the tree has no damage, its bytes are not assumed to have any either.
 pub(super) fn in_stray_metadata_records(tree: &Tree, log: Log) -> Vec<Span> {
-    let search = if is_damaged(tree) {
-        metadata_secrets::secret_ranges
-    } else {
-        metadata_secrets::after_intact_headers
-    };
+    let search =
+        if is_damaged(tree) { metadata::secret_ranges } else { metadata::after_intact_headers };
     let mut spans = Vec::new();
     for run in doubtful_runs(tree, log) {
         let bytes = tree.raw_bytes(Span::new(run.buffer, 0, run.end()));

@@ -5,7 +5,7 @@ use std::{borrow::Cow, iter, ops::Range};
 
 use memchr::{memchr, memmem};
 
-use super::secrets::HIDDEN;
+use super::HIDDEN;
 
 /// A SCRAM proof or signature in base64: the output of SHA-1, SHA-256 or SHA-512.
 const DIGEST_LENS: [usize; 3] = [28, 44, 88];

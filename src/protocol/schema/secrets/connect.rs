@@ -8,10 +8,7 @@ use memchr::memmem;
 use serde::de::{Deserializer, IgnoredAny, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
-use super::{
-    secrets::{is_credential_config, is_public_config},
-    url_secrets,
-};
+use super::{is_credential_config, is_public_config, urls};
 use crate::protocol::wire::{BufferId, Cursor};
 
 /// The first member of a JSON object: its name in quotes, and how its value starts.
@@ -214,7 +211,7 @@ fn secret_members<'a>(key: &[u8], value: &'a [u8]) -> Option<Members<'a>> {
         [(name, properties)] if name == "properties" => {
             let mut configs = members(properties.get().as_bytes())?;
             configs.retain(|(name, json)| {
-                !is_public(name) || !url_secrets::secret_ranges(json.get().as_bytes()).is_empty()
+                !is_public(name) || !urls::secret_ranges(json.get().as_bytes()).is_empty()
             });
             Some(configs)
         }

@@ -20,7 +20,7 @@ pub enum Secrecy {
 
 /// The text of each [partly masked](Tree::partly_masked) string by the span of its leaf, built on
 /// first use.
-pub(super) type PartlyMasked = OnceLock<HashMap<Span, Vec<u8>>>;
+pub(in crate::message::tree) type PartlyMasked = OnceLock<HashMap<Span, Vec<u8>>>;
 
 impl Tree {
     /// Sets whether secrets are shown. They are masked by default.
@@ -137,7 +137,7 @@ impl Tree {
     }
 
     /// The secrets that overlap `span`.
-    pub(super) fn secrets_in(&self, span: Span) -> &[Span] {
+    pub(in crate::message::tree) fn secrets_in(&self, span: Span) -> &[Span] {
         let secrets = &self.secrets;
         let first = secrets.partition_point(|it| (it.buffer, it.end()) <= (span.buffer, span.at));
         let end = secrets.partition_point(|it| (it.buffer, it.at) < (span.buffer, span.end()));

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use memchr::memmem;
 
-use super::secrets::is_credential_config;
+use super::is_credential_config;
 
 /// A shorter value, such as `true` or `3`, would hide ordinary words of the message.
 pub(crate) const MIN_QUOTE_LEN: usize = 6;

@@ -15,11 +15,10 @@ use super::{
     spans::{disjoint, within, without},
 };
 use crate::protocol::event::{Role, Value};
-use crate::protocol::schema::{
-    error_secrets::{self, MIN_QUOTE_LEN},
-    fixed_errors, jaas,
-    secrets::{is_error_message, is_public_config},
-    url_secrets,
+use crate::protocol::schema::secrets::{
+    fixed_errors, is_error_message, is_public_config, jaas,
+    rejections::{self, MIN_QUOTE_LEN},
+    urls,
 };
 use crate::protocol::wire::Span;
 
@@ -62,7 +61,7 @@ pub(super) fn in_rejections(tree: &Tree, message: NodeId) -> Vec<Span> {
     }
     let quotes = |span: Span| {
         let (text, mut values) = (tree.raw_bytes(span), SecretText::default());
-        for value in error_secrets::secret_ranges(text).into_iter().filter_map(|it| text.get(it)) {
+        for value in rejections::secret_ranges(text).into_iter().filter_map(|it| text.get(it)) {
             values.add(value);
         }
         // The reason may repeat the value.
@@ -136,7 +135,7 @@ impl<'a> SecretText<'a> {
                 text.config_names.extend(request.config_name(id));
             }
             if are_names_reliable && is_harmless_config(request, id) {
-                let in_urls = url_secrets::secret_ranges(data).into_iter();
+                let in_urls = urls::secret_ranges(data).into_iter();
                 in_urls.filter_map(|range| data.get(range)).for_each(|value| text.add(value));
                 continue;
             }

@@ -2,13 +2,9 @@
 //!
 //! Invariant: it sees a sign in every message in which `secrets` finds one.
 
-use super::{metadata_log::is_metadata_log, secrets::may_be_secret};
+use super::{may_be_secret, metadata_log::is_metadata_log};
 use crate::protocol::event::{Descend, Node, Problem, RejectedAt, Section, Shape, Sink, Value};
-use crate::protocol::schema::{
-    secrets::{is_error_message, secret_fields},
-    token_secrets::has_secret,
-    url_secrets,
-};
+use crate::protocol::schema::secrets::{is_error_message, secret_fields, tokens::has_secret, urls};
 use crate::protocol::wire::{BufferId, Span};
 
 /// A sink that notes whether the tree of a fully captured message could mask anything.
@@ -30,7 +26,7 @@ impl Sink for SecretSigns {
             && node.section != Section::Record
         {
             self.has_any |= has_secret(text)
-                || is_error_message(node.name) && !url_secrets::secret_ranges(text).is_empty();
+                || is_error_message(node.name) && !urls::secret_ranges(text).is_empty();
         }
         self.has_any |= may_be_secret(node, value) || is_metadata_log(node, value) == Some(true);
     }

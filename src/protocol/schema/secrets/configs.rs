@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use super::secrets::{is_credential_config, is_public_config};
+use super::{is_credential_config, is_public_config};
 
 /// The most bytes between a config's name and its value: a length that was written as an int64.
 const MAX_PREFIX_LEN: usize = 8;
