@@ -24,7 +24,7 @@ pub use checksum::Polynomial;
 pub use compress::compress;
 pub use count::{count_valid_batches, count_valid_batches_in_pieces};
 pub use decompress::Codec;
-pub(crate) use decompress::{Container, stray_streams};
+pub(crate) use decompress::Container;
 pub(crate) use header::{
     ATTRIBUTES_AT, BATCH_HEADER_LEN, BatchHeader, HEADER_FIELDS, HeaderField, LENGTH_AT,
     declared_len,

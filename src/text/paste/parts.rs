@@ -16,9 +16,12 @@ use super::{
     stated_request::decode_stated_requests,
     structure::decode_structure,
 };
-use crate::message::tree::Secrecy;
+use crate::message::tree::{NodeId, Secrecy};
 use crate::protocol::decode::{RequestHeader, Requests};
-use crate::protocol::schema::{Catalogue, secrets::connect::is_config_fragment};
+use crate::protocol::schema::{
+    Catalogue,
+    secrets::{connect::is_config_fragment, secret_fields},
+};
 use crate::source::log_segment::METADATA_TOPIC;
 use crate::text::hextext::Part;
 
@@ -48,6 +51,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
                 inner: visitor,
                 show_secrets: options.show_secrets,
                 last_had_secrets: false,
+                last_may_hold_secrets: false,
                 mask: &|_| {},
             },
         }
@@ -106,7 +110,8 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             };
             let (skipped, rest) = split_at(chunk, start);
             if !skipped.bytes.is_empty() {
-                self.report_skipped(skipped, remaining.is_some(), is_secret)?;
+                let is_masked = is_secret || self.visitor.last_may_hold_secrets;
+                self.report_skipped(skipped, remaining.is_some(), is_masked)?;
             }
             if !must_resync || !rest.bytes.is_empty() {
                 self.decode_chunk(rest)?;
@@ -199,12 +204,20 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     }
 }
 
+/// Whether the rest of `item` could have records or a secret.
+fn may_hold_secrets(item: &PasteItem) -> bool {
+    let root = item.tree.node(NodeId::ROOT);
+    item.tree.may_hold_records() || root.is_some_and(|root| secret_fields(root.name).is_some())
+}
+
 /// Applies the topic of batches and the `show_secrets` option to every item on its way to the caller's
 /// visitor.
 struct WithOptions<'v, V> {
     inner: &'v mut V,
     show_secrets: bool,
     last_had_secrets: bool,
+    /// Whether the last item before any gap has a type that can hold records or a secret.
+    last_may_hold_secrets: bool,
     mask: &'v dyn Fn(&mut PasteItem),
 }
 
@@ -213,6 +226,9 @@ impl<V: PasteVisitor> PasteVisitor for WithOptions<'_, V> {
 
     fn item(&mut self, mut item: PasteItem) -> Result<(), V::Error> {
         self.last_had_secrets = item.tree.has_secrets();
+        if !matches!(item.kind, ItemKind::Content(AFTER_GAP)) {
+            self.last_may_hold_secrets = may_hold_secrets(&item);
+        }
         let mut note = None;
         if let Some(topic) = self.inner.topic() {
             item.apply_topic(topic);

@@ -43,7 +43,6 @@ pub(crate) enum Awaited {
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Damage {
     pub is_malformed: bool,
-    has_gaps: bool,
     in_frame: ConfigTraces,
 }
 
@@ -69,8 +68,7 @@ impl Damage {
     /// Adds what the nodes of `tree` show.
     pub(super) fn with(mut self, tree: &Tree) -> Damage {
         self.is_malformed |= is_malformed(tree, NodeId::ROOT);
-        self.has_gaps |= tree.has_gaps();
-        if self.is_malformed || self.has_gaps {
+        if self.is_malformed {
             let traces = ConfigTraces::of(tree, BufferId::FRAME);
             let has_fragment = traces.has_fragment || self.in_frame.has_fragment;
             self.in_frame = ConfigTraces { has_fragment, ..traces };
@@ -118,7 +116,7 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
 
 /// Like [`find`], given what is wrong in the batches that are deferred. Their own trees have the rest.
 pub(super) fn find_in_outline(tree: &Tree, damage: Damage) -> Vec<Span> {
-    disjoint([find_given(tree, damage, Log::of(tree)), after_gaps(tree)].concat())
+    find_given(tree, damage, Log::of(tree))
 }
 
 /// Like [`find`], for a tree that has only a part of its message.
@@ -158,8 +156,11 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, first_log: Log) -> Vec<Spa
             }
         }
     }
-    if damage.has_gaps || damage.is_malformed {
-        in_damaged_connect_records(tree, damage, &mut spans);
+    if tree.has_gaps() && tree.may_hold_records() {
+        spans.extend(after_gaps(tree));
+    }
+    if damage.is_malformed {
+        in_malformed_connect_records(tree, damage, &mut spans);
     }
     if is_damaged(tree) {
         spans.extend(in_misidentified(tree));
@@ -188,9 +189,9 @@ fn in_record_value(tree: &Tree, id: NodeId, spans: &mut Vec<Span>) {
     spans.extend(ranges.map(|range| within(tree.value_span(id), range)));
 }
 
-/// After a gap or a wrong length, the rest of a Connect record is no longer beside its key. It can be
-/// in any undecoded piece of the buffer, and after a wrong length in any later field.
-fn in_damaged_connect_records(tree: &Tree, damage: Damage, spans: &mut Vec<Span>) {
+/// After a wrong length, the rest of a Connect record is no longer beside its key. It can be in any
+/// undecoded piece of the buffer, and in any later field.
+fn in_malformed_connect_records(tree: &Tree, damage: Damage, spans: &mut Vec<Span>) {
     for (buffer, data) in tree.open_buffers() {
         let ConfigTraces { first_secret, has_fragment } = if buffer == BufferId::FRAME {
             damage.in_frame
@@ -200,7 +201,7 @@ fn in_damaged_connect_records(tree: &Tree, damage: Damage, spans: &mut Vec<Span>
         if first_secret.is_some() || has_fragment {
             spans.extend(undecoded_in(tree, buffer).map(|id| tree.value_span(id)));
         }
-        if let (Some(start), true) = (first_secret, damage.is_malformed) {
+        if let Some(start) = first_secret {
             spans.push(Span::new(buffer, start, data.raw_bytes.len()));
         }
     }
@@ -356,8 +357,8 @@ impl Tree {
         Some(if id.is_some_and(|id| tree.is_hidden(id)) { HIDDEN } else { text })
     }
 
-    /// Masks what a wrong guess of the type would show: tokens that span several fields and, if the
-    /// bytes may be the awaited secret, everything but the numbers of the header.
+    /// Masks what a wrong guess of the type would show: tokens that span several fields, the bytes after
+    /// a gap and, if the bytes may be the awaited secret, everything but the numbers of the header.
     pub(crate) fn mask_as_guess(&mut self, awaited: Awaited) {
         let root = self.node(NodeId::ROOT).and_then(|root| secret_fields(root.name));
         if matches!(root, Some((_, Sensitivity::Always))) {
@@ -365,6 +366,7 @@ impl Tree {
         }
         let mut spans = in_stray_tokens(self);
         spans.extend(in_stray_metadata_records(self, Log::of(self)));
+        spans.extend(after_gaps(self));
         if awaited == Awaited::Secret && !has_role(self, &[Role::Batch, Role::Message]) {
             for (id, entry) in self.nodes().zip(&self.entries) {
                 let is_text = self.raw_data(id).is_some();

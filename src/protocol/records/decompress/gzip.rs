@@ -8,7 +8,7 @@ use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
 use super::{Decompressed, Stopped};
 use crate::protocol::event::{Code, Severity, n_trailing_bytes};
 
-pub(super) const MAGIC: [u8; 2] = [0x1f, 0x8b];
+const MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 pub(super) fn decompress_into(input: &[u8], limit: usize, out: &mut Decompressed) {
     // Any error has already been recorded in `out`.

@@ -13,7 +13,7 @@ use super::{Decompressed, Stopped};
 use crate::protocol::event::{Code, Severity, n_bytes, n_trailing_bytes, only_n_remain};
 use crate::protocol::wire::{BufferId, Cursor, ReadError};
 
-pub(super) const MAGIC: u32 = 0x184d_2204;
+const MAGIC: u32 = 0x184d_2204;
 /// The magic number of skippable frames, whose low four bits are arbitrary.
 const SKIPPABLE: u32 = 0x184d_2a50;
 /// The flag of a frame whose blocks do not refer to each other.

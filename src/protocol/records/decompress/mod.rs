@@ -15,8 +15,6 @@ use std::{
     ops::Range,
 };
 
-use memchr::memmem;
-
 pub(crate) use container::Container;
 pub(super) use lz4::linked_flag as linked_lz4_flag;
 
@@ -85,22 +83,6 @@ pub(super) fn decompress_cut(codec: Codec, magic: i8, input: &[u8]) -> Vec<u8> {
     let limit = MAX_CUT_BYTES.min(CUT_PER_BYTE * input.len());
     let out = Decompressed { is_cut: true, ..Decompressed::default() };
     decompress_into(codec, magic, input, limit, out).bytes
-}
-
-/// What [`decompress_cut`] yields at each signature of a codec in bytes that are not split into batches.
-pub(crate) fn stray_streams(bytes: &[u8]) -> impl Iterator<Item = Vec<u8>> {
-    const SIGNATURES: [(Codec, &[u8]); 4] = [
-        (Codec::Gzip, &gzip::MAGIC),
-        (Codec::Snappy, &snappy::XERIAL),
-        (Codec::Lz4, &lz4::MAGIC.to_le_bytes()),
-        (Codec::Zstd, &zstd::MAGIC),
-    ];
-    SIGNATURES.into_iter().flat_map(move |(codec, signature)| {
-        let starts = memmem::find_iter(bytes, signature);
-        let ends = memmem::find_iter(bytes, signature).skip(1).chain([bytes.len()]);
-        let streams = starts.zip(ends).filter_map(|(start, end)| bytes.get(start..end));
-        streams.map(move |stream| decompress_cut(codec, 2, stream))
-    })
 }
 
 fn decompress_into(

@@ -8,7 +8,7 @@
 use super::{Decompressed, Stopped};
 use crate::protocol::event::{Code, Severity, n_bytes, only_n_remain};
 
-pub(super) const XERIAL: [u8; 8] = *b"\x82SNAPPY\0";
+const XERIAL: [u8; 8] = *b"\x82SNAPPY\0";
 /// Length of the magic and the version words.
 const HEADER_LEN: usize = 16;
 

@@ -6,7 +6,7 @@ use zstd::{stream::read::Decoder, zstd_safe::DCtx};
 
 use super::Decompressed;
 
-pub(super) const MAGIC: [u8; 4] = [0x28, 0xb5, 0x2f, 0xfd];
+const MAGIC: [u8; 4] = [0x28, 0xb5, 0x2f, 0xfd];
 
 /// A context that has grown beyond this size, for an unusually large window, is not kept.
 const MAX_KEPT_BYTES: usize = 10 << 20;

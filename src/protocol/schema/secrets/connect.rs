@@ -9,7 +9,6 @@ use serde::de::{Deserializer, IgnoredAny, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
 use super::{is_credential_config, is_public_config, urls};
-use crate::protocol::wire::{BufferId, Cursor};
 
 /// The first member of a JSON object: its name in quotes, and how its value starts.
 type Opening = (&'static [u8], &'static [u8]);
@@ -22,13 +21,6 @@ const RECORD_TYPES: [(&[u8], Opening); 3] = [
 ];
 
 const SESSION_KEY: &[u8] = b"session-key";
-
-/// How the keys of the topic's other records start.
-const OTHER_RECORD_TYPES: [&[u8]; 5] =
-    [b"commit-", b"logger-cluster-", b"restart-connector-", b"target-state-", b"tasks-fencing-"];
-
-/// So many bytes after a key include the length of the value and its first member.
-const MAX_OPENING_LEN: usize = 32;
 
 /// The longest name that is taken for a config in a fragment of JSON.
 const MAX_NAME_LEN: usize = 128;
@@ -130,22 +122,6 @@ pub(crate) fn is_config_fragment(bytes: &[u8]) -> bool {
         || algorithms.iter().any(|it| memmem::find(bytes, it).is_some())
 }
 
-/// Whether bytes have a string member with a dot in its name, as configs and some logs do.
-pub(crate) fn has_dotted_member(bytes: &[u8]) -> bool {
-    member_names(bytes).any(|name| name.contains(&b'.'))
-}
-
-/// Whether bytes have the end of a config: that of a string, and of the two objects around it.
-pub(crate) fn has_config_end(bytes: &[u8]) -> bool {
-    fn after_brace(bytes: &[u8]) -> Option<&[u8]> {
-        bytes.trim_ascii_start().strip_prefix(b"}")
-    }
-    bytes
-        .split(|&byte| byte == b'"')
-        .skip(1)
-        .any(|it| after_brace(it).and_then(after_brace).is_some())
-}
-
 /// The names of the string members in a fragment of JSON.
 fn member_names(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     let has_string =
@@ -154,40 +130,6 @@ fn member_names(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
         let before = bytes.get(end.saturating_sub(MAX_NAME_LEN)..end).unwrap_or_default();
         before.rsplit(|&byte| byte == b'"').next().unwrap_or_default()
     })
-}
-
-/// Whether no record of the config topic has a key that starts so. An empty one stands for null.
-pub(crate) fn is_foreign_key(start: &[u8]) -> bool {
-    let mut prefixes = RECORD_TYPES.iter().map(|(prefix, _)| *prefix).chain(OTHER_RECORD_TYPES);
-    start.is_empty() || !prefixes.any(|it| start.starts_with(it) || it.starts_with(start))
-}
-
-/// Whether `bytes` are the start of a record that cannot be in the config topic; `None` if they end
-/// before its key.
-pub(crate) fn starts_foreign_record(bytes: &[u8]) -> Option<bool> {
-    let (key, n_left) = captured_key(bytes)?;
-    let has_other_value =
-        is_config_key(key) && n_left >= MAX_OPENING_LEN && !may_contain_secrets(bytes);
-    Some(is_foreign_key(key) || has_other_value)
-}
-
-/// Whether `bytes` are the start of a record whose key, as far as they have it, is that of a config.
-pub(crate) fn may_start_config_record(bytes: &[u8]) -> bool {
-    let is_cut_prefix = |key: &[u8]| RECORD_TYPES.iter().any(|(prefix, _)| prefix.starts_with(key));
-    captured_key(bytes)
-        .is_some_and(|(key, _)| is_config_key(key) || !key.is_empty() && is_cut_prefix(key))
-}
-
-/// What the start of a record has of its key, and the number of bytes after that.
-fn captured_key(bytes: &[u8]) -> Option<(&[u8], usize)> {
-    let mut cursor = Cursor::new(bytes, BufferId::FRAME);
-    let (_length, _attributes) = (cursor.varint().ok()?, cursor.u8().ok()?);
-    let (_timestamp_delta, _offset_delta) = (cursor.varlong().ok()?, cursor.varint().ok()?);
-    let key_len = usize::try_from(cursor.varint().ok()?).unwrap_or(0);
-    if key_len > 0 && cursor.left() == 0 {
-        return None;
-    }
-    Some((cursor.take(key_len.min(cursor.left())).ok()?, cursor.left()))
 }
 
 /// The members of a JSON object in order, including those whose name repeats.
