@@ -1,4 +1,4 @@
-//! Masks the credentials in records of the metadata log and of Connect's config topic, by the rules of
+//! Masks the credentials in records of the metadata log and of Kafka Connect, by the rules of
 //! the object tree.
 
 use std::ops::Range;

@@ -1,10 +1,10 @@
 //! Finds the secrets in records that cannot be read because bytes are missing: those after a gap, and
-//! those of a compressed batch that is cut.
+//! those of a record or compressed batch that is cut.
 
-use super::{NodeId, Tree, metadata_log::Log};
+use super::{NodeId, Tree, metadata_log::Log, spans::within};
 use crate::protocol::event::Role;
 use crate::protocol::records::decompressed_start;
-use crate::protocol::schema::secrets::{connect, metadata};
+use crate::protocol::schema::secrets::{connect, connect_status, metadata};
 use crate::protocol::wire::Span;
 
 /// The undecoded bytes that follow each gap. The gap may have taken all that shows them to be a secret,
@@ -14,6 +14,16 @@ pub(super) fn after_gaps(tree: &Tree) -> impl Iterator<Item = Span> {
     undecoded.map(|(_, entry)| entry.span).filter(|span| {
         span.at.checked_sub(1).is_some_and(|at| tree.gap_at(span.buffer, at).is_some())
     })
+}
+
+/// The secrets of Connect's records in the undecoded leaf `id`, such as the start of a cut record.
+pub(super) fn in_cut_records(tree: &Tree, id: NodeId) -> Vec<Span> {
+    let span = tree.value_span(id);
+    let bytes = tree.raw_bytes(span);
+    if connect::may_contain_secrets(bytes) {
+        return vec![span];
+    }
+    connect_status::stray_traces(bytes).into_iter().map(|range| within(span, range)).collect()
 }
 
 /// The undecoded bytes of the entry `batch`, if it is compressed and the part that decompresses has a
@@ -28,6 +38,7 @@ pub(super) fn in_cut_batch(tree: &Tree, batch: NodeId, log: Log) -> Vec<Span> {
     let end = first_gap.map_or(span.end(), |gap| tree.span(gap).at);
     let start = decompressed_start(tree.raw_bytes(Span::new(span.buffer, span.at, end)));
     let has_secret = connect::may_contain_secrets(&start)
+        || connect_status::may_contain_trace(&start)
         || log == Log::Unknown
             && !metadata::after_intact_headers(&start, 0..start.len()).is_empty();
     if has_secret { undecoded().map(|id| tree.value_span(id)).collect() } else { Vec::new() }

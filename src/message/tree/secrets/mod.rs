@@ -21,12 +21,12 @@ use super::{NodeId, Stored, Tree};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Node, Role, Section, Shape, Value};
 use crate::protocol::schema::secrets::{
-    HIDDEN, Sensitivity, configs, connect, is_credential_config, is_error_message,
+    HIDDEN, Sensitivity, configs, connect, connect_status, is_credential_config, is_error_message,
     is_public_config, is_secret_metadata_record, metadata, rejections, secret_fields,
     secret_request_start, tokens, urls,
 };
 use crate::protocol::wire::{BufferId, Span, gaps::Condensed};
-use cut_records::{after_gaps, in_cut_batch};
+use cut_records::{after_gaps, in_cut_batch, in_cut_records};
 use damage::{is_damaged, is_malformed};
 use metadata_log::{in_stray_metadata_records, is_metadata_secret};
 use quotes::{in_rejections, withheld};
@@ -43,12 +43,12 @@ pub(crate) enum Awaited {
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Damage {
     pub is_malformed: bool,
-    in_frame: ConfigTraces,
+    in_frame: ConfigSigns,
 }
 
 /// The signs of a Connect config in a buffer.
 #[derive(Clone, Copy, Debug, Default)]
-struct ConfigTraces {
+struct ConfigSigns {
     first_secret: Option<usize>,
     /// Whether undecoded bytes are part of one.
     has_fragment: bool,
@@ -69,19 +69,19 @@ impl Damage {
     pub(super) fn with(mut self, tree: &Tree) -> Damage {
         self.is_malformed |= is_malformed(tree, NodeId::ROOT);
         if self.is_malformed {
-            let traces = ConfigTraces::of(tree, BufferId::FRAME);
-            let has_fragment = traces.has_fragment || self.in_frame.has_fragment;
-            self.in_frame = ConfigTraces { has_fragment, ..traces };
+            let signs = ConfigSigns::of(tree, BufferId::FRAME);
+            let has_fragment = signs.has_fragment || self.in_frame.has_fragment;
+            self.in_frame = ConfigSigns { has_fragment, ..signs };
         }
         self
     }
 }
 
-impl ConfigTraces {
-    fn of(tree: &Tree, buffer: BufferId) -> ConfigTraces {
+impl ConfigSigns {
+    fn of(tree: &Tree, buffer: BufferId) -> ConfigSigns {
         let searched = condensed(tree, buffer);
         let mut contents = undecoded_in(tree, buffer).filter_map(|id| tree.raw_data(id));
-        ConfigTraces {
+        ConfigSigns {
             first_secret: connect::first_secret_value(&searched.bytes)
                 .map(|at| searched.original(at)),
             has_fragment: contents.any(connect::is_config_fragment),
@@ -101,7 +101,7 @@ pub(super) fn may_be_secret(node: &Node, value: Value<'_>) -> bool {
     match (node.role, value) {
         (Role::Secret | Role::Undecoded | Role::NotCaptured, _) => true,
         (Role::Payload, Value::Bytes(bytes, _)) => {
-            connect::is_config_key(bytes)
+            connect::may_have_secrets(bytes)
                 || is_secret_metadata_record(bytes)
                 || metadata::starts_secret_record(bytes)
         }
@@ -116,7 +116,11 @@ pub(super) fn find(tree: &Tree) -> Vec<Span> {
 
 /// Like [`find`], given what is wrong in the batches that are deferred. Their own trees have the rest.
 pub(super) fn find_in_outline(tree: &Tree, damage: Damage) -> Vec<Span> {
-    find_given(tree, damage, Log::of(tree))
+    let mut spans = find_given(tree, damage, Log::of(tree));
+    if damage.is_malformed {
+        spans.extend(stray_traces(tree, BufferId::FRAME));
+    }
+    disjoint(spans)
 }
 
 /// Like [`find`], for a tree that has only a part of its message.
@@ -136,9 +140,7 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, first_log: Log) -> Vec<Spa
                 leaves.push(id)
             }
             (Role::Payload, _) if node.name == "value" => in_record_value(tree, id, &mut spans),
-            (Role::Undecoded, _) if tree.raw_data(id).is_some_and(connect::may_contain_secrets) => {
-                leaves.push(id);
-            }
+            (Role::Undecoded, _) => spans.extend(in_cut_records(tree, id)),
             (Role::Batch | Role::Message, _) => spans.extend(in_cut_batch(tree, id, log)),
             (_, Shape::Message { .. } | Shape::Body { .. }) => {
                 in_message(tree, id, &mut leaves);
@@ -193,10 +195,11 @@ fn in_record_value(tree: &Tree, id: NodeId, spans: &mut Vec<Span>) {
 /// undecoded piece of the buffer, and in any later field.
 fn in_malformed_connect_records(tree: &Tree, damage: Damage, spans: &mut Vec<Span>) {
     for (buffer, data) in tree.open_buffers() {
-        let ConfigTraces { first_secret, has_fragment } = if buffer == BufferId::FRAME {
+        let ConfigSigns { first_secret, has_fragment } = if buffer == BufferId::FRAME {
             damage.in_frame
         } else {
-            ConfigTraces::of(tree, buffer)
+            spans.extend(stray_traces(tree, buffer));
+            ConfigSigns::of(tree, buffer)
         };
         if first_secret.is_some() || has_fragment {
             spans.extend(undecoded_in(tree, buffer).map(|id| tree.value_span(id)));
@@ -205,6 +208,15 @@ fn in_malformed_connect_records(tree: &Tree, damage: Damage, spans: &mut Vec<Spa
             spans.push(Span::new(buffer, start, data.raw_bytes.len()));
         }
     }
+}
+
+/// The traces of Connect's status records anywhere in a buffer.
+fn stray_traces(tree: &Tree, buffer: BufferId) -> Vec<Span> {
+    let searched = condensed(tree, buffer);
+    let traces = connect_status::stray_traces(&searched.bytes).into_iter();
+    traces
+        .map(|it| Span::new(buffer, searched.original(it.start), searched.original(it.end)))
+        .collect()
 }
 
 fn undecoded_in(tree: &Tree, buffer: BufferId) -> impl Iterator<Item = NodeId> {

@@ -1,6 +1,6 @@
-//! Finds the credentials in Kafka Connect's config topic: connector and task configs, and the
-//! workers' session key (KIP-507). The topic can have any name, so its records are recognised by the
-//! keys and values that `KafkaConfigBackingStore` writes.
+//! Finds the credentials in Kafka Connect's records: connector and task configs, the workers' session
+//! key (KIP-507) and [traces](super::connect_status). The topics can have any name, so their records are
+//! recognised by the keys and values that Connect writes.
 
 use std::{fmt, ops::Range};
 
@@ -8,7 +8,10 @@ use memchr::memmem;
 use serde::de::{Deserializer, IgnoredAny, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
-use super::{is_credential_config, is_public_config, urls};
+use super::{
+    connect_status::{self, is_status_key},
+    is_credential_config, is_public_config, urls,
+};
 
 /// The first member of a JSON object: its name in quotes, and how its value starts.
 type Opening = (&'static [u8], &'static [u8]);
@@ -59,15 +62,20 @@ const PUBLIC_CONFIGS: &[&str] = &[
 /// it, since a plugin's `connection.url` may hold a password. Masked JSON stays valid.
 #[inline]
 pub(crate) fn secret_ranges(key: &[u8], value: &[u8]) -> Vec<Range<usize>> {
-    let Some((_, opening)) = RECORD_TYPES.iter().find(|(prefix, _)| key.starts_with(prefix)) else {
+    if !may_have_secrets(key) {
         return Vec::new();
-    };
+    }
     if let Some(secrets) = secret_members(key, value) {
         return secrets.iter().filter_map(|(_, json)| string_range(value, json)).collect();
     }
-    // The secrets of a malformed value cannot be located.
-    let is_config = find_opening(value, *opening).is_some() && !is_other_json(value);
-    is_config.then_some(0..value.len()).into_iter().collect()
+    if is_other_json(value) {
+        return Vec::new();
+    }
+    let Some((_, opening)) = RECORD_TYPES.iter().find(|(prefix, _)| key.starts_with(prefix)) else {
+        return connect_status::in_malformed_value(value);
+    };
+    // The secrets of a malformed config cannot be located.
+    find_opening(value, *opening).is_some().then_some(0..value.len()).into_iter().collect()
 }
 
 /// Where an object with this first member starts. Connect writes compact JSON, but a script that
@@ -82,8 +90,8 @@ fn find_opening(bytes: &[u8], (name, value_start): Opening) -> Option<usize> {
 
 /// Whether a record with this key can have secrets.
 #[inline]
-pub(crate) fn is_config_key(key: &[u8]) -> bool {
-    RECORD_TYPES.iter().any(|(prefix, _)| key.starts_with(prefix))
+pub(crate) fn may_have_secrets(key: &[u8]) -> bool {
+    RECORD_TYPES.iter().any(|(prefix, _)| key.starts_with(prefix)) || is_status_key(key)
 }
 
 /// Whether a value that is not a JSON object is valid JSON nonetheless, perhaps after the header of a
@@ -147,6 +155,12 @@ fn secret_members<'a>(key: &[u8], value: &'a [u8]) -> Option<Members<'a>> {
     }
     if key == SESSION_KEY {
         outer.retain(|(name, _)| name == "key");
+        return Some(outer);
+    }
+    if is_status_key(key) {
+        let has = |wanted| outer.iter().any(|(name, _)| name == wanted);
+        let is_status = has("state") && has("worker_id");
+        outer.retain(|(name, _)| is_status && name == "trace");
         return Some(outer);
     }
     match outer.as_slice() {
