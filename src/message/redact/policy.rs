@@ -7,7 +7,7 @@ use crate::protocol::payload::{METRICS, Token, group_type_of};
 use crate::protocol::schema::{
     Catalogue,
     error_codes::*,
-    secrets::{Sensitivity, is_credential_config, is_public_config, secret_fields},
+    secrets::{Sensitivity, config_values::has_credential, is_public_config, secret_fields, urls},
 };
 
 /// What happens to a node.
@@ -73,13 +73,8 @@ pub(super) fn actions(tree: &Tree, untrusted: &[bool]) -> Vec<Action> {
 /// fields after it is not ordinary text.
 pub(crate) fn is_public_text(bytes: &[u8]) -> bool {
     let is_plain = |c: char| !c.is_control() && c != char::REPLACEMENT_CHARACTER || c == '\n';
-    // The user information or the query of a URL (RFC 3986 section 3).
-    // A config provider's variable can hold its scheme.
-    let has_credentials = |text: &str| {
-        text.split_once("://").is_some_and(|(_, rest)| rest.contains(['@', '?']))
-            || text.contains('?') && text.contains("${")
-    };
-    str::from_utf8(bytes).is_ok_and(|text| text.chars().all(is_plain) && !has_credentials(text))
+    str::from_utf8(bytes).is_ok_and(|text| text.chars().all(is_plain))
+        && !urls::may_have_credentials(bytes)
 }
 
 /// The kind of private data in a node; `None` if it is safe.
@@ -146,7 +141,7 @@ fn is_public_string(tree: &Tree, id: NodeId, node: &Node) -> bool {
     match node.name {
         "Value" | "value" => {
             tree.config_name(id).is_some_and(is_public_config)
-                && !tree.raw_data(id).is_some_and(embeds_credentials)
+                && !tree.raw_data(id).is_some_and(has_credential)
         }
         // Applications store what they like with a committed offset.
         "CommittedMetadata" | "Metadata" | "metadata" => false,
@@ -169,15 +164,6 @@ fn is_added_field(tree: &Tree, id: NodeId, node: &Node) -> bool {
         }
         _ => false,
     })
-}
-
-/// Whether a config value has the form `user:password@host`, or assigns to a name like `password`.
-fn embeds_credentials(value: &[u8]) -> bool {
-    let before_last = |end: u8| {
-        let at = memchr::memrchr(end, value);
-        at.and_then(|at| value.get(..at)).unwrap_or_default()
-    };
-    before_last(b'@').contains(&b':') || is_credential_config(before_last(b'='))
 }
 
 /// Whether an error message has one of [`QUOTING_ERRORS`], or answers a request with secrets.

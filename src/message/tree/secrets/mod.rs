@@ -21,9 +21,9 @@ use super::{NodeId, Stored, Tree};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Node, Role, Section, Shape, Value};
 use crate::protocol::schema::secrets::{
-    HIDDEN, Sensitivity, configs, connect, connect_status, is_credential_config, is_error_message,
-    is_public_config, is_secret_metadata_record, metadata, rejections, secret_fields,
-    secret_request_start, tokens, urls,
+    HIDDEN, Sensitivity, config_values, configs, connect, connect_status, is_credential_config,
+    is_error_message, is_public_config, is_secret_metadata_record, metadata, rejections,
+    secret_fields, secret_request_start, tokens, urls,
 };
 use crate::protocol::wire::{BufferId, Span, gaps::Condensed};
 use cut_records::{after_gaps, in_cut_batch, in_cut_records};
@@ -145,7 +145,7 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, first_log: Log) -> Vec<Spa
             (_, Shape::Message { .. } | Shape::Body { .. }) => {
                 in_message(tree, id, &mut leaves);
                 spans.extend(in_malformed_configs(tree, id));
-                spans.extend(in_urls(tree, id));
+                spans.extend(in_values(tree, id));
                 spans.extend(in_rejections(tree, id));
             }
             _ => {}
@@ -272,20 +272,29 @@ fn in_malformed_configs(tree: &Tree, message: NodeId) -> Option<Span> {
     Some(Span::new(span.buffer, span.at + start?, span.end()))
 }
 
-/// The credentials in the URLs of a message that can have secrets. Even a config that Kafka defines
-/// may have one, such as `sasl.oauthbearer.token.endpoint.url`.
-fn in_urls(tree: &Tree, message: NodeId) -> Vec<Span> {
+/// The credentials in the config values and URLs of a message that can have secrets. Even a config that
+/// Kafka defines may have one, such as `sasl.oauthbearer.token.endpoint.url`.
+fn in_values(tree: &Tree, message: NodeId) -> Vec<Span> {
     if tree.node(message).and_then(|node| secret_fields(node.name)).is_none() {
         return Vec::new();
     }
-    // After a wrong length, a URL can span several fields.
-    let texts = if is_malformed(tree, message) {
-        vec![tree.span(message)]
-    } else {
-        let leaves = tree.descendants(message).filter(|&id| tree.raw_data(id).is_some());
-        leaves.map(|id| tree.value_span(id)).collect()
-    };
-    texts.into_iter().flat_map(|text| url_spans(tree, text)).collect()
+    // After a wrong length, a value can span several fields.
+    if is_malformed(tree, message) {
+        let span = tree.span(message);
+        return configs::in_values(tree.raw_bytes(span)).map(|it| within(span, it)).collect();
+    }
+    let mut spans = Vec::new();
+    for id in tree.descendants(message) {
+        let Some((node, text)) = tree.node(id).zip(tree.raw_data(id)) else {
+            continue;
+        };
+        let ranges = match node.name {
+            "Value" => config_values::secret_ranges(text),
+            _ => urls::secret_ranges(text),
+        };
+        spans.extend(ranges.into_iter().map(|range| within(tree.value_span(id), range)));
+    }
+    spans
 }
 
 fn url_spans(tree: &Tree, text: Span) -> impl Iterator<Item = Span> {
@@ -316,8 +325,7 @@ fn in_misidentified(tree: &Tree) -> Vec<Span> {
         return Vec::new();
     }
     let sensitive = configs::first_sensitive(&searched.bytes).filter(|_| has_configs);
-    urls::secret_ranges(&searched.bytes)
-        .into_iter()
+    configs::in_values(&searched.bytes)
         .map(|it| {
             Span::new(BufferId::FRAME, searched.original(it.start), searched.original(it.end))
         })
@@ -343,17 +351,17 @@ fn applies(tree: &Tree, message: NodeId, id: NodeId, sensitivity: Sensitivity) -
         Sensitivity::Always | Sensitivity::IfUndecoded => true,
         Sensitivity::UnlessPublicConfig => !tree.config_name(id).is_some_and(is_public_config),
         Sensitivity::IfSensitiveConfig => {
+            let name = tree.config_name(id);
+            let is_unknown = !name.is_some_and(is_public_config);
+            if tree.node(message).is_some_and(|it| it.name.ends_with("Request")) {
+                return is_unknown;
+            }
             // The flag of a config also covers its synonyms.
             let flag = tree.ancestors(id).find_map(|id| tree.field(id, "IsSensitive"));
-            let name = tree.config_name(id);
             let may_be_flagged = match flag.and_then(|flag| tree.raw_value(flag)) {
                 Some(Value::Bool(is_set)) => is_set,
-                // A response has the flag after the value, where a gap can hide it.
-                _ => {
-                    tree.has_gaps()
-                        && tree.node(message).is_some_and(|it| it.name.ends_with("Response"))
-                        && !name.is_some_and(is_public_config)
-                }
+                // The flag follows the value, where a gap can hide it.
+                _ => tree.has_gaps() && is_unknown,
             };
             may_be_flagged || name.is_some_and(is_credential_config)
         }

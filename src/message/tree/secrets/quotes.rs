@@ -16,11 +16,12 @@ use super::{
 };
 use crate::protocol::event::{Role, Value};
 use crate::protocol::schema::secrets::{
-    fixed_errors, is_error_message, is_public_config, jaas,
-    rejections::{self, MIN_QUOTE_LEN},
-    urls,
+    config_values, fixed_errors, is_error_message, is_public_config, is_text, jaas, rejections,
 };
 use crate::protocol::wire::Span;
+
+/// A shorter part of a secret would match ordinary text. A secret that is shorter must be a whole word.
+const MIN_QUOTE_LEN: usize = 6;
 
 /// The `ResourceType` whose configs are loggers and their levels.
 const BROKER_LOGGER: i8 = 8;
@@ -117,6 +118,8 @@ struct SecretText<'a> {
     /// Every [`MIN_QUOTE_LEN`] consecutive bytes, and whether they tell anything. Those that do not are
     /// the syntax of a JAAS config.
     windows: HashMap<&'a [u8], bool>,
+    /// The secrets that are too short to have a window.
+    words: HashSet<&'a [u8]>,
     /// The request shows these, so the response may too.
     config_names: HashSet<&'a [u8]>,
 }
@@ -135,8 +138,8 @@ impl<'a> SecretText<'a> {
                 text.config_names.extend(request.config_name(id));
             }
             if are_names_reliable && is_harmless_config(request, id) {
-                let in_urls = urls::secret_ranges(data).into_iter();
-                in_urls.filter_map(|range| data.get(range)).for_each(|value| text.add(value));
+                let credentials = config_values::secret_ranges(data).into_iter();
+                credentials.filter_map(|range| data.get(range)).for_each(|value| text.add(value));
                 continue;
             }
             for part in request.secret_parts(request.value_span(id)) {
@@ -157,6 +160,8 @@ impl<'a> SecretText<'a> {
 
     /// Adds a value of which only the sorted ranges `private` tell anything.
     fn add_with(&mut self, value: &'a [u8], private: &[Range<usize>]) {
+        let parts = private.iter().filter_map(|range| value.get(range.clone()));
+        self.words.extend(parts.filter(|part| part.len() < MIN_QUOTE_LEN && is_text(part)));
         for (at, window) in value.windows(MIN_QUOTE_LEN).enumerate() {
             // The lengths in a malformed request would match the numbers of any response.
             if window.iter().all(|byte| !byte.is_ascii_control() || byte.is_ascii_whitespace()) {
@@ -182,12 +187,24 @@ impl<'a> SecretText<'a> {
                 _ => runs.push((at..at + window.len(), is_private)),
             }
         }
-        runs.retain(|&(_, is_private)| is_private);
+        let private = runs.into_iter().filter(|&(_, is_private)| is_private).map(|(run, _)| run);
+        let runs = Vec::from_iter(private.chain(self.words_in(tree.raw_bytes(span))));
         if runs.is_empty() {
             return Vec::new();
         }
         let public = disjoint([fixed_texts(tree, span), self.names_in(tree, span)].concat());
-        runs.into_iter().flat_map(|(run, _)| without(within(span, run), &public)).collect()
+        runs.into_iter().flat_map(|run| without(within(span, run), &public)).collect()
+    }
+
+    /// The places where `text` has a short secret that is not part of a longer word or number.
+    fn words_in(&self, text: &[u8]) -> impl Iterator<Item = Range<usize>> {
+        let is_apart = |neighbour: Option<&u8>| !neighbour.is_some_and(u8::is_ascii_alphanumeric);
+        let searched = if self.words.is_empty() { 0..0 } else { 0..text.len() };
+        searched
+            .filter(move |&at| at == 0 || is_apart(text.get(at - 1)))
+            .flat_map(|at| (1..MIN_QUOTE_LEN).map(move |len| at..at + len))
+            .filter(move |range| is_apart(text.get(range.end)))
+            .filter(|range| text.get(range.clone()).is_some_and(|word| self.words.contains(word)))
     }
 
     /// The words of `span` that are names of the request's configs. Only one with a dot cannot be a

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use super::{is_credential_config, is_public_config};
+use super::{config_values, is_credential_config, is_public_config};
 
 /// The most bytes between a config's name and its value: a length that was written as an int64.
 const MAX_PREFIX_LEN: usize = 8;
@@ -37,6 +37,14 @@ pub(crate) fn has_configs(bytes: &[u8]) -> bool {
 /// Whether bytes hold the compact name of a config that Kafka defines, even if a long value joins it.
 pub(crate) fn has_public_name(bytes: &[u8]) -> bool {
     runs(bytes).any(|run| run.is_dotted() && run.starts_with_public_name())
+}
+
+/// The credentials in any text that may be the value of a config.
+pub(crate) fn in_values(bytes: &[u8]) -> impl Iterator<Item = Range<usize>> {
+    runs(bytes).flat_map(|run| {
+        let (ranges, at) = (config_values::secret_ranges(run.text()), run.range.start);
+        ranges.into_iter().map(move |range| at + range.start..at + range.end)
+    })
 }
 
 fn runs(bytes: &[u8]) -> impl Iterator<Item = Run<'_>> {

@@ -9,8 +9,9 @@ use serde::de::{Deserializer, IgnoredAny, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
 use super::{
+    config_values::has_credential,
     connect_status::{self, is_status_key},
-    is_credential_config, is_public_config, urls,
+    is_credential_config, is_public_config,
 };
 
 /// The first member of a JSON object: its name in quotes, and how its value starts.
@@ -159,7 +160,8 @@ fn secret_members<'a>(key: &[u8], value: &'a [u8]) -> Option<Members<'a>> {
     }
     if is_status_key(key) {
         let has = |wanted| outer.iter().any(|(name, _)| name == wanted);
-        let is_status = has("state") && has("worker_id");
+        let is_status =
+            has("state") && has("worker_id") || !connect_status::stray_traces(value).is_empty();
         outer.retain(|(name, _)| is_status && name == "trace");
         return Some(outer);
     }
@@ -167,7 +169,7 @@ fn secret_members<'a>(key: &[u8], value: &'a [u8]) -> Option<Members<'a>> {
         [(name, properties)] if name == "properties" => {
             let mut configs = members(properties.get().as_bytes())?;
             configs.retain(|(name, json)| {
-                !is_public(name) || !urls::secret_ranges(json.get().as_bytes()).is_empty()
+                !is_public(name) || has_credential(json.get().trim_matches('"').as_bytes())
             });
             Some(configs)
         }

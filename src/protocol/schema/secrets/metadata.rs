@@ -6,7 +6,7 @@
 
 use std::ops::{Range, RangeInclusive};
 
-use super::{configs, is_public_config, is_text, urls};
+use super::{config_values::has_credential, configs, is_public_config, is_text};
 use crate::protocol::wire::{BufferId, Cursor};
 
 /// How far after the start of a damaged config its name and value are looked for. The name of its
@@ -104,7 +104,7 @@ fn config(bytes: &[u8], at: usize) -> Option<Range<usize>> {
     let may_be_secret = config.is_some_and(|it| !is_public_config(it.name))
         || has_garbled_name(bytes, at) == Some(true)
         || configs::first_sensitive(near).is_some()
-        || !urls::secret_ranges(near).is_empty();
+        || configs::in_values(near).next().is_some();
     may_be_secret.then_some(at..bytes.len())
 }
 
@@ -145,8 +145,7 @@ impl<'a> Config<'a> {
 
     fn secret_value(&self, bytes: &[u8]) -> Option<Range<usize>> {
         let value = self.value.clone()?;
-        let has_secret_url = !urls::secret_ranges(bytes.get(value.clone())?).is_empty();
-        (!is_public_config(self.name) || has_secret_url).then_some(value)
+        (!is_public_config(self.name) || has_credential(bytes.get(value.clone())?)).then_some(value)
     }
 }
 

@@ -1,6 +1,7 @@
 //! The fields that hold credentials. Kafka's message definitions do not mark them; this table
 //! follows what Kafka redacts in its own request and metadata logs.
 
+pub(crate) mod config_values;
 pub(crate) mod configs;
 pub(crate) mod connect;
 pub(crate) mod connect_status;
@@ -24,7 +25,9 @@ pub(crate) enum Sensitivity {
     Always,
     /// A config value that is secret unless [`is_public_config`] holds for its name.
     UnlessPublicConfig,
-    /// A config value that is secret if it is flagged `IsSensitive` or named like a credential.
+    /// A config value in a message that rarely has a secret. A request has no flag, so there it is like
+    /// [`UnlessPublicConfig`]. In a response it is secret if it is flagged `IsSensitive` or named like a
+    /// credential.
     IfSensitiveConfig,
     /// A forwarded message, which is secret when it cannot be decoded and masked field by field.
     IfUndecoded,
@@ -136,12 +139,13 @@ pub(crate) fn is_text(bytes: &[u8]) -> bool {
     !bytes.iter().any(u8::is_ascii_control)
 }
 
+const CREDENTIAL_WORDS: [&str; 6] =
+    ["password", "passphrase", "secret", "jaas", "credential", "keystore.key"];
+
 /// Whether a config name suggests a credential.
 pub(crate) fn is_credential_config(name: &[u8]) -> bool {
-    const WORDS: [&str; 6] =
-        ["password", "passphrase", "secret", "jaas", "credential", "keystore.key"];
     let lowercase = String::from_utf8_lossy(name).to_lowercase();
-    !is_public_config(name) && WORDS.iter().any(|word| lowercase.contains(word))
+    !is_public_config(name) && CREDENTIAL_WORDS.iter().any(|word| lowercase.contains(word))
 }
 
 /// Whether a record value is a metadata record with secret fields. This protects the metadata log

@@ -7,15 +7,12 @@ use memchr::memmem;
 
 use super::is_credential_config;
 
-/// A shorter value, such as `true` or `3`, would hide ordinary words of the message.
-pub(crate) const MIN_QUOTE_LEN: usize = 6;
-
 /// The words around the value in a `ConfigException`. The config's name follows them.
 const BEFORE_VALUE: &str = "Invalid value ";
 const AFTER_VALUE: &str = " for configuration ";
 
-/// How Kafka prints a value of the type `PASSWORD`.
-const HIDDEN_BY_KAFKA: &[u8] = b"[hidden]";
+/// What Kafka prints for a value of the type `PASSWORD`, and for a missing one.
+const PLACEHOLDERS: [&[u8]; 2] = [b"[hidden]", b"null"];
 
 /// The words around a token that `JaasConfig` cannot parse, such as a part of an unquoted password.
 const BEFORE_JAAS_TOKEN: [&str; 2] = ["not specified for key '", "control flag '"];
@@ -25,12 +22,13 @@ const AFTER_JAAS_TOKEN: &str = "' in JAAS config";
 pub(crate) fn secret_ranges(text: &[u8]) -> Vec<Range<usize>> {
     let is_secret_value = |value: &Range<usize>| {
         let name = leading_name(text.get(value.end + AFTER_VALUE.len()..).unwrap_or_default());
-        is_credential_config(name) && text.get(value.clone()) != Some(HIDDEN_BY_KAFKA)
+        is_credential_config(name)
+            && text.get(value.clone()).is_some_and(|it| !PLACEHOLDERS.contains(&it))
     };
     let values = between(text, BEFORE_VALUE, AFTER_VALUE).filter(is_secret_value);
     let tokens = BEFORE_JAAS_TOKEN.map(|before| between(text, before, AFTER_JAAS_TOKEN));
     let quotes = values.chain(tokens.into_iter().flatten());
-    quotes.filter(|quote| quote.len() >= MIN_QUOTE_LEN).collect()
+    quotes.filter(|quote| !quote.is_empty()).collect()
 }
 
 /// The parts of `text` that follow `before` and precede `after`. Of nested ones, only the innermost.

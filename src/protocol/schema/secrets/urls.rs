@@ -3,24 +3,26 @@
 
 use std::ops::Range;
 
-use memchr::{memchr, memmem, memrchr};
+use memchr::{memchr, memchr2, memchr2_iter, memmem, memrchr};
 
 use super::HIDDEN;
 
 const AFTER_SCHEME: &[u8] = b"://";
 
+/// The start of a config provider's variable (KIP-297). It can stand for the scheme and the host, as in
+/// `${env:URL}/keys?token=secret`.
+const VARIABLE: &[u8] = b"${";
+
 /// The secret parts of the URLs in `text`, in order and disjoint. A URL ends at white space.
 pub(crate) fn secret_ranges(text: &[u8]) -> Vec<Range<usize>> {
     let mut ranges = Vec::new();
     let mut at = 0;
-    while let Some(len) = text.get(at..).and_then(scheme_end) {
-        let start = at + len;
+    while let Some(start) = text.get(at..).and_then(url_start).map(|len| at + len) {
         let urls = first_word(text.get(start..).unwrap_or_default());
         let found = user_information(urls).chain(parameter_values(urls));
         ranges.extend(found.filter(|it| !it.is_empty()).map(|it| start + it.start..start + it.end));
         at = start + urls.len();
     }
-    ranges.extend(after_variables(text));
     ranges.sort_unstable_by_key(|range| range.start);
     ranges.dedup_by(|next, kept| {
         let overlaps = next.start < kept.end;
@@ -32,6 +34,12 @@ pub(crate) fn secret_ranges(text: &[u8]) -> Vec<Range<usize>> {
     ranges
 }
 
+/// Whether a URL in `text` may have user information or a query (RFC 3986 section 3), even one whose
+/// parts [`secret_ranges`] cannot tell apart.
+pub(crate) fn may_have_credentials(text: &[u8]) -> bool {
+    url_start(text).and_then(|at| memchr2(b'@', b'?', text.get(at..)?)).is_some()
+}
+
 /// `text` with a placeholder for each secret part; `None` if it has none.
 pub(crate) fn masked(text: &[u8]) -> Option<Vec<u8>> {
     let mut masked = None;
@@ -41,30 +49,13 @@ pub(crate) fn masked(text: &[u8]) -> Option<Vec<u8>> {
     masked
 }
 
-/// The offset after the first `://`, whatever stands for the scheme. The pattern `s/:.*://` has no URL.
-fn scheme_end(text: &[u8]) -> Option<usize> {
-    let is_pattern = |at: usize| text.get(..at).is_some_and(|before| before.ends_with(b"*"));
-    Some(memmem::find_iter(text, AFTER_SCHEME).find(|&at| !is_pattern(at))? + AFTER_SCHEME.len())
-}
-
-/// The values of the parameters in each word that starts with a config provider's variable (KIP-297).
-/// That can hold the scheme and the host, as in `${env:URL}/keys?token=secret`.
-fn after_variables(text: &[u8]) -> Vec<Range<usize>> {
-    let (mut ranges, mut at) = (Vec::new(), 0);
-    for start in memmem::find_iter(text, b"${") {
-        let (before, variable) = text.split_at(start);
-        let starts_word = before.last().is_none_or(|it| *it <= b' ' || b"\"'([,".contains(it));
-        if start < at || !starts_word {
-            continue;
-        }
-        let Some(len) = memchr(b'}', variable) else { break };
-        at = start + len + 1;
-        let url = first_word(text.get(at..).unwrap_or_default());
-        let values = parameter_values(url).filter(|it| !it.is_empty());
-        ranges.extend(values.map(|it| at + it.start..at + it.end));
-        at += url.len();
-    }
-    ranges
+/// The offset after the first `://` or `${`. The pattern `s/:.*://` has no URL.
+fn url_start(text: &[u8]) -> Option<usize> {
+    memchr2_iter(b':', b'$', text).find_map(|at| {
+        let (before, rest) = text.split_at(at);
+        let sign = [AFTER_SCHEME, VARIABLE].into_iter().find(|sign| rest.starts_with(sign))?;
+        (sign == VARIABLE || !before.ends_with(b"*")).then_some(at + sign.len())
+    })
 }
 
 fn first_word(text: &[u8]) -> &[u8] {

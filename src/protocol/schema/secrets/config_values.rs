@@ -1,0 +1,55 @@
+//! Finds a credential in the value of a config whose name does not suggest one. Masking hides what this
+//! finds, and redaction removes the whole value.
+
+use std::{ops::Range, sync::LazyLock};
+
+use memchr::memchr3;
+use regex::bytes::Regex;
+
+use super::{CREDENTIAL_WORDS, urls};
+
+/// The syntaxes of Kafka's configs that resemble a credential.
+static HARMLESS: LazyLock<Option<Regex>> = LazyLock::new(|| {
+    let pattern = r"(?sx-u) ^ [\s\[]* (?:
+          (?: \d+ @ [^\s,@]+ : \d+ (?: :[\w-]{22} )? [\s,\]]* )+  # voters: 1@c1:9093,2@c2:9093
+        | (?: DEFAULT [\s,]* )? RULE: .*                          # rules that map principals
+        | (?: / | [A-Za-z]:[\\/] ) [^:=?]*                        # paths: /opt/kafka@3/data
+    ) $";
+    Regex::new(pattern).ok()
+});
+
+/// The forms of a credential. The group of each is one byte of the secret.
+static FORMS: LazyLock<Vec<Regex>> = LazyLock::new(|| {
+    let words = CREDENTIAL_WORDS.join("|");
+    let user_information = r"[:/].*?(.)@";
+    let parameter = r"[?&;#][\w.%-]+=([^\s&;])";
+    let assignment = &format!(r#"(?i:{words})[\w.-]*["']?\s*=\s*([^\s&;])"#);
+    let forms = [user_information, parameter, assignment].into_iter();
+    forms.filter_map(|form| Regex::new(&format!("(?s-u){form}")).ok()).collect()
+});
+
+/// The secret parts of the URLs in `value`, or all of it if it has a credential in another form, such as
+/// `user/password@host`.
+pub(crate) fn secret_ranges(value: &[u8]) -> Vec<Range<usize>> {
+    // Every form has one of these bytes.
+    if memchr3(b'@', b'=', b'?', value).is_none()
+        || HARMLESS.as_ref().is_some_and(|syntaxes| syntaxes.is_match(value))
+    {
+        return Vec::new();
+    }
+    let in_urls = urls::secret_ranges(value);
+    let is_in_url = |at: usize| {
+        let next = in_urls.get(in_urls.partition_point(|range| range.end <= at));
+        next.is_some_and(|range| range.contains(&at))
+    };
+    let matches = FORMS.iter().flat_map(|form| form.captures_iter(value));
+    let has_other_form = matches.filter_map(|it| it.get(1)).any(|it| !is_in_url(it.start()));
+    if has_other_form || in_urls.is_empty() && urls::may_have_credentials(value) {
+        return Vec::from_iter(std::iter::once(0..value.len()));
+    }
+    in_urls
+}
+
+pub(crate) fn has_credential(value: &[u8]) -> bool {
+    !secret_ranges(value).is_empty()
+}
