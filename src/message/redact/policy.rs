@@ -5,7 +5,6 @@ use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Role, Shape, Value};
 use crate::protocol::payload::{METRICS, Token, group_type_of};
 use crate::protocol::schema::{
-    Catalogue,
     error_codes::*,
     secrets::{Sensitivity, config_values::has_credential, is_public_config, secret_fields, urls},
 };
@@ -135,7 +134,7 @@ fn is_control_record(tree: &Tree, id: NodeId) -> bool {
 }
 
 fn is_public_string(tree: &Tree, id: NodeId, node: &Node) -> bool {
-    if is_added_field(tree, id, node) {
+    if tree.added_field(id).is_some() {
         return false;
     }
     match node.name {
@@ -148,22 +147,6 @@ fn is_public_string(tree: &Tree, id: NodeId, node: &Node) -> bool {
         "ErrorMessage" | "BatchIndexErrorMessage" => !may_quote_private_data(tree, id),
         _ => true,
     }
-}
-
-/// Whether a string belongs to a field that only a loaded definition has.
-fn is_added_field(tree: &Tree, id: NodeId, node: &Node) -> bool {
-    let owners = || tree.ancestors(id).filter_map(|owner| tree.node(owner));
-    let array = owners().find(|owner| matches!(owner.shape, Shape::Array { .. }));
-    let field = if node.index.is_some() { array.unwrap_or(node) } else { node };
-    owners().any(|owner| match owner.shape {
-        Shape::Message { .. } | Shape::Body { .. } => {
-            Catalogue::current().is_added_field(owner.name, field.name)
-        }
-        Shape::Content { ty, .. } | Shape::Struct { ty, .. } => {
-            Catalogue::current().is_added_field(ty, field.name)
-        }
-        _ => false,
-    })
 }
 
 /// Whether an error message has one of [`QUOTING_ERRORS`], or answers a request with secrets.

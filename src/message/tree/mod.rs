@@ -31,8 +31,8 @@ pub(crate) use readings::{MAX_READINGS, Reading, ReadingType, TypeGuess};
 pub(crate) use recovered::Recovery;
 pub(crate) use repair::{NoRepair, RepairStep, Repaired};
 pub(crate) use row_fault::RowFault;
-pub use secrets::Secrecy;
-pub(crate) use secrets::{Awaited, SecretSigns};
+pub(crate) use secrets::{Awaited, has_added_credentials};
+pub use secrets::{Secrecy, SecretSigns};
 
 use std::{ops::Range, sync::Arc};
 

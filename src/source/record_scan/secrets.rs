@@ -3,11 +3,13 @@
 
 use std::ops::Range;
 
-use crate::message::tree::Builder;
+use crate::message::tree::{Builder, has_added_credentials};
 use crate::protocol::decode::structure;
 use crate::protocol::event::Topic;
 use crate::protocol::payload::{self, ContentFormat};
-use crate::protocol::schema::secrets::{connect, is_secret_metadata_record, metadata};
+use crate::protocol::schema::secrets::{
+    connect, is_secret_metadata_record, metadata, secret_fields,
+};
 use crate::protocol::wire::{BufferId, Span};
 
 /// A copy of a data record's value with asterisks for its secret bytes; `None` if it has none. `topic`
@@ -17,10 +19,11 @@ pub(super) fn masked(topic: Option<Topic>, key: Option<&[u8]>, value: &[u8]) -> 
     let has_secret_fields = is_secret_metadata_record(value)
         || topic.is_none() && metadata::starts_secret_record(value);
     let topic = topic.unwrap_or_default();
+    let has_secret_fields = has_secret_fields || has_added_credential(topic, key, value);
     if topic != Topic::ClusterMetadata && !has_secret_fields {
         return with_asterisks(value, connect::secret_ranges(key?, value));
     }
-    match payload::value(topic, None, value) {
+    match payload::value(topic, key, value) {
         ContentFormat::Structure(_) if !has_secret_fields => None,
         ContentFormat::Structure(found) => {
             let (tree, ()) = Builder::build(value.to_vec(), |bytes, sink| {
@@ -32,6 +35,14 @@ pub(super) fn masked(topic: Option<Topic>, key: Option<&[u8]>, value: &[u8]) -> 
         // The secret fields cannot be located.
         _ => (!value.is_empty()).then(|| vec![b'*'; value.len()]),
     }
+}
+
+/// Whether a loaded definition gives this record of an internal topic a credential.
+#[inline]
+fn has_added_credential(topic: Topic, key: Option<&[u8]>, value: &[u8]) -> bool {
+    has_added_credentials()
+        && matches!(payload::value(topic, key, value),
+            ContentFormat::Structure(found) if secret_fields(found.plan.name).is_some())
 }
 
 /// A copy of `buffer` with asterisks for the secrets of any metadata record that starts in the key or

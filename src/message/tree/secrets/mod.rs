@@ -1,5 +1,6 @@
 //! Finds the bytes of a decoded message that outputs must mask.
 
+mod added_fields;
 mod asterisks;
 mod cut_records;
 mod damage;
@@ -9,11 +10,12 @@ mod quotes;
 mod signs;
 mod spans;
 
+pub(crate) use added_fields::has_added_credentials;
 pub(super) use damage::has_role;
 pub(super) use masked::PartlyMasked;
 pub use masked::Secrecy;
 pub(super) use metadata_log::Log;
-pub(crate) use signs::SecretSigns;
+pub use signs::SecretSigns;
 
 use std::sync::Arc;
 
@@ -26,6 +28,7 @@ use crate::protocol::schema::secrets::{
     secret_fields, secret_request_start, tokens, urls,
 };
 use crate::protocol::wire::{BufferId, Span, gaps::Condensed};
+use added_fields::added_credentials;
 use cut_records::{after_gaps, in_cut_batch, in_cut_records};
 use damage::{is_damaged, is_malformed};
 use metadata_log::{in_stray_metadata_records, is_metadata_secret};
@@ -105,6 +108,7 @@ pub(super) fn may_be_secret(node: &Node, value: Value<'_>) -> bool {
                 || is_secret_metadata_record(bytes)
                 || metadata::starts_secret_record(bytes)
         }
+        (_, Value::String(..) | Value::Bytes(..)) => has_added_credentials(),
         _ => false,
     }
 }
@@ -157,6 +161,9 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, first_log: Log) -> Vec<Spa
                 spans.extend(url_spans(tree, tree.value_span(id)));
             }
         }
+    }
+    if has_added_credentials() {
+        leaves.extend(added_credentials(tree));
     }
     if tree.has_gaps() && tree.may_hold_records() {
         spans.extend(after_gaps(tree));

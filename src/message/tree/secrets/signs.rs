@@ -9,8 +9,8 @@ use crate::protocol::wire::{BufferId, Span};
 
 /// A sink that notes whether the tree of a fully captured message could mask anything.
 #[derive(Default)]
-pub(crate) struct SecretSigns {
-    pub(crate) has_any: bool,
+pub struct SecretSigns {
+    pub has_any: bool,
 }
 
 impl Sink for SecretSigns {

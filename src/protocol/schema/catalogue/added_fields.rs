@@ -9,11 +9,17 @@ use crate::protocol::schema::{Definition, Field};
 /// A field, by the names from its message down to it, and its type.
 type Leaf<'d> = (Vec<&'d str>, &'d str);
 
-/// The names of the fields of a loaded definition that the embedded one lacks at the same place.
+/// The names of the string and bytes fields of a loaded definition that the embedded one lacks at the
+/// same place.
 pub(super) fn of(entry: &Entry) -> BTreeSet<String> {
     let known = entry.embedded.as_deref().map(leaves).unwrap_or_default();
     let own = leaves(entry);
-    own.difference(&known).filter_map(|(path, _)| Some((*path.last()?).to_owned())).collect()
+    let added = own.difference(&known);
+    let is_data = |ty: &str| matches!(ty.trim_start_matches("[]"), "string" | "bytes");
+    added
+        .filter(|(_, ty)| is_data(ty))
+        .filter_map(|(path, _)| Some((*path.last()?).to_owned()))
+        .collect()
 }
 
 fn leaves(entry: &Entry) -> BTreeSet<Leaf<'_>> {

@@ -9,6 +9,7 @@ use std::{borrow::Cow, collections::BTreeSet, sync::OnceLock};
 
 use super::{
     ApiKey, Definition, Kind, LoadError, Plan, ReleaseDefinition, Versions, embedded, load,
+    secrets::is_credential_field,
 };
 
 pub use response_shapes::ResponseShape;
@@ -62,6 +63,8 @@ pub struct Catalogue {
     apis: Vec<[Option<usize>; 2]>,
     /// Whether any entry has `added_fields`.
     has_added_fields: bool,
+    /// The names of the entries of which an added field is named like a credential.
+    with_added_credentials: BTreeSet<String>,
     /// Cache for [`Catalogue::response_shapes`].
     shapes: OnceLock<Vec<ResponseShape>>,
 }
@@ -78,7 +81,7 @@ struct Entry {
     /// The embedded definition that this one replaced. It supplies the versions that the loaded
     /// release does not support.
     embedded: Option<Box<Entry>>,
-    /// The names of the fields that only a loaded definition has.
+    /// The names of the string and bytes fields that only a loaded definition has.
     added_fields: BTreeSet<String>,
 }
 
@@ -207,6 +210,11 @@ impl Catalogue {
             && self.entry(message).is_some_and(|entry| entry.added_fields.contains(field))
     }
 
+    /// The names of the loaded definitions that add a string or bytes field named like a credential.
+    pub(crate) fn with_added_credentials(&self) -> &BTreeSet<String> {
+        &self.with_added_credentials
+    }
+
     /// Builds the API key index. `entries` must be sorted by name.
     fn from_entries(entries: Vec<Entry>) -> Catalogue {
         let find =
@@ -243,7 +251,18 @@ impl Catalogue {
             }
         }
         let has_added_fields = entries.iter().any(|entry| !entry.added_fields.is_empty());
-        Catalogue { entries, apis, has_added_fields, shapes: OnceLock::new() }
+        let with_added_credentials = entries
+            .iter()
+            .filter(|entry| entry.added_fields.iter().any(|name| is_credential_field(name)))
+            .map(|entry| entry.name.to_string())
+            .collect();
+        Catalogue {
+            entries,
+            apis,
+            has_added_fields,
+            with_added_credentials,
+            shapes: OnceLock::new(),
+        }
     }
 
     /// One more than the highest API key that has a definition.

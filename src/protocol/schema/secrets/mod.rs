@@ -59,10 +59,35 @@ const SECRET_FIELDS: &[(&str, &[&str], Sensitivity)] = &[
     ("FetchSnapshotResponse", &["UnalignedRecords"], IfUndecoded),
 ];
 
-/// The secret fields of a message, and when they are secret.
+/// The built-in secret fields of a message, and when they are secret. A message also counts if a loaded
+/// definition gives it a field that [is named like a credential](is_credential_field).
 pub(crate) fn secret_fields(message: &str) -> Option<(&'static [&'static str], Sensitivity)> {
-    let row = SECRET_FIELDS.iter().find(|row| row.0 == message)?;
-    Some((row.1, row.2))
+    match SECRET_FIELDS.iter().find(|row| row.0 == message) {
+        Some(&(_, fields, sensitivity)) => Some((fields, sensitivity)),
+        None => {
+            Catalogue::current().with_added_credentials().contains(message).then_some((&[], Always))
+        }
+    }
+}
+
+/// Whether the name of a field suggests a credential.
+pub(crate) fn is_credential_field(name: &str) -> bool {
+    const WORDS: [&str; 11] = [
+        "accesskey",
+        "apikey",
+        "authbytes",
+        "bearer",
+        "hmac",
+        "passwd",
+        "privatekey",
+        "salt",
+        "signature",
+        "ticket",
+        "token",
+    ];
+    let lowercase = name.to_lowercase().replace('_', "");
+    !is_error_message(name)
+        && CREDENTIAL_WORDS.iter().chain(&WORDS).any(|word| lowercase.contains(word))
 }
 
 /// Whether messages of an API carry credentials in normal use, in any version.
@@ -163,21 +188,4 @@ pub(crate) fn is_secret_metadata_record(value: &[u8]) -> bool {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::protocol::schema::Field;
-
-    fn contains(fields: &[Field], name: &str) -> bool {
-        fields.iter().any(|field| field.name == name || contains(&field.fields, name))
-    }
-
-    #[test]
-    fn every_secret_field_exists() {
-        for (message, fields, _) in SECRET_FIELDS {
-            let definition = Catalogue::current().definition(message).unwrap().unwrap();
-            for field in *fields {
-                assert!(contains(&definition.fields, field), "{message}.{field}");
-            }
-        }
-    }
-}
+mod tests;

@@ -4,7 +4,7 @@
 
 use crate::message::{
     annotate::is_suspect,
-    tree::{Tree, TreeBudget},
+    tree::{Tree, TreeBudget, has_added_credentials},
 };
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Descend, DynSink, Node, Problem, RejectedAt, Sink, Value};
@@ -93,7 +93,9 @@ impl Session {
         let is_unconfirmed = exchange.response.is_none();
         let is_damaged = exchange.problems > 0 || is_unconfirmed && !message.is_fully_captured();
         let may_quote = direction == Direction::Response && may_quote_secrets(exchange.api_key());
-        if !has_secret_fields && !may_quote && !is_damaged && !self.is_redacting {
+        let needs_tree = has_secret_fields || may_quote || is_damaged || self.is_redacting;
+        // An added field can also be in an embedded structure.
+        if !needs_tree && !has_added_credentials() {
             return Some(Masking::TokensOnly);
         }
         let mut decoded = self.decode_message(catalogue, exchange, direction, TreeBudget::USUAL)?;
