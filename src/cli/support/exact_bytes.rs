@@ -73,6 +73,11 @@ impl ExactBytes {
         Ok(())
     }
 
+    /// Notes that exchange `n` has, or may have, a message of which no byte was captured.
+    pub(in crate::cli) fn omit_uncaptured(&self, n: u32, direction: Direction) {
+        self.omit(Cause::NotCaptured, Place::Exchange(n, direction));
+    }
+
     pub(in crate::cli) fn batch(
         &self,
         out: &mut impl Write,

@@ -26,7 +26,9 @@ use crate::output::render::{
 };
 use crate::parallel::write_in_order_on;
 use crate::protocol::schema::{Catalogue, Direction};
-use crate::source::session::{DecodedMessage, Exchange, Index, MAX_SEGMENTS, Session, TcpSegment};
+use crate::source::session::{
+    DecodedMessage, Exchange, Index, MAX_SEGMENTS, Session, Status, TcpSegment,
+};
 
 /// Message bytes per parallel job, about a millisecond of work.
 const CHUNK_MESSAGE_BYTES: u64 = 32 << 10;
@@ -211,6 +213,12 @@ impl Printer<'_> {
         exchange: &Exchange,
     ) -> io::Result<()> {
         for direction in self.directions() {
+            if let (Status::RequestNotCaptured, Direction::Request)
+            | (Status::ResponseNotCaptured, Direction::Response) = (exchange.status, direction)
+            {
+                writer.omit_uncaptured(exchange.n, direction);
+                continue;
+            }
             if let Some(frame) = self.session.secret_free_frame(exchange, direction) {
                 writer.frame(out, &frame)?;
                 continue;
