@@ -2,7 +2,10 @@
 //!
 //! A nested object is spread over columns such as `latency_ms.p99`.
 
-use std::io::{self, Write};
+use std::{
+    collections::HashSet,
+    io::{self, Write},
+};
 
 use serde_json::{Map, Value as Json};
 
@@ -44,9 +47,13 @@ fn flattened(object: Json) -> Map<String, Json> {
 /// The names of all members. One that earlier rows lack goes after its predecessor in its own row.
 fn columns(rows: impl Iterator<Item = Map<String, Json>>) -> Vec<String> {
     let mut columns: Vec<String> = Vec::new();
+    let mut with_values = HashSet::new();
     for row in rows {
         let mut next_idx = 0;
-        for (name, _) in row {
+        for (name, value) in row {
+            if !value.is_null() && !with_values.contains(&name) {
+                with_values.insert(name.clone());
+            }
             let known = columns.iter().position(|column| *column == name);
             if known.is_none() {
                 columns.insert(next_idx, name);
@@ -58,5 +65,24 @@ fn columns(rows: impl Iterator<Item = Map<String, Json>>) -> Vec<String> {
     let is_object = |name: &str| {
         columns.iter().any(|it| it.strip_prefix(name).is_some_and(|rest| rest.starts_with('.')))
     };
-    columns.iter().filter(|name| !is_object(name)).cloned().collect()
+    columns.iter().filter(|name| with_values.contains(*name) || !is_object(name)).cloned().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_member_that_is_an_object_in_other_rows_keeps_its_values() {
+        let rows = [
+            json!({"before": {"rate": 2}, "after": null}),
+            json!({"before": true, "after": {"rate": 3}}),
+        ];
+        let mut csv = Vec::new();
+        write_objects_csv(&mut csv, rows.into_iter()).unwrap();
+        let expected = "before,after.rate,before.rate\r\n,,2\r\ntrue,3,\r\n";
+        assert_eq!(String::from_utf8(csv).unwrap(), expected);
+    }
 }
