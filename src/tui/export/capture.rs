@@ -283,7 +283,13 @@ impl CaptureContent {
         }
         let packets = ExchangePackets::new(session, &numbers, options);
         let (changes, differences) = packets.write(out, self.secrecy, options.stop)?;
-        self.note(&differences);
+        match differences {
+            Ok(differences) => self.note(&differences),
+            Err(_) => {
+                let caveat = self.choice.caveat(self.secrecy);
+                self.caveat.get_or_init(|| format!("{caveat}; its findings could not be compared"));
+            }
+        }
         self.changes.get_or_init(|| changes);
         Ok(())
     }

@@ -37,18 +37,19 @@ impl<'s> ExchangePackets<'s> {
         ExchangePackets { excerpt, original }
     }
 
-    /// Writes the packets, and returns how the copy and its findings differ from the original's.
+    /// Writes the packets, and returns how the copy and its findings differ from the original's. The
+    /// inner error says why the findings could not be compared.
     pub(crate) fn write(
         &self,
         out: impl Write,
         secrecy: Secrecy,
         stop: &dyn Fn() -> bool,
-    ) -> io::Result<(Changes, Differences)> {
+    ) -> io::Result<(Changes, io::Result<Differences>)> {
         let Some(original) = &self.original else {
-            return Ok((self.excerpt.write(out, secrecy, stop)?, Differences::default()));
+            return Ok((self.excerpt.write(out, secrecy, stop)?, Ok(Differences::default())));
         };
         let (changes, copy) = self.excerpt.write_and_index(out, secrecy, stop)?;
-        Ok((changes, original.compare(&findings(&copy))))
+        Ok((changes, copy.map(|copy| original.compare(&findings(&copy)))))
     }
 }
 

@@ -32,7 +32,12 @@ pub(super) fn write(
     let (changes, differences) = packets.write(&mut target, args.secrecy(), &|| false)?;
     target.finish()?;
     report_changes(args, session, &packets.excerpt, numbers, changes, output);
-    report_differences(&differences, output);
+    match differences {
+        Ok(differences) => report_differences(&differences, output),
+        Err(error) => output.report(&format!(
+            "warning: the export is complete, but its findings were not compared with the capture's: {error}"
+        )),
+    }
     Ok(true)
 }
 

@@ -49,20 +49,24 @@ impl Excerpt<'_> {
         self.index(&self.spool(secrecy, stop)?.file)
     }
 
-    /// Does the work of [`Excerpt::write`] and [`Excerpt::indexed`] once.
+    /// Does the work of [`Excerpt::write`] and [`Excerpt::indexed`] once. Only the index needs a
+    /// temporary file, so the packets are written even if that fails.
     pub(crate) fn write_and_index(
         &self,
         out: impl Write,
         secrecy: Secrecy,
         stop: &dyn Fn() -> bool,
-    ) -> io::Result<(Changes, Session)> {
-        let Spooled { file, mut changes } = self.spool(secrecy, stop)?;
+    ) -> io::Result<(Changes, io::Result<Session>)> {
+        let Spooled { file, mut changes } = match self.spool(secrecy, stop) {
+            Ok(spooled) => spooled,
+            Err(error) => return Ok((self.write(out, secrecy, stop)?, Err(error))),
+        };
         if secrecy == Secrecy::Hide && self.needs_secrets() {
             changes = self.write(out, secrecy, stop)?;
         } else {
             files::copy_from_start(&file, out)?;
         }
-        Ok((changes, self.index(&file)?))
+        Ok((changes, self.index(&file)))
     }
 
     fn spool(&self, secrecy: Secrecy, stop: &dyn Fn() -> bool) -> io::Result<Spooled> {
