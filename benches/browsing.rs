@@ -47,6 +47,7 @@ fn main() {
             decoded: None,
             origins: Vec::new(),
             files: Vec::new(),
+            comments: Vec::new(),
         })),
     });
     println!("{:<34}{:>9.1?}", "opened", start.elapsed());

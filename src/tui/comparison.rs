@@ -64,6 +64,7 @@ impl Operand {
             decoded: message.decoded.clone(),
             origins: Vec::new(),
             files: Vec::new(),
+            comments: Vec::new(),
         };
         Operand { label, captured: None, content: Content::Decoded(Box::new(message)), copy: None }
     }

@@ -142,7 +142,7 @@ fn classify(index: &Index, note: &Note) -> Classification {
             // A killed capture program commonly leaves a truncated last packet.
             let severity = match note.trouble {
                 CaptureWarning::Cut { .. } | CaptureWarning::NoTime { .. } => Severity::Warning,
-                CaptureWarning::Comment { .. } => Severity::Note,
+                CaptureWarning::Comments { .. } | CaptureWarning::Transit { .. } => Severity::Note,
                 _ => Severity::Error,
             };
             (severity, Kind::Capture, input.clone(), None)

@@ -20,6 +20,11 @@ pub struct Annotation {
 }
 
 impl Capture {
+    /// The number of comments on packets, interfaces and sections in the blocks read so far.
+    pub(crate) fn n_comments(&self) -> u64 {
+        self.sources.iter().filter_map(|source| source.get()).map(|it| it.comments().total()).sum()
+    }
+
     /// The metadata of the packet whose block is at `header`. Empty unless the input is pcapng.
     pub fn annotation(&self, header: FileOffset) -> Annotation {
         let mut annotation = Annotation::default();

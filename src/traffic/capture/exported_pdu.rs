@@ -74,7 +74,12 @@ impl Read for Converter {
         while self.writer.output().len() < buf.len() {
             let step = self.reader.next(&self.pdus);
             let mut notes = self.reader.take_notes();
-            notes.retain(|note| !matches!(note.trouble, CaptureWarning::Comment { .. }));
+            notes.retain(|note| {
+                !matches!(
+                    note.trouble,
+                    CaptureWarning::Comments { .. } | CaptureWarning::Transit { .. }
+                )
+            });
             self.damage = self.damage.take().or(notes.first().map(ToString::to_string));
             match step {
                 Step::Packet(packet) => {

@@ -1,15 +1,16 @@
-//! Non-fatal problems and comments found while reading a capture.
+//! Non-fatal problems and remarks found while reading a capture.
 
 use std::fmt;
 
 use super::FileOffset;
+use crate::protocol::event::counted;
 
-/// A warning or comment about a position in an input.
+/// A warning or remark about a position in an input.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Note {
     /// Where it occurred.
     pub place: FileOffset,
-    /// Number of the next packet at that position, or 0 for a comment on the file as a whole.
+    /// Number of the next packet at that position, or 0 for a remark on the file as a whole.
     pub packet: u64,
     /// What occurred.
     pub trouble: CaptureWarning,
@@ -31,8 +32,11 @@ pub enum CaptureWarning {
     Skipped { len: u64 },
     /// The file ends with invalid bytes.
     Garbage { len: u64 },
-    /// A comment on a packet or on the file; `is_last` if no further comments are reported.
-    Comment { text: String, is_last: bool },
+    /// The packets of the file have this many comments. Their text can have a secret, because some
+    /// recorders write each process's command line there.
+    Comments { n: u64 },
+    /// What happened to the file in transit, and was undone or skipped.
+    Transit { text: String },
     /// A packet on an undeclared interface was skipped.
     UnknownInterface { interface: u32 },
     /// The first simple packet block of a file; `is_first` if no packet with a timestamp precedes
@@ -46,10 +50,9 @@ pub enum CaptureWarning {
 
 impl fmt::Display for Note {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let (0, CaptureWarning::Comment { text, .. }) = (self.packet, &self.trouble) {
-            return f.write_str(text);
+        if self.packet > 0 {
+            write!(f, "packet {} at offset {}: ", self.packet, self.place.offset())?;
         }
-        write!(f, "packet {} at offset {}: ", self.packet, self.place.offset())?;
         match &self.trouble {
             CaptureWarning::Cut { needed, found } => {
                 write!(f, "the file is truncated ({needed} bytes needed, {found} available)")
@@ -75,13 +78,12 @@ impl fmt::Display for Note {
             CaptureWarning::Garbage { len } => {
                 write!(f, "the last {len} bytes of the file are not a packet record")
             }
-            CaptureWarning::Comment { text, is_last } => {
-                let more = match is_last {
-                    true => "; use show --provenance to see further comments",
-                    false => "",
-                };
-                write!(f, "comment: {text}{more}")
-            }
+            CaptureWarning::Comments { n } => write!(
+                f,
+                "the packets have {}; see show --provenance, or v in the TUI",
+                counted(n, "comment")
+            ),
+            CaptureWarning::Transit { text } => f.write_str(text),
             CaptureWarning::UnknownInterface { interface } => {
                 write!(f, "captured on interface {interface}, which the file does not describe")
             }

@@ -75,6 +75,8 @@ pub(super) struct CaptureContent {
     caveat: Arc<OnceLock<String>>,
     /// Set by the worker thread unless the file is redacted or has all packets.
     changes: Arc<OnceLock<Changes>>,
+    /// The comments of the input, which no saved capture has.
+    n_comments: Arc<OnceLock<u64>>,
 }
 
 /// The keys and labels of the menu.
@@ -211,6 +213,7 @@ impl CaptureContent {
             finding: listed.finding.clone().filter(|_| choice.scope == CaptureScope::Finding),
             caveat: Arc::default(),
             changes: Arc::default(),
+            n_comments: Arc::default(),
         })
     }
 
@@ -223,6 +226,7 @@ impl CaptureContent {
             (changes.n_malformed, "malformed message", "masked"),
             (changes.n_masked_bytes, "byte", "masked"),
             (changes.n_omitted_packets as usize, "packet", "omitted"),
+            (self.n_comments.get().map_or(0, |&n| n as usize), "comment", "omitted"),
         ];
         let occurred = counts.into_iter().filter(|&(n, ..)| n > 0);
         let texts =
@@ -244,6 +248,7 @@ impl CaptureContent {
         let session = session.ok_or_else(|| io::Error::other("the input has no packets"))?;
         // The packets are read several times.
         let _hold = session.hold();
+        self.n_comments.get_or_init(|| session.capture().n_comments());
         let format = self.format;
         let options = WriteOptions { format, stop };
         if self.choice == CaptureChoice::default() {

@@ -15,6 +15,7 @@ use crate::analysis::model::Wording;
 use crate::message::annotate::Interpretation;
 use crate::message::tree::{NodeId, NodeProblem, Secrecy, Tree};
 use crate::output::render::NeededWidths;
+use crate::output::render::provenance::Comment;
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Role, Section, Shape};
 use crate::protocol::wire::{BufferId, Span};
@@ -85,6 +86,8 @@ pub(crate) struct OpenMessage {
     pub(super) with_secrets: Option<Tree>,
     origins: Vec<Origin>,
     files: Vec<String>,
+    /// The pcapng comments on its packets, which only `v` shows.
+    pub comments: Vec<Comment>,
     /// The search pattern and its matches, once they are known.
     pub(super) matches: Option<(Pattern, Vec<Span>)>,
     pub highlights: Highlights,
@@ -96,7 +99,7 @@ pub(crate) struct OpenMessage {
 
 impl OpenMessage {
     pub(crate) fn new(message: DecodedMessage) -> OpenMessage {
-        let DecodedMessage { tree, decoded, origins, files } = message;
+        let DecodedMessage { tree, decoded, origins, files, comments } = message;
         let tree = tree.into_shown();
         let leaves = LeafIndex::new(&tree);
         let mut message = OpenMessage {
@@ -135,6 +138,7 @@ impl OpenMessage {
             interpretation: Interpretation::Captured,
             origins,
             files,
+            comments,
             matches: None,
             highlights: Highlights::default(),
             label: None,

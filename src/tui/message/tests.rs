@@ -28,7 +28,13 @@ fn decoded(n: usize) -> DecodedMessage {
         response(catalogue, Framing::Sized, bytes, metadata, 0, sink)
     });
     assert!(!tree.has_errors());
-    DecodedMessage { tree, decoded: Some(decoded), origins: Vec::new(), files: Vec::new() }
+    DecodedMessage {
+        tree,
+        decoded: Some(decoded),
+        origins: Vec::new(),
+        files: Vec::new(),
+        comments: Vec::new(),
+    }
 }
 
 pub(crate) fn metadata(n: usize) -> Tree {

@@ -3,7 +3,10 @@
 use super::row_details::displayed;
 use crate::analysis::model::{Truncation, Wording, escape_unquoted, node_text};
 use crate::message::tree::{NodeId, Tree};
-use crate::output::render::{field_value, problem_label, provenance};
+use crate::output::render::{
+    field_value, problem_label,
+    provenance::{self, Subject},
+};
 use crate::protocol::event::{Code, Value};
 use crate::tui::message::{OpenMessage, explain_error};
 
@@ -26,12 +29,23 @@ pub(super) fn describe(message: &OpenMessage) -> Option<(String, Vec<String>)> {
         let file = if message.has_several_files() { file } else { "the file" };
         provenance::byte(origin, message.byte, file)
     }));
+    paragraphs.extend(comments(message));
     for text in paragraphs {
         lines.push(String::new());
         lines.extend(text.lines().map(str::to_owned));
     }
     let path = message.tree.path(id);
     Some((if path.is_empty() { columns.name } else { path }, lines))
+}
+
+/// The pcapng comments that apply to the packet of the byte at the cursor.
+fn comments(message: &OpenMessage) -> impl Iterator<Item = String> {
+    let packet = message.origin().map(|(origin, _)| origin.packet);
+    let comments = message.comments.iter().filter(move |comment| match comment.subject {
+        Subject::Packet(number) => packet == Some(number),
+        Subject::Interface | Subject::Section => true,
+    });
+    comments.map(|it| format!("comment on {}: {}", it.subject, displayed(&it.text)))
 }
 
 /// The value of a field. `None` where the text of the tree says more: it explains numbers and ids,

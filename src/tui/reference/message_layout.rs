@@ -102,6 +102,7 @@ impl MessageLayout {
             decoded: Some(decoded),
             origins: Vec::new(),
             files: Vec::new(),
+            comments: Vec::new(),
         })
     }
 }

@@ -93,6 +93,7 @@ impl LayoutId {
                 decoded: None,
                 origins: Vec::new(),
                 files: Vec::new(),
+                comments: Vec::new(),
             }),
         }
     }

@@ -12,6 +12,7 @@ use super::{
 use crate::analysis::query::{ObservedValues, QueryError};
 use crate::message::annotate::Annotated;
 use crate::message::tree::{Tree, TreeBudget};
+use crate::output::render::provenance::Comment;
 use crate::protocol::decode::Decoded;
 use crate::protocol::wire::Span;
 use crate::source::log_segment::BatchIndex;
@@ -76,6 +77,8 @@ pub struct DecodedMessage {
     pub origins: Vec<Origin>,
     /// Input file names, indexed by the file numbers in `origins`.
     pub files: Vec<String>,
+    /// The pcapng comments on those packets.
+    pub comments: Vec<Comment>,
 }
 
 impl DecodedMessage {
@@ -98,6 +101,7 @@ impl DecodedMessage {
             decoded: annotated.decoded,
             origins: Vec::new(),
             files: Vec::new(),
+            comments: Vec::new(),
         }
     }
 }

@@ -12,6 +12,7 @@ use crate::message::{
     annotate::Interpretation,
     tree::{AssignedOffset, TreeBudget},
 };
+use crate::output::render::provenance;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::protocol::wire::Span;
 use crate::source::session::{Exchange, PartitionReader, PartitionRules, Session, TcpTrouble};
@@ -50,6 +51,7 @@ impl<'s> Messages<'s> {
         let mut message = self.decode(&exchange, side, budget, true)?;
         message.tree.decode_payloads();
         message.files = self.session.capture().names().map(str::to_owned).collect();
+        message.comments = provenance::comments(self.session, &message.origins);
         if side == Side::Request && exchange.api_key() == ApiKey::PRODUCE {
             message.tree.set_assigned_offsets(self.assigned_offsets(&exchange));
         }
@@ -97,7 +99,13 @@ impl<'s> Messages<'s> {
         };
         let (tree, origins) = (opened.tree, opened.gathered.origins);
         let is_kept = tree.is_outline() && (diagnoses || !tree.needs_diagnosis());
-        let message = DecodedMessage { tree, decoded: opened.decoded, origins, files: Vec::new() };
+        let message = DecodedMessage {
+            tree,
+            decoded: opened.decoded,
+            origins,
+            files: Vec::new(),
+            comments: Vec::new(),
+        };
         if is_kept && let (key, Ok(mut last)) = (key(), self.last_outline.lock()) {
             *last = Some((key, message.clone()));
         }

@@ -212,14 +212,24 @@ impl View for ListView {
         is_in_list.then(|| shared.list.unit.singular())
     }
 
-    fn selected_fields(&self, _: Action, shared: &mut Shared) -> Option<RowFields> {
+    fn selected_fields(&self, action: Action, shared: &mut Shared) -> Option<RowFields> {
         let list = &shared.list;
         let (exchange, row) = (list.selected_exchange()?, list.selected_row()?);
         let cells = list.columns.all().iter().enumerate().map(|(idx, column)| {
             let text = list.columns.text(idx, exchange, row);
             (column.title().to_owned(), text.unwrap_or("").to_owned())
         });
-        Some(RowFields { wait: list.selected_wait(), ..RowFields::of_cells(cells) })
+        let mut row = RowFields { wait: list.selected_wait(), ..RowFields::of_cells(cells) };
+        if action == Action::Whole {
+            let messages = shared.panes.visible(true).filter(|&((idx, _), _)| idx == exchange);
+            let comments = messages.flat_map(|(_, message)| &message.comments);
+            // A recorder may write the same comment on every packet.
+            let mut seen = HashSet::new();
+            let distinct = comments.filter(|comment| seen.insert(&comment.text));
+            row.fields
+                .extend(distinct.map(|it| (format!("comment on {}", it.subject), it.text.clone())));
+        }
+        Some(row)
     }
 
     fn listed_rows(&self, shared: &Shared) -> Result<ListedRows, &'static str> {

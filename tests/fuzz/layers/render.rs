@@ -123,6 +123,7 @@ fn drive_tui(tree: Tree) {
             tree,
             origins: Vec::new(),
             files: Vec::new(),
+            comments: Vec::new(),
         })),
     });
     for key in "\tjjjjllG\tjjljlkGg[]np\tboivqc01ix+u\n|+->SyvB*".chars() {

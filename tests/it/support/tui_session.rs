@@ -193,6 +193,7 @@ impl Exchanges for Sample {
             decoded: Some(decoded),
             origins: Vec::new(),
             files: Vec::new(),
+            comments: Vec::new(),
         })
     }
 

@@ -264,7 +264,11 @@ impl Printer<'_> {
         let provenance = || provenance::json(self.session, &opened.gathered);
         let line = JsonLine {
             provenance: self.args.provenance.then(provenance),
-            comments: provenance::comments_json(self.session, &opened.gathered),
+            comments: if self.args.provenance {
+                provenance::comments_json(self.session, &opened.gathered)
+            } else {
+                None
+            },
             shows_tree: self.args.tree,
             ..JsonLine::new(&opened.tree, &head)
         };

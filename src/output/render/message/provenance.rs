@@ -38,7 +38,7 @@ pub fn text(out: &mut impl Write, session: &Session, message: &ReassembledMessag
     for gap in &message.missing {
         writeln!(out, "{:04x}-{:04x}    not captured", gap.start, gap.end.saturating_sub(1))?;
     }
-    for comment in comments(session, message) {
+    for comment in comments(session, &message.origins) {
         let text = escape_str(&comment.text);
         writeln!(out, "comment on {}: {text}", comment.subject)?;
     }
@@ -87,7 +87,7 @@ pub fn byte(origin: &Origin, at: usize, file: &str) -> String {
 
 /// The pcapng comments that apply to a message's packets, or `None` if there are none.
 pub fn comments_json(session: &Session, message: &ReassembledMessage) -> Option<Json> {
-    let comments: Vec<Json> = comments(session, message)
+    let comments: Vec<Json> = comments(session, &message.origins)
         .into_iter()
         .map(|comment| match comment.subject {
             Subject::Packet(packet) => {
@@ -101,13 +101,14 @@ pub fn comments_json(session: &Session, message: &ReassembledMessage) -> Option<
 }
 
 /// A pcapng comment.
-struct Comment {
-    subject: Subject,
-    text: String,
+#[derive(Clone, Debug)]
+pub struct Comment {
+    pub(crate) subject: Subject,
+    pub(crate) text: String,
 }
 
-#[derive(Clone, Copy)]
-enum Subject {
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Subject {
     Packet(u64),
     Interface,
     Section,
@@ -125,11 +126,14 @@ impl fmt::Display for Subject {
 
 /// The comments on a message's packets, then the distinct comments on their interfaces and
 /// sections.
-fn comments(session: &Session, message: &ReassembledMessage) -> Vec<Comment> {
+pub(crate) fn comments(session: &Session, origins: &[Origin]) -> Vec<Comment> {
+    if session.capture().n_comments() == 0 {
+        return Vec::new();
+    }
     let mut on_packets = Vec::new();
     let mut on_others: Vec<Comment> = Vec::new();
     let mut last = 0;
-    for origin in &message.origins {
+    for origin in origins {
         if origin.packet == last {
             continue;
         }

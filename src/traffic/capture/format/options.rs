@@ -56,6 +56,10 @@ impl<'a> Options<'a> {
         self.texts(OptionCode::Comment)
     }
 
+    pub(crate) fn n_comments(self) -> usize {
+        self.iter().filter(|&(code, _)| code == OptionCode::Comment).count()
+    }
+
     /// The `if_name` of an interface description block.
     pub(crate) fn interface_name(self) -> Option<String> {
         self.texts(OptionCode::IfName).next()

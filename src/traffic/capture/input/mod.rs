@@ -2,6 +2,7 @@
 
 mod archive;
 mod batch_framing;
+mod comment_count;
 mod content;
 mod derived_store;
 mod finder;

@@ -8,6 +8,7 @@ use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
+use super::comment_count::CommentCount;
 use super::content::Content;
 use super::followed_file::FollowedFile;
 use super::limits::{self, LimitReport};
@@ -80,6 +81,7 @@ pub(crate) struct Source {
     hosts: Mutex<Hosts>,
     /// The number of dropped packets, by the offset of an interface's description block.
     drops: Mutex<HashMap<u64, u64>>,
+    comments: CommentCount,
 }
 
 impl Source {
@@ -119,6 +121,7 @@ impl Source {
             secrets: Mutex::default(),
             hosts: Mutex::default(),
             drops: Mutex::default(),
+            comments: CommentCount::default(),
         })
     }
 
@@ -363,6 +366,10 @@ impl Source {
     pub(crate) fn n_dropped(&self) -> u64 {
         let drops = self.drops.lock().unwrap_or_else(PoisonError::into_inner);
         drops.values().copied().fold(0, u64::saturating_add)
+    }
+
+    pub(crate) fn comments(&self) -> &CommentCount {
+        &self.comments
     }
 
     pub(crate) fn host(&self, address: IpAddr) -> Option<String> {

@@ -40,7 +40,6 @@ pub(super) struct FileReader {
     is_finished: bool,
     notes: Vec<Note>,
     n_notes: usize,
-    n_comments: usize,
     reported_no_time: bool,
     reported_truncation: bool,
     /// Bytes of status messages that were skipped between and after the records.
@@ -119,7 +118,6 @@ impl FileReader {
             is_finished: false,
             notes: Vec::new(),
             n_notes: 0,
-            n_comments: 0,
             reported_no_time: false,
             reported_truncation: false,
             text_len: 0,
@@ -193,6 +191,9 @@ impl FileReader {
                 self.note(warning);
             }
             self.report_transit(source);
+            if let n @ 1.. = source.comments().n_on_packets() {
+                self.note_on_file(CaptureWarning::Comments { n });
+            }
             self.is_finished = true;
             if let Some(readahead) = &self.readahead {
                 readahead.release(source);
@@ -386,9 +387,12 @@ impl FileReader {
         ];
         let text = Vec::from_iter(parts.into_iter().flatten()).join("; ");
         if !text.is_empty() {
-            let trouble = CaptureWarning::Comment { text, is_last: false };
-            self.notes.push(Note { place: FileOffset::new(self.file, 0), packet: 0, trouble });
+            self.note_on_file(CaptureWarning::Transit { text });
         }
+    }
+
+    fn note_on_file(&mut self, trouble: CaptureWarning) {
+        self.notes.push(Note { place: FileOffset::new(self.file, 0), packet: 0, trouble });
     }
 
     /// Skips invalid bytes up to the next record or block; `None` if the file ends without one.

@@ -91,16 +91,10 @@ fn reads_comments_and_interface_names() {
         );
         let reported: Vec<(u64, CaptureWarning)> =
             reader.take_notes().into_iter().map(|note| (note.packet, note.trouble)).collect();
-        let comment =
-            |text: &str, is_last| CaptureWarning::Comment { text: text.to_owned(), is_last };
-        assert_eq!(
-            reported,
-            [
-                (1, comment("look here", false)),
-                (3, comment("first", false)),
-                (3, comment("zweiter \u{e4}", true)),
-            ]
-        );
+        assert_eq!(reported, [(0, CaptureWarning::Comments { n: 3 })]);
+        // A second reader counts nothing again.
+        packets(&capture);
+        assert_eq!(capture.n_comments(), 5);
     }
 }
 

@@ -37,10 +37,9 @@ use crate::cli::{
 use crate::files;
 use crate::message::redact::RedactionReport;
 use crate::message::tree::{Secrecy, TreeBudget};
-use crate::output::render::{
-    ColumnCsv, ColumnLine, ExchangeJson, ParquetColumns, provenance, write_json,
-};
+use crate::output::render::{ColumnCsv, ColumnLine, ExchangeJson, ParquetColumns, write_json};
 use crate::parallel::write_in_order;
+use crate::protocol::event::counted;
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::source::session::{DecodedMessage, Exchange, Session, unconfirmed_exchanges};
 
@@ -76,6 +75,7 @@ pub(super) fn run(
     match &mut finding {
         Some(finding) if format == ExportFormat::Pcap => {
             finding.write_capture(args, &session, output)?;
+            report_omitted_comments(&session, output);
             return Ok(Outcome::Success);
         }
         Some(finding) if format == ExportFormat::Markdown && args.redact => {
@@ -103,6 +103,7 @@ pub(super) fn run(
         // Failed connections are worth reporting too.
         let is_whole_capture = format == ExportFormat::Pcap && ranges.is_empty();
         if is_whole_capture && pcap::write(args, &session, &[], output)? {
+            report_omitted_comments(&session, output);
             return Ok(Outcome::Success);
         }
         output.note(&session.explain_no_exchanges());
@@ -180,11 +181,18 @@ pub(super) fn run(
             None => selected.json(args.target(output)?)?,
         },
     }
+    report_omitted_comments(&session, output);
     if let Some(report) = report {
         print_redaction(&report, output);
         pcap::report_differences(&differences, output);
     }
     Ok(outcome)
+}
+
+fn report_omitted_comments(session: &Session, output: &mut Output) {
+    if let n @ 1.. = session.capture().n_comments() {
+        output.report(&format!("omitted the capture's {}", counted(n, "comment")));
+    }
 }
 
 /// Whether a document shows just one exchange, without a list or findings.
@@ -275,12 +283,7 @@ impl SelectedExchanges<'_> {
 
     fn message_line(&self, opened: &DecodedMessage, out: &mut impl Write) -> anyhow::Result<()> {
         let head = head(opened);
-        let line = JsonLine {
-            comments: provenance::comments_json(self.session, &opened.gathered)
-                .filter(|_| !self.args.redact),
-            shows_tree: self.args.tree,
-            ..JsonLine::new(&opened.tree, &head)
-        };
+        let line = JsonLine { shows_tree: self.args.tree, ..JsonLine::new(&opened.tree, &head) };
         write_json(&mut *out, &line)?;
         Ok(out.write_all(b"\n")?)
     }

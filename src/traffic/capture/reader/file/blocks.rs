@@ -16,9 +16,6 @@ use crate::traffic::capture::{
     input::Source,
 };
 
-/// Comments reported per file. Some tools comment every packet, which would bury the warnings.
-pub(super) const MAX_COMMENTS: usize = 3;
-
 /// Length of a section header block without options.
 const MIN_SECTION_HEADER_LEN: u64 = 28;
 
@@ -75,14 +72,20 @@ impl FileReader {
             section.parse(block).unwrap_or_else(|| recovery::salvage_block(section, block));
         match content {
             Block::Packet(packet) => {
-                return self.packet_block(section, header, packet, block.len());
+                return self.packet_block(section, source, header, packet, block.len());
             }
             Block::MalformedPacket => return self.skip_packet(header, malformed(header)),
             Block::SectionHeader => match new_section {
-                Some(section) => self.enter_section(section, source),
+                Some(section) => {
+                    source.comments().add_other(self.offset, section.section_options(block));
+                    self.enter_section(section, source);
+                }
                 None => return Item::Stop(malformed(header)),
             },
-            Block::Interface(interface) => section.add_interface(self.offset, interface),
+            Block::Interface(interface) => {
+                source.comments().add_other(self.offset, section.interface_options(block));
+                section.add_interface(self.offset, interface);
+            }
             Block::HostNames(hosts) => {
                 for (address, name) in hosts {
                     source.add_host(self.offset, address, name);
@@ -162,6 +165,7 @@ impl FileReader {
     fn packet_block<'a>(
         &mut self,
         section: &Section,
+        source: &Source,
         header: BlockHeader,
         block: PacketBlock<'a>,
         len: usize,
@@ -170,7 +174,7 @@ impl FileReader {
             let interface = block.interface;
             return self.skip_packet(header, CaptureWarning::UnknownInterface { interface });
         };
-        self.report_comments(&block);
+        source.comments().add_packet(self.offset, block.options);
         // A simple packet block has no timestamp and takes that of the previous packet.
         if block.ticks.is_none() && !self.reported_no_time {
             self.reported_no_time = true;
@@ -209,15 +213,7 @@ impl FileReader {
             self.note(CaptureWarning::Cut { needed, found });
         }
         self.reported_truncation = true;
-        self.packet_block(section, header, packet, rest.len())
-    }
-
-    fn report_comments(&mut self, block: &PacketBlock<'_>) {
-        for text in block.options.comments().take(MAX_COMMENTS - self.n_comments) {
-            self.n_comments += 1;
-            let is_last = self.n_comments == MAX_COMMENTS;
-            self.note(CaptureWarning::Comment { text, is_last });
-        }
+        self.packet_block(section, source, header, packet, rest.len())
     }
 }
 

@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use super::blocks::MAX_COMMENTS;
 use super::{FileFormat, FileReader, RawPacket};
 use crate::protocol::wire::prefetch_front;
 use crate::traffic::capture::{
@@ -61,7 +60,7 @@ impl FileReader {
             FileFormat::Pcapng(section) => {
                 let (section, mut last_interface) = (Arc::clone(section), None);
                 self.read_batch_with(source, bounds, visit, |reader, rest| {
-                    reader.plain_packet_block(&section, &mut last_interface, rest)
+                    reader.plain_packet_block(source, &section, &mut last_interface, rest)
                 });
             }
         }
@@ -101,28 +100,24 @@ impl FileReader {
         }
     }
 
-    /// Parses an enhanced packet block that has no comment to report. `last_interface` caches the
+    /// Parses an enhanced packet block. `last_interface` caches the
     /// previous packet's interface, because the lookup takes a lock.
     #[inline(always)]
     fn plain_packet_block<'a>(
         &self,
+        source: &Source,
         section: &Section,
         last_interface: &mut Option<(u32, Interface)>,
         rest: &'a [u8],
     ) -> Option<RawPacket<'a>> {
         let bytes = section.block_bytes(rest)?;
         let block = section.parse_enhanced_packet(bytes)?;
-        if !block.options.is_empty()
-            && self.n_comments < MAX_COMMENTS
-            && block.options.comments().next().is_some()
-        {
-            return None;
-        }
         let (_, interface) = match last_interface {
             Some(last) if last.0 == block.interface => last,
             _ => last_interface.insert((block.interface, section.interface(block.interface)?)),
         };
         let time = interface.time(block.ticks?);
+        source.comments().add_packet(self.offset, block.options);
         Some(RawPacket::from_block(&block, bytes.len(), time, interface.link))
     }
 }
