@@ -6,7 +6,7 @@ use ratatui::crossterm::event::{KeyEvent, MouseEvent};
 
 use super::{
     DecodedMessage, Hit, Lane, MatchCount, PageId, PageText, PastedHit, Pattern, Query,
-    QueryResult, Row, Side, Status, Target, Task,
+    QueryResult, Row, Side, Skipped, Status, Target, Task,
     source::records::{Hits, RecordId, RecordRow, RowFields, ScanPart},
     source::{PastedInput, RowInfo, tables::build::BuiltTable, traffic::TrafficScan},
 };
@@ -43,9 +43,9 @@ pub enum Msg {
     /// The number of exchanges or pasted messages searched so far.
     Searching(usize),
     /// The result of [`Task::Search`].
-    Searched(Option<Hit>),
+    Searched(Result<Hit, Skipped>),
     /// The result of [`Task::SearchPasted`].
-    SearchedPasted(Option<PastedHit>),
+    SearchedPasted(Result<PastedHit, Skipped>),
     /// The matches that [`Task::Count`] has found since its last report.
     Counted(Pattern, MatchCount),
     /// The result of [`Task::FindMatches`].

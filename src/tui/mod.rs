@@ -75,9 +75,9 @@ pub use source::SessionSource;
 pub use source::messages_in;
 pub(crate) use source::messages_within;
 pub use source::{
-    DecodedMessage, EmptySource, Exchanges, Hit, MatchCount, PageId, PageText, PasteRequest,
-    Pattern, Query, QueryResult, RereadRequest, Row, SeekOrigin, Side, Status, Step, Target,
-    TextLine,
+    DecodedMessage, EmptySource, Exchanges, Hit, MatchCount, Matches, PageId, PageText,
+    PasteRequest, Pattern, Query, QueryResult, RereadRequest, Row, SeekOrigin, Side, Skipped,
+    Status, Step, Target, TextLine,
 };
 pub use task::{Lane, Task};
 pub use theme::Theme;

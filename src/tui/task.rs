@@ -28,13 +28,13 @@ pub enum Task {
     /// Find the next exchange that matches `target`.
     Seek { from: SeekOrigin, target: Target, step: Step },
     /// Find the next match of a pattern in the capture.
-    Search { from: SeekOrigin, pattern: Pattern, step: Step },
+    Search { from: SeekOrigin, pattern: Pattern, secrecy: Secrecy, step: Step },
     /// Find the next match of a pattern in the pasted messages.
     SearchPasted(PastedSearch),
     /// Count the matches of a pattern, starting at exchange `from`.
-    Count { pattern: Pattern, from: usize },
+    Count { pattern: Pattern, secrecy: Secrecy, from: usize },
     /// Find all matches of a pattern in one message.
-    FindMatches { idx: usize, side: Side, pattern: Pattern },
+    FindMatches { idx: usize, side: Side, pattern: Pattern, secrecy: Secrecy },
     /// Run a query, resuming after `so_far`.
     Query { query: Query, so_far: QueryResult },
     /// Collect the values seen in the capture, for filter completion.

@@ -2,8 +2,8 @@
 
 use super::App;
 use crate::tui::{
-    Effect, Hit, Pane, PastedHit, Pattern, SeekOrigin, Side, Step, Task, effect::RowSearchReply,
-    search::Scope, shared::Notice, views::find_in_message,
+    Effect, Hit, Pane, PastedHit, Pattern, SeekOrigin, Side, Skipped, Step, Task,
+    effect::RowSearchReply, search::Scope, shared::Notice, views::find_in_message,
 };
 
 impl App {
@@ -105,8 +105,7 @@ impl App {
     }
 
     fn select_matching_row(&mut self, hit: &Hit) -> Effect {
-        let notice =
-            self.shared.search.finish(Some(hit), &self.shared.list, self.shared.status.len);
+        let notice = self.shared.search.finish(Ok(hit), &self.shared.list, self.shared.status.len);
         self.shared.notice = notice.map(Notice::Text);
         self.jump_to(hit.idx);
         self.shared.list.resume_query().unwrap_or(Effect::None)
@@ -133,16 +132,21 @@ impl App {
         let (pattern, step) = (self.shared.search.pattern()?.clone(), self.shared.search.step());
         let (idx, side, buffer, byte) = (hit.idx, hit.side, hit.span.buffer.0, hit.span.at);
         let from = SeekOrigin { idx, side, buffer, byte, members: self.shared.list.listed() };
-        Some(Effect::Run(Task::Search { from, pattern, step }))
+        Some(Effect::Run(Task::Search {
+            from,
+            pattern,
+            secrecy: self.shared.search.secrecy(),
+            step,
+        }))
     }
 
-    pub(super) fn on_hit(&mut self, hit: Option<Hit>) -> Effect {
+    pub(super) fn on_hit(&mut self, hit: Result<Hit, Skipped>) -> Effect {
         if self.shared.search.scope() == Scope::AfterRows
-            && hit.as_ref().is_none_or(|it| it.span == Hit::ROW)
+            && hit.as_ref().ok().is_none_or(|it| it.span == Hit::ROW)
         {
-            return self.skip_row_hit(hit).unwrap_or(Effect::None);
+            return self.skip_row_hit(hit.ok()).unwrap_or(Effect::None);
         }
-        if hit.is_none() && self.shared.search.retry_as_field() {
+        if hit.is_err() && self.shared.search.retry_as_field() {
             self.shared.search.set_progress(None);
             return self.search_next(Step::Forward);
         }
@@ -151,7 +155,7 @@ impl App {
             .search
             .finish(hit.as_ref(), &self.shared.list, self.shared.status.len)
             .map(Notice::Text);
-        let Some(hit) = hit else {
+        let Ok(hit) = hit else {
             return Effect::None;
         };
         self.shared.search.confirm_pattern();
@@ -168,7 +172,7 @@ impl App {
         Effect::None
     }
 
-    pub(super) fn on_pasted_hit(&mut self, hit: Option<PastedHit>) -> Effect {
+    pub(super) fn on_pasted_hit(&mut self, hit: Result<PastedHit, Skipped>) -> Effect {
         self.shared.search.set_progress(None);
         if self.views.are_panes_borrowed() {
             return Effect::None;

@@ -78,6 +78,7 @@ impl App {
         if !self.shared.layout.wants_pair() {
             self.shared.panes.choice.focused = None;
         }
+        self.shared.search.follow_secrecy(&mut self.shared.panes);
         self.shared.search.select_pending_field(&mut self.shared.panes);
         if self.shared.search.pattern().is_none() {
             self.shared.panes.clear_matches();

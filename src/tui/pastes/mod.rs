@@ -13,7 +13,7 @@ use super::{
 };
 use crate::files::base_name;
 use crate::message::annotate::Interpretation;
-use crate::message::tree::{NodeProblem, Tree};
+use crate::message::tree::{NodeProblem, Secrecy, Tree};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Role, Severity, counted};
 use crate::protocol::schema::Direction;
@@ -232,7 +232,13 @@ impl Pastes {
     }
 
     /// A search that starts at the cursor of `open`, the selected message.
-    pub(super) fn search(&self, open: &OpenMessage, pattern: Pattern, step: Step) -> PastedSearch {
+    pub(super) fn search(
+        &self,
+        open: &OpenMessage,
+        pattern: Pattern,
+        secrecy: Secrecy,
+        step: Step,
+    ) -> PastedSearch {
         let snapshot = |(nth, original)| match self.edits.get(&nth) {
             _ if nth == self.selected && open.is_decoded() => {
                 MessageSnapshot::Tree(Arc::clone(&open.tree))
@@ -246,6 +252,7 @@ impl Pastes {
         };
         PastedSearch {
             pattern,
+            secrecy,
             step,
             messages: self.messages.iter().enumerate().map(snapshot).collect(),
             from: (self.selected, (open.buffer().0, open.byte)),

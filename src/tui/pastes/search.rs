@@ -1,10 +1,10 @@
 //! Searches the pasted messages, including their edits, on a worker thread.
 
-use std::sync::Arc;
+use std::{borrow::Cow, sync::Arc};
 
-use crate::message::tree::{Tree, TreeBudget};
+use crate::message::tree::{Secrecy, Tree, TreeBudget};
 use crate::protocol::wire::Span;
-use crate::tui::{DecodedMessage, Exchanges, Pattern, RereadRequest, Step};
+use crate::tui::{DecodedMessage, Exchanges, Matches, Pattern, RereadRequest, Skipped, Step};
 
 /// A snapshot of one message to search.
 #[derive(Clone, Debug)]
@@ -21,6 +21,7 @@ pub(super) enum MessageSnapshot {
 #[derive(Clone, Debug)]
 pub struct PastedSearch {
     pub(super) pattern: Pattern,
+    pub(super) secrecy: Secrecy,
     pub(super) step: Step,
     pub(super) messages: Vec<MessageSnapshot>,
     /// The open message, and the buffer and offset of its cursor.
@@ -46,7 +47,7 @@ impl PastedSearch {
         exchanges: &dyn Exchanges,
         stop: &dyn Fn() -> bool,
         progress: &mut dyn FnMut(usize),
-    ) -> Option<PastedHit> {
+    ) -> Result<PastedHit, Skipped> {
         let (start, cursor) = self.from;
         let position = |span: &Span| (span.buffer.0, span.at);
         let first_in_direction = |matches: &[Span]| match self.step {
@@ -54,7 +55,7 @@ impl PastedSearch {
             Step::Back => matches.len().checked_sub(1),
         };
         let hit = |nth, at, matches| PastedHit { pattern: self.pattern.clone(), nth, at, matches };
-        let here = self.matches(exchanges, start);
+        let Matches { spans: here, mut skipped } = self.matches(exchanges, start);
         let next = match self.step {
             // The open message has no further field that matches, or it would have been selected.
             _ if self.pattern.is_field() => None,
@@ -62,34 +63,36 @@ impl PastedSearch {
             Step::Back => here.iter().rposition(|span| position(span) < cursor),
         };
         if let Some(at) = next {
-            return Some(hit(start, at, here));
+            return Ok(hit(start, at, here));
         }
         let n_messages = self.messages.len();
         for distance in 1..n_messages {
             if stop() {
-                return None;
+                return Err(skipped);
             }
             let nth = match self.step {
                 Step::Forward => start + distance,
                 Step::Back => start + n_messages - distance,
             } % n_messages;
             let matches = self.matches(exchanges, nth);
-            if let Some(at) = first_in_direction(&matches) {
-                return Some(hit(nth, at, matches));
+            if let Some(at) = first_in_direction(&matches.spans) {
+                return Ok(hit(nth, at, matches.spans));
             }
+            skipped = skipped.max(matches.skipped);
             progress(distance + 1);
         }
-        first_in_direction(&here).map(|at| hit(start, at, here))
+        first_in_direction(&here).map(|at| hit(start, at, here)).ok_or(skipped)
     }
 
-    fn matches(&self, exchanges: &dyn Exchanges, nth: usize) -> Vec<Span> {
+    fn matches(&self, exchanges: &dyn Exchanges, nth: usize) -> Matches {
+        let find = |tree: &Tree| self.pattern.matches(Cow::Borrowed(tree), self.secrecy);
         match self.messages.get(nth) {
-            None => Vec::new(),
-            Some(MessageSnapshot::Original(message)) => self.pattern.find_all(message.tree.shown()),
-            Some(MessageSnapshot::Tree(tree)) => self.pattern.find_all(tree),
+            None => Matches::default(),
+            Some(MessageSnapshot::Original(message)) => find(message.tree.shown()),
+            Some(MessageSnapshot::Tree(tree)) => find(tree),
             Some(MessageSnapshot::Edited(request)) => {
                 let message = exchanges.reread(request, TreeBudget::WHOLE);
-                message.map_or_else(Vec::new, |message| self.pattern.find_all(message.tree.shown()))
+                message.map_or_default(|message| find(message.tree.shown()))
             }
         }
     }

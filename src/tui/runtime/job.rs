@@ -4,11 +4,12 @@ use std::time::{Duration, Instant};
 
 use super::typed_paths::{is_path, resembles_path};
 use crate::analysis::model::ExchangeFields;
-use crate::message::tree::TreeBudget;
+use crate::message::tree::{Secrecy, TreeBudget};
 use crate::tui::{
     Exchanges, MatchCount, Msg, PasteRequest, Pattern, Query, QueryResult, SaveRequest, Side, Task,
     effect::{RecordReply, RowSearchReply, TableReply},
     export::list_directory,
+    source::message_search,
     source::records::{RecordReader, scan},
     source::row_search::row_matches,
     source::tables::build::{build, build_changes, selected_exchanges},
@@ -47,11 +48,11 @@ impl Job<'_> {
         let (exchanges, stop) = (self.exchanges, self.stop);
         match task {
             Task::Save(request) => self.save(request),
-            Task::FindMatches { idx, side, pattern } => {
-                let spans = exchanges.find_matches(idx, side, &pattern);
+            Task::FindMatches { idx, side, pattern, secrecy } => {
+                let spans = exchanges.find_matches(idx, side, &pattern, secrecy).spans;
                 self.send_unless_cancelled(Msg::Matches { idx, side, pattern, spans });
             }
-            Task::Count { pattern, from } => self.count(&pattern, from),
+            Task::Count { pattern, secrecy, from } => self.count(&pattern, secrecy, from),
             Task::Reread(request) => {
                 let message = exchanges.reread(&request, TreeBudget::USUAL).map(Box::new);
                 (self.send)(Msg::Reread { id: request.id, bytes: request.bytes, message });
@@ -71,9 +72,17 @@ impl Job<'_> {
                 let found = found.ok_or_else(|| exchanges.explain_failed_seek(target, stop));
                 self.send_unless_cancelled(Msg::SeekResult(target, found));
             }
-            Task::Search { from, pattern, step } => {
+            Task::Search { from, pattern, secrecy, step } => {
                 let mut progress = |n| (self.send)(Msg::Searching(n));
-                let found = exchanges.search(&from, &pattern, step, stop, &mut progress);
+                let found = message_search::search(
+                    exchanges,
+                    &from,
+                    &pattern,
+                    secrecy,
+                    step,
+                    stop,
+                    &mut progress,
+                );
                 self.send_unless_cancelled(Msg::Searched(found));
             }
             Task::SearchPasted(search) => {
@@ -174,10 +183,10 @@ impl Job<'_> {
     }
 
     /// Counts the matches of `pattern`, starting at exchange `from`.
-    fn count(self, pattern: &Pattern, from: usize) {
+    fn count(self, pattern: &Pattern, secrecy: Secrecy, from: usize) {
         let n_matches = |idx| {
             [Side::Request, Side::Response]
-                .map(|it| self.exchanges.find_matches(idx, it, pattern).len())
+                .map(|it| self.exchanges.find_matches(idx, it, pattern, secrecy).spans.len())
         };
         count_matches(self.exchanges, from, n_matches, self.stop, &mut |count| {
             (self.send)(Msg::Counted(pattern.clone(), count));

@@ -5,11 +5,12 @@ mod round;
 use round::Round;
 
 use super::{
-    Effect, Hit, Lane, MatchCount, Pattern, SeekOrigin, Step, Task,
+    Effect, Hit, Lane, MatchCount, Pattern, SeekOrigin, Skipped, Step, Task,
     list::{ExchangeList, Hidden, Unit},
     message::{MessageId, MessagePanes},
     source::{MAX_MATCHES, row_search::RowSearch},
 };
+use crate::message::tree::Secrecy;
 use crate::protocol::event::counted;
 use crate::protocol::wire::Span;
 
@@ -22,6 +23,8 @@ pub(super) struct Search {
     pub unit: Unit,
     pattern: Option<Pattern>,
     scope: Scope,
+    /// Whether secrets are searched too.
+    secrecy: Secrecy,
     /// The search of the rows that is yet to be started.
     queued: Option<RowSearch>,
     /// Identifies the tasks whose output still applies.
@@ -82,6 +85,21 @@ impl Search {
         self.pattern = Some(pattern);
         self.missing_text = None;
         self.set_scope(scope);
+    }
+
+    pub(super) fn secrecy(&self) -> Secrecy {
+        self.secrecy
+    }
+
+    /// Follows the panes, and forgets the matches that were found under another secrecy.
+    pub(super) fn follow_secrecy(&mut self, panes: &mut MessagePanes) {
+        if self.secrecy != panes.secrecy() {
+            (self.secrecy, self.requested_matches) = (panes.secrecy(), None);
+            if self.scope != Scope::Rows {
+                self.tally = None;
+            }
+            panes.clear_matches();
+        }
     }
 
     pub(super) fn scope(&self) -> Scope {
@@ -234,28 +252,32 @@ impl Search {
                 Step::Back => (0, 0),
             };
         }
-        Effect::Run(Task::Search { from, pattern, step })
+        Effect::Run(Task::Search { from, pattern, secrecy: self.secrecy, step })
     }
 
     /// Records the result of a search, before the selection moves to it. Returns any notice.
     pub(super) fn finish(
         &mut self,
-        hit: Option<&Hit>,
+        hit: Result<&Hit, &Skipped>,
         list: &ExchangeList,
         total: usize,
     ) -> Option<String> {
         let n_searched = self.progress.take();
         let hidden = if list.hidden() == Hidden::Nothing { "" } else { " (hidden rows excluded)" };
-        let Some(hit) = hit else {
-            // An unfiltered search has seen every exchange, so there is nothing left to count.
-            if let Some(pattern) = self.pattern.clone().filter(|_| list.members().is_none()) {
-                let tally = self.tally.insert(Tally::new(pattern));
-                (tally.state, tally.count.examined) = (TallyState::Done, total);
+        let hit = match hit {
+            Ok(hit) => hit,
+            Err(skipped) => {
+                // An unfiltered search has seen every exchange, so there is nothing left to count.
+                if let Some(pattern) = self.pattern.clone().filter(|_| list.members().is_none()) {
+                    let tally = self.tally.insert(Tally::new(pattern));
+                    (tally.state, tally.count.examined) = (TallyState::Done, total);
+                }
+                let notice = match n_searched {
+                    Some(n) if n > 1 => format!("not found in {n} {}{hidden}", self.unit.plural()),
+                    _ => "no more matches".to_owned(),
+                };
+                return Some(skipped.qualify(&notice, self.pattern.as_ref()));
             }
-            return Some(match n_searched {
-                Some(n) if n > 1 => format!("not found in {n} {}{hidden}", self.unit.plural()),
-                _ => "no more matches".to_owned(),
-            });
         };
         if self.scope == Scope::AfterRows {
             self.round.visit_message(self.step());
@@ -290,7 +312,7 @@ impl Search {
             return None;
         }
         let (pattern, from) = self.start_count(total)?;
-        Some(Effect::Run(Task::Count { pattern, from }))
+        Some(Effect::Run(Task::Count { pattern, secrecy: self.secrecy, from }))
     }
 
     /// The pattern and the first exchange to count, if the pattern is new or the index has grown.
@@ -374,7 +396,7 @@ impl Search {
         }
         self.requested_matches = request;
         let (idx, side) = id;
-        Some(Effect::Run(Task::FindMatches { idx, side, pattern }))
+        Some(Effect::Run(Task::FindMatches { idx, side, pattern, secrecy: self.secrecy }))
     }
 
     /// Passes the requested matches to their message, if it is still open.

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use super::{
     page::PageText,
     paste::{PasteRequest, RereadRequest},
-    pattern::{Hit, Pattern},
+    pattern::{Matches, Pattern},
     query::{Query, QueryResult},
     record_input::RecordInput,
 };
 use crate::analysis::query::{ObservedValues, QueryError};
 use crate::message::annotate::Annotated;
-use crate::message::tree::{Tree, TreeBudget};
+use crate::message::tree::{Secrecy, Tree, TreeBudget};
 use crate::output::render::provenance::Comment;
 use crate::protocol::decode::Decoded;
 use crate::protocol::wire::Span;
@@ -291,21 +291,15 @@ pub trait Exchanges: Sync {
         format!("no further exchange {}", target.name())
     }
 
-    /// Finds the next match of `pattern`. `progress` receives the number of exchanges searched.
-    fn search(
-        &self,
-        _from: &SeekOrigin,
-        _pattern: &Pattern,
-        _step: Step,
-        _stop: &dyn Fn() -> bool,
-        _progress: &mut dyn FnMut(usize),
-    ) -> Option<Hit> {
-        None
-    }
-
     /// All matches of `pattern` in one side of exchange `idx`.
-    fn find_matches(&self, _idx: usize, _side: Side, _pattern: &Pattern) -> Vec<Span> {
-        Vec::new()
+    fn find_matches(
+        &self,
+        _idx: usize,
+        _side: Side,
+        _pattern: &Pattern,
+        _secrecy: Secrecy,
+    ) -> Matches {
+        Matches::default()
     }
 
     /// Runs `query`, resuming after `so_far`, and passes cumulative results to `found`.

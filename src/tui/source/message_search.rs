@@ -2,29 +2,31 @@
 
 use super::{
     exchanges::{Exchanges, SeekOrigin, Side, Step},
-    pattern::{Hit, Pattern},
+    pattern::{Hit, Pattern, Skipped},
 };
+use crate::message::tree::Secrecy;
 use crate::protocol::wire::Span;
 
 /// Exchanges that a search examines between two progress reports.
 pub(super) const SEARCH_PROGRESS_INTERVAL: usize = 64;
 
-/// Implements [`Exchanges::search`] with [`Exchanges::find_matches`].
-pub(super) fn search(
+/// Finds the next match of `pattern`. `progress` receives the number of exchanges searched.
+pub(in crate::tui) fn search(
     source: &dyn Exchanges,
     from: &SeekOrigin,
     pattern: &Pattern,
+    secrecy: Secrecy,
     step: Step,
     stop: &dyn Fn() -> bool,
     progress: &mut dyn FnMut(usize),
-) -> Option<Hit> {
-    let len = source.status().len;
+) -> Result<Hit, Skipped> {
+    let (len, mut skipped) = (source.status().len, Skipped::Nothing);
     let mut exchanges = vec![from.idx];
     exchanges.extend(from.around(len, step));
     let n_exchanges = exchanges.len().saturating_sub(1);
     for (n, idx) in exchanges.into_iter().enumerate() {
         if stop() {
-            return None;
+            return Err(skipped);
         }
         if n % SEARCH_PROGRESS_INTERVAL == 0 {
             progress(n);
@@ -40,25 +42,25 @@ pub(super) fn search(
                 (0, false) if side != sides[1] => continue,
                 _ => None,
             };
-            if let Some(hit) = find_in_message(source, idx, side, pattern, step, bound) {
-                return Some(hit);
+            let matches = source.find_matches(idx, side, pattern, secrecy);
+            if let Some(hit) = next_hit(&matches.spans, idx, side, step, bound) {
+                return Ok(hit);
             }
+            skipped = skipped.max(matches.skipped);
         }
     }
     progress(n_exchanges);
-    None
+    Err(skipped)
 }
 
 /// The first match in a message that lies after (or before) `bound`, a buffer and offset.
-fn find_in_message(
-    source: &dyn Exchanges,
+fn next_hit(
+    spans: &[Span],
     idx: usize,
     side: Side,
-    pattern: &Pattern,
     step: Step,
     bound: Option<(u16, usize)>,
 ) -> Option<Hit> {
-    let spans = source.find_matches(idx, side, pattern);
     let position = |span: &Span| (span.buffer.0, span.at);
     let nth = match (step, bound) {
         // A new search covers the entire message.

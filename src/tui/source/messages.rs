@@ -5,16 +5,15 @@ use std::{collections::HashMap, sync::Mutex};
 use super::{
     exchanges::{DecodedMessage, Side},
     paste::{RereadRequest, redecode_paste},
-    pattern::{Hit, Pattern},
+    pattern::{Hit, Matches, Pattern},
 };
 use crate::analysis::{model::ExchangeFields, query::Info};
 use crate::message::{
     annotate::Interpretation,
-    tree::{AssignedOffset, TreeBudget},
+    tree::{AssignedOffset, Secrecy, TreeBudget},
 };
 use crate::output::render::provenance;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::protocol::wire::Span;
 use crate::source::session::{Exchange, PartitionReader, PartitionRules, Session, TcpTrouble};
 
 /// An exchange index, a side, and how many names of topics and brokers were known.
@@ -130,15 +129,22 @@ impl<'s> Messages<'s> {
     }
 
     /// All matches of `pattern` in one side of exchange `idx`.
-    pub(super) fn find_matches(&self, idx: usize, side: Side, pattern: &Pattern) -> Vec<Span> {
+    pub(super) fn find_matches(
+        &self,
+        idx: usize,
+        side: Side,
+        pattern: &Pattern,
+        secrecy: Secrecy,
+    ) -> Matches {
         let Some(exchange) = self.session.index().exchange(idx + 1) else {
-            return Vec::new();
+            return Matches::default();
         };
         // The diagnosis decides which fields are shown, and which bytes are masked.
         let message = self.decode(&exchange, side, TreeBudget::USUAL, exchange.problems > 0);
-        let spans = message.map_or_else(Vec::new, |it| pattern.find_in(it.tree.into_shown()));
-        let (Pattern::Text(text), []) = (pattern, spans.as_slice()) else {
-            return spans;
+        let mut matches =
+            message.map_or_default(|it| pattern.find_in(it.tree.into_shown(), secrecy));
+        let (Pattern::Text(text), []) = (pattern, matches.spans.as_slice()) else {
+            return matches;
         };
         // The list shows the names of TCP trouble, so a search finds them.
         let is_affected = TcpTrouble::abbreviated(text).is_some_and(|trouble| {
@@ -154,8 +160,11 @@ impl<'s> Messages<'s> {
             side == last
                 && pattern.is_in(text().as_bytes())
                 && (side == Side::Request
-                    || self.find_matches(idx, Side::Request, pattern).is_empty())
+                    || self.find_matches(idx, Side::Request, pattern, secrecy).spans.is_empty())
         };
-        if is_affected || is_in_info() { vec![Hit::ROW] } else { spans }
+        if is_affected || is_in_info() {
+            matches.spans.push(Hit::ROW);
+        }
+        matches
     }
 }

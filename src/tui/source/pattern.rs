@@ -1,12 +1,12 @@
 //! Search patterns and their matches within a message.
 
-use std::{iter, ops::Range, sync::Arc};
+use std::{borrow::Cow, iter, ops::Range, sync::Arc};
 
 use memchr::arch::all::packedpair::Pair;
 
 use super::{exchanges::Side, field_match::matches_field};
 use crate::analysis::model::scalar_text;
-use crate::message::tree::{BatchTree, NodeId, Tree};
+use crate::message::tree::{BatchTree, NodeId, Secrecy, Tree};
 use crate::protocol::event::{Descend, DynSink, Node, Problem, Sink, Value};
 use crate::protocol::explain::{self, ClusterLookup};
 use crate::protocol::value_format::Literal;
@@ -39,6 +39,35 @@ impl Hit {
     /// The span of text that only the row of the list has: the size prefix.
     pub(in crate::tui) const ROW: Span =
         Span { buffer: BufferId::FRAME, at: 0, len: size_of::<i32>() };
+}
+
+/// The matches of a pattern in one message.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Matches {
+    pub spans: Vec<Span>,
+    pub skipped: Skipped,
+}
+
+/// What a search has passed over.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Skipped {
+    #[default]
+    Nothing,
+    MaskedBytes,
+}
+
+impl Skipped {
+    pub(crate) fn in_tree(tree: &Tree) -> Skipped {
+        if tree.hidden().is_empty() { Skipped::Nothing } else { Skipped::MaskedBytes }
+    }
+
+    /// The `notice` of a search for `pattern` without a match, and what that search did not see.
+    pub(crate) fn qualify(self, notice: &str, pattern: Option<&Pattern>) -> String {
+        if self == Skipped::Nothing || pattern.is_some_and(Pattern::is_field) {
+            return notice.to_owned();
+        }
+        format!("{notice}; masked bytes were skipped, s shows them")
+    }
 }
 
 /// A partial result of counting a pattern in consecutive exchanges.
@@ -236,12 +265,18 @@ impl Pattern {
         text.chars().all(is_in_name).then(|| Pattern::Path(text.to_lowercase()))
     }
 
-    /// Like [`Pattern::find_all`], in a tree whose keys and values have not been decoded.
-    pub(crate) fn find_in(&self, tree: Tree) -> Vec<Span> {
-        match self {
-            Pattern::Path(_) => self.find_all(&tree.with_payloads()),
-            Pattern::Text(_) | Pattern::Bytes(_) => self.find_all(&tree),
+    /// Like [`Pattern::find_all`], with this `secrecy` instead of the tree's own.
+    pub(crate) fn matches(&self, mut tree: Cow<'_, Tree>, secrecy: Secrecy) -> Matches {
+        if tree.has_secrets() && tree.secrecy() != secrecy {
+            tree.to_mut().set_secrecy(secrecy);
         }
+        Matches { spans: self.find_all(&tree), skipped: Skipped::in_tree(&tree) }
+    }
+
+    /// Like [`Pattern::matches`], in a tree whose keys and values have not been decoded.
+    pub(crate) fn find_in(&self, tree: Tree, secrecy: Secrecy) -> Matches {
+        let tree = if self.is_field() { tree.with_payloads() } else { tree };
+        self.matches(Cow::Owned(tree), secrecy)
     }
 }
 

@@ -13,10 +13,9 @@ use std::{
 use super::{
     batch_columns,
     exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target},
-    message_search,
     page::PageText,
     paste::{PasteRequest, RereadRequest, decode_paste, redecode_paste},
-    pattern::{Hit, Pattern},
+    pattern::{Matches, Pattern},
     query::{Query, QueryResult},
     record_input::RecordInput,
 };
@@ -24,7 +23,7 @@ use crate::analysis::model::escape_user_input;
 use crate::analysis::query::QueryError;
 use crate::files::{base_name, name_in_folder};
 use crate::message::annotate::{Annotated, Interpretation};
-use crate::message::tree::{Builder, Tree, TreeBudget};
+use crate::message::tree::{Builder, Secrecy, Tree, TreeBudget};
 use crate::protocol::decode::topic_log;
 use crate::protocol::event::{DAY, MILLISECOND};
 use crate::protocol::records::Overview;
@@ -219,27 +218,16 @@ impl Exchanges for SegmentSource<'_> {
         }
     }
 
-    fn search(
-        &self,
-        from: &SeekOrigin,
-        pattern: &Pattern,
-        step: Step,
-        stop: &dyn Fn() -> bool,
-        progress: &mut dyn FnMut(usize),
-    ) -> Option<Hit> {
-        message_search::search(self, from, pattern, step, stop, progress)
-    }
-
-    fn find_matches(&self, idx: usize, side: Side, pattern: &Pattern) -> Vec<Span> {
+    fn find_matches(&self, idx: usize, side: Side, pattern: &Pattern, secrecy: Secrecy) -> Matches {
         if side == Side::Response {
-            return Vec::new();
+            return Matches::default();
         }
         // Most batches do not match, which an uncompressed one shows without being decoded.
         let stored = self.pass(idx).filter(|stored| {
             let is_plain = header(stored).is_some_and(|it| it.attributes.codec_number() == 0);
             !is_plain || matches!(pattern, Pattern::Path(_)) || pattern.is_in(stored.bytes())
         });
-        stored.map_or_else(Vec::new, |stored| pattern.find_in(stored.open()))
+        stored.map_or_default(|stored| pattern.find_in(stored.open(), secrecy))
     }
 
     /// Sorts the batches; they have no filters.

@@ -7,11 +7,10 @@ use std::sync::{
 
 use super::{
     exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target},
-    message_search,
     messages::{Messages, direction},
     page::PageText,
     paste::{PasteRequest, RereadRequest, decode_paste},
-    pattern::{Hit, Pattern},
+    pattern::{Matches, Pattern},
     query::{Query, QueryResult, SLOWEST_FIRST},
     tables::{build::with_input, model::Tone},
 };
@@ -25,7 +24,7 @@ use crate::analysis::query::{
 };
 use crate::analysis::trouble::Verdicts;
 use crate::files::{base_name, name_in_folder};
-use crate::message::tree::TreeBudget;
+use crate::message::tree::{Secrecy, TreeBudget};
 use crate::output::render::{ColumnCells, ExchangeRow, cut_to_width};
 use crate::protocol::event::DAY;
 use crate::protocol::schema::{Catalogue, Direction};
@@ -325,19 +324,8 @@ impl Exchanges for SessionSource<'_> {
         }
     }
 
-    fn search(
-        &self,
-        from: &SeekOrigin,
-        pattern: &Pattern,
-        step: Step,
-        stop: &dyn Fn() -> bool,
-        progress: &mut dyn FnMut(usize),
-    ) -> Option<Hit> {
-        message_search::search(self, from, pattern, step, stop, progress)
-    }
-
-    fn find_matches(&self, idx: usize, side: Side, pattern: &Pattern) -> Vec<Span> {
-        self.messages.find_matches(idx, side, pattern)
+    fn find_matches(&self, idx: usize, side: Side, pattern: &Pattern, secrecy: Secrecy) -> Matches {
+        self.messages.find_matches(idx, side, pattern, secrecy)
     }
 
     fn run_query(

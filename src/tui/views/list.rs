@@ -1,7 +1,7 @@
 //! The list of exchanges, or of the batches of log segments, above the tree and the grid. It is at
 //! the bottom of the stack, and is pushed again to show the exchanges of a row or a record.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, collections::HashSet};
 
 use ratatui::{
     buffer::Buffer,

@@ -3,7 +3,7 @@
 
 use super::{ListView, Response};
 use crate::tui::{
-    Effect, PastedHit, Pattern, Step, comparison::Operand, pastes::Pastes, shared::Shared,
+    Effect, PastedHit, Pattern, Skipped, Step, comparison::Operand, pastes::Pastes, shared::Shared,
 };
 
 /// A list whose selected message the tree and the grid show, even while another view covers it.
@@ -37,7 +37,7 @@ pub(crate) trait MessageList {
     }
 
     /// Shows what the task of [`Self::search_next`] has found.
-    fn on_hit(&mut self, _: Option<PastedHit>, _: &mut Shared) -> Effect {
+    fn on_hit(&mut self, _: Result<PastedHit, Skipped>, _: &mut Shared) -> Effect {
         Effect::None
     }
 

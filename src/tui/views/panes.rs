@@ -2,7 +2,7 @@
 
 use super::{DONE, Frame, NO_PATTERN, PaneContent, Response};
 use crate::tui::{
-    Effect, Pane, Row, Side, Step,
+    Effect, Pane, Row, Side, Skipped, Step,
     comparison::Operand,
     keys::{Action, Hint},
     layout::{ListShare, MIN_PAIR_WIDTH},
@@ -185,7 +185,9 @@ pub(crate) fn find_in_message(step: Step, shared: &mut Shared) {
     let notice = match (shared.search.pattern(), shared.panes.message_mut()) {
         (Some(pattern), Some(message)) => match message.select_next_match(pattern, step) {
             Some((nth, len)) => format!("{nth} of {len} here"),
-            None => "not found in this message".to_owned(),
+            None => {
+                Skipped::in_tree(&message.tree).qualify("not found in this message", Some(pattern))
+            }
         },
         _ => NO_PATTERN.to_owned(),
     };

@@ -13,7 +13,7 @@ use super::{
     list_keys, panes,
 };
 use crate::tui::{
-    Effect, Pane, PastedHit, Pattern, Step, Task,
+    Effect, Pane, PastedHit, Pattern, Skipped, Step, Task,
     comparison::Operand,
     keys::{Action, Hint},
     layout::{LIST_HEADER_ROWS, ListShare},
@@ -146,20 +146,27 @@ impl MessageList for PastesView {
             self.report_match(nth, shared);
             return Some(Effect::None);
         }
-        let search = self.pastes.search(message, pattern.clone(), step);
+        let search = self.pastes.search(message, pattern.clone(), shared.search.secrecy(), step);
         shared.search.set_progress(Some(0));
         Some(Effect::Run(Task::SearchPasted(search)))
     }
 
-    fn on_hit(&mut self, hit: Option<PastedHit>, shared: &mut Shared) -> Effect {
-        let Some(hit) = hit else {
-            if shared.search.retry_as_field()
-                && let Some(pattern) = shared.search.pattern().cloned()
-            {
-                return self.search_next(&pattern, Step::Forward, shared).unwrap_or(Effect::None);
+    fn on_hit(&mut self, hit: Result<PastedHit, Skipped>, shared: &mut Shared) -> Effect {
+        let hit = match hit {
+            Ok(hit) => hit,
+            Err(skipped) => {
+                if shared.search.retry_as_field()
+                    && let Some(pattern) = shared.search.pattern().cloned()
+                {
+                    return self
+                        .search_next(&pattern, Step::Forward, shared)
+                        .unwrap_or(Effect::None);
+                }
+                shared.notify(
+                    skipped.qualify("not found in the pasted messages", shared.search.pattern()),
+                );
+                return Effect::None;
             }
-            shared.notify("not found in the pasted messages");
-            return Effect::None;
         };
         shared.panes.jump_on_open(hit.matches.get(hit.at).copied());
         let effect = self.show_if_other(hit.nth, shared);
