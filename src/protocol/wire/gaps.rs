@@ -43,6 +43,19 @@ pub(crate) fn captured(
         .filter(|part| !part.is_empty())
 }
 
+/// Sorts `ranges`, and merges those that overlap.
+pub(crate) fn merged(mut ranges: Vec<Range<usize>>) -> Vec<Range<usize>> {
+    ranges.sort_unstable_by_key(|range| range.start);
+    ranges.dedup_by(|next, kept| {
+        let overlaps = next.start < kept.end;
+        if overlaps {
+            kept.end = kept.end.max(next.end);
+        }
+        overlaps
+    });
+    ranges
+}
+
 pub(crate) fn n_captured(range: Range<usize>, gaps: &[Range<usize>]) -> usize {
     captured(range, gaps).map(|part| part.len()).sum()
 }

@@ -262,3 +262,22 @@ fn a_cut_batch_hides_a_config_with_white_space() {
         }
     }
 }
+
+#[test]
+fn a_status_record_loses_its_trace_and_nothing_else() {
+    let status = |trace: &str| json!({"state": "FAILED", "trace": trace, "worker_id": "w1:8083", "generation": 3});
+    let with_schema = |trace: &str| json!({"schema": {"type": "struct"}, "payload": status(trace)});
+    let order = json!({"state": "PAID", "trace": SECRET});
+    let masked = "*".repeat(SECRET.len());
+    for (key, sent, expected) in [
+        ("status-task-cdc-0", status(SECRET), status(&masked)),
+        ("status-connector-cdc", with_schema(SECRET), with_schema(&masked)),
+        ("status-task-17", order.clone(), order),
+        ("job-17", status(SECRET), status(SECRET)),
+    ] {
+        let traffic = fetched(&batch(key, &format!("{sent:#}")).bytes());
+        assert_eq!(traffic.json(&["records"])[0]["value"], expected, "{key}");
+        let shown = traffic.run(&["show", "1", "--json"]).stdout;
+        assert_eq!(shown.contains(&hex(SECRET.as_bytes())), sent == expected, "{key}");
+    }
+}

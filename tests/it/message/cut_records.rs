@@ -1,4 +1,6 @@
-//! Records that lack bytes are masked if what remains looks like a Connect config, and only then.
+//! What follows a gap in records is masked. The start of a cut record is masked only if it has a secret.
+
+use std::ops::Range;
 
 use kafscope::internals::{
     encode::request_frame,
@@ -9,9 +11,12 @@ use serde_json::json;
 
 use crate::support::{
     batch_builder::Batch,
+    capture_builder::Traffic,
     payload::{encoded, hex},
     planted_secrets::{MARKER, connected, leaks},
+    program::kafscope,
     random::Random,
+    tui_tree::Tui,
 };
 
 fn produce(partition: i32, batch: &Batch) -> Vec<u8> {
@@ -21,60 +26,96 @@ fn produce(partition: i32, batch: &Batch) -> Vec<u8> {
     request_frame(Catalogue::current(), ApiKey(0), 7, 100, Some("app"), &body)
 }
 
-/// What `show` prints for a request of which the bytes `lost` were not captured.
-fn shown_without(frame: &[u8], lost: std::ops::Range<usize>) -> String {
+/// A capture of a request of which the bytes `lost` were not captured.
+fn without(frame: &[u8], lost: Range<usize>) -> Traffic {
     let mut traffic = connected();
     traffic.send(1, Direction::Request, &frame[..lost.start]);
     traffic.lose(1, Direction::Request, lost.len() as u32);
     traffic.send(1, Direction::Request, &frame[lost.end..]);
     traffic.exchange(1, "app", ("ApiVersions", 0), &json!({}), &json!({}));
-    traffic.run(&["show", "--filter", "api == 'Produce'", "--json"]).stdout
+    traffic
+}
+
+fn shown_without(frame: &[u8], lost: Range<usize>) -> String {
+    without(frame, lost).run(&["show", "2", "--json"]).stdout
 }
 
 #[test]
-fn dotted_members_after_a_gap_are_masked_where_the_config_topic_can_be() {
+fn the_bytes_after_a_gap_are_masked_and_those_before_it_are_not() {
     let mut random = Random(6);
-    for (partition, neighbour, name, is_masked) in [
-        (0, None, "connection.url", true),
-        (0, Some("commit-cdc"), "connection.url", true),
-        (0, None, "url", false),
-        (3, None, "log.level", false),
-        (0, Some("pod-17"), "log.level", false),
-    ] {
-        let filler = "f".repeat(100 + random.below(200));
-        let value = format!(r#"{{"properties":{{"a":"{filler}","{name}":"{MARKER}"}}}}"#);
-        let mut batch = Batch::new(0, 0);
-        if let Some(key) = neighbour {
-            batch = batch.record(0, Some(key.as_bytes()), Some(b"{}"), &[]);
-        }
-        let batch = batch.record(0, Some(b"connector-cdc"), Some(value.as_bytes()), &[]);
+    for partition in [0, 3, 0, 17] {
+        let (key, filler) = (random.word(), "f".repeat(100 + random.below(200)));
+        let value = format!("first-part{filler}{MARKER}");
+        let batch = Batch::new(0, 0)
+            .record(0, Some(key.as_bytes()), Some(value.as_bytes()), &[])
+            .record(1, None, Some(b"next-record"), &[]);
         let frame = produce(partition, &batch);
-        let key_at = memchr::memmem::find(&frame, b"connector-").unwrap();
-        let shown = shown_without(&frame, key_at - 6..key_at + 40 + random.below(50));
-        assert_eq!(!leaks(&shown), is_masked, "{partition} {neighbour:?} {name}: {shown}");
+        let from = memchr::memmem::find(&frame, b"ffff").unwrap() + random.below(40);
+        let shown = shown_without(&frame, from..from + 1 + random.below(50));
+        assert!(!leaks(&shown), "{shown}");
+        assert!(
+            shown.contains(&hex(b"first-part")) && shown.contains(&hex(b"next-record")),
+            "{shown}"
+        );
     }
 }
 
 #[test]
-fn the_end_of_a_config_is_masked_after_the_start_of_its_key() {
-    let mut random = Random(8);
-    for (partition, key, end, is_masked) in [
-        (0, "connector-cdc", "}}", true),
-        (0, "task-cdc-0", "\n  }\n}", true),
-        (0, "target-state-cdc", "}}", false),
-        (0, "task-17", r#"},"n":1}"#, false),
-        (3, "task-17", "}}", false),
-        (0, "order-17", "}}", false),
-    ] {
-        let value = format!(r#"{{"properties":{{"database.password":"{MARKER}"{end}"#);
-        let batch = Batch::new(0, 0).record(0, Some(key.as_bytes()), Some(value.as_bytes()), &[]);
-        let frame = produce(partition, &batch);
-        let at = |text: &str| memchr::memmem::find(&frame, text.as_bytes()).unwrap();
-        for _ in 0..4 {
-            let shown = shown_without(&frame, at(key) + 3 + random.below(20)..at("word"));
-            assert_eq!(!leaks(&shown), is_masked, "{partition} {key}: {shown}");
+fn a_message_without_records_keeps_the_bytes_after_a_gap() {
+    let values = json!({"GroupsNames": ["first-group-name", MARKER]});
+    let body = encoded("DeleteGroupsRequest", 1, &values);
+    let frame = request_frame(Catalogue::current(), ApiKey(42), 1, 100, Some("app"), &body);
+    let from = memchr::memmem::find(&frame, b"first").unwrap() - 4;
+    assert!(leaks(shown_without(&frame, from..from + 10)));
+}
+
+#[test]
+fn a_paste_masks_what_follows_a_gap_in_a_message_that_can_hold_records() {
+    let value = "f".repeat(100) + MARKER;
+    let batch = Batch::new(0, 0).record(0, None, Some(value.as_bytes()), &[]);
+    let body = encoded("DeleteGroupsRequest", 1, &json!({"GroupsNames": [value]}));
+    let deletion = request_frame(Catalogue::current(), ApiKey(42), 1, 100, Some("app"), &body);
+    for (frame, is_masked) in [(produce(3, &batch), true), (deletion, false)] {
+        let from = memchr::memmem::find(&frame, b"ffff").unwrap() + 10;
+        let pieces = [&frame[..from], &frame[from + 20..from + 40], &frame[from + 60..]];
+        let paste = pieces.map(hex).join("\n...\n");
+        let shown = |flag| kafscope(&["decode", "-", "--json", flag], &paste).stdout;
+        assert_eq!(!leaks(shown("--tree")), is_masked, "{paste}");
+        assert!(leaks(shown("--show-secrets")), "{paste}");
+    }
+}
+
+#[test]
+fn a_cut_status_record_loses_only_its_trace() {
+    let status = json!({"state": "FAILED", "trace": format!("\"{MARKER}\""), "worker_id": "w1:8083", "generation": 7});
+    let value = status.to_string();
+    let batch = Batch::new(0, 0).record(0, Some(b"status-task-cdc-0"), Some(value.as_bytes()), &[]);
+    let frame = produce(2, &batch);
+    let at = |text: &str| memchr::memmem::find(&frame, text.as_bytes()).unwrap();
+    for (from, readable) in [(at(MARKER) + 12, "FAILED"), (at("generation"), "w1:8083")] {
+        let mut traffic = connected();
+        traffic.n_cut = frame.len() - from;
+        traffic.send(1, Direction::Request, &frame);
+        let pasted = kafscope(&["decode", "-", "--only", "grid"], hex(&frame[..from])).stdout;
+        for grid in [traffic.run(&["show", "2", "--only", "grid"]).stdout, pasted] {
+            let text = String::from_iter(grid.lines().filter_map(|line| line.split('|').nth(1)));
+            assert!(text.contains(readable) && !leaks(&text), "{grid}");
         }
     }
+}
+
+#[test]
+fn a_search_says_that_it_skipped_masked_bytes_and_finds_them_once_shown() {
+    let value = "f".repeat(100) + MARKER;
+    let frame = produce(3, &Batch::new(0, 0).record(0, None, Some(value.as_bytes()), &[]));
+    let from = memchr::memmem::find(&frame, b"ffff").unwrap();
+    let mut tui = Tui::open(&without(&frame, from..from + 20), 160, 40);
+    let screen = tui.press("/ Z q X j <enter>").text();
+    assert!(screen.contains("masked bytes were skipped"), "{screen}");
+    let screen = tui.press("s n").text();
+    assert!(screen.contains("1 of 4 here"), "{screen}");
+    let screen = Tui::open(&connected(), 160, 40).press("/ Z q X j <enter>").text();
+    assert!(!screen.contains("skipped"), "{screen}");
 }
 
 #[test]

@@ -364,3 +364,17 @@ fn a_pasted_log_line_keeps_a_value_that_is_not_a_credential() {
     let run = kafscope(&["decode", "--wide", "-"], hex(line.as_bytes()));
     assert!(leaks(&run.stdout), "{}", run.stdout);
 }
+
+#[test]
+fn a_short_secret_is_masked_as_a_whole_word() {
+    let mut random = Random(9);
+    for len in 2..6 {
+        let secret = hex(&random.bytes(3))[..len].to_uppercase();
+        let message = format!("'{secret}' is too short, unlike x{secret} or {secret}0");
+        let response = json!({"Responses": [{"ErrorCode": 40, "ErrorMessage": message}]});
+        let mut traffic = connected();
+        traffic.exchange(1, "app", API, &request(&secret), &response);
+        let shown = &traffic.json(&["show", "2", "--response"])[0]["value"]["Responses"][0];
+        assert_eq!(shown["ErrorMessage"], message.replacen(&secret, "***", 1));
+    }
+}

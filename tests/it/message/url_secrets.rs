@@ -1,4 +1,4 @@
-//! A config that Kafka defines loses the user information and the parameter values of its URLs.
+//! A config that Kafka defines loses the credentials in its value.
 
 use serde_json::{Value as Json, json};
 
@@ -37,7 +37,8 @@ fn the_user_information_and_the_values_of_parameters_are_masked() {
         "${env:URL}&secret=***",
         "${env:URL}#access_token=***",
         "${file:/etc/my dir/idp:host}:8443/${env:REALM}?secret=***",
-        "${URL}/users/a@example.com/keys?filter[a]=***&token=***",
+        "${URL}/users/keys?filter[a]=***&token=***",
+        "x=${env:URL}?secret=***",
         "${file:${env:DIR}/idp:url};ssl;password=***",
         "<scheme>://***@idp/token",
         "https://***@one,https://***@two",
@@ -64,10 +65,32 @@ fn a_password_may_have_the_delimiters_of_a_url() {
 }
 
 #[test]
+fn a_value_with_a_credential_in_another_form_is_masked_whole() {
+    let mut random = Random(2);
+    for form in [
+        "jdbc:oracle:thin:svc/***@db:1521/orders",
+        "svc:***@db",
+        "jdbc:db2://db:50000/orders:password=***",
+        "idp/keys?token=***",
+        "https://idp/keys?***",
+        "https://svc:two ***@idp",
+        "https://svc:***://x@idp",
+        "https://a:b@idp,svc:***@db",
+        "${URL}/users/a@example.com/keys?token=***",
+    ] {
+        let value = form.replace("***", &random.word());
+        assert_eq!(shown(&value), ["***"; 3], "{value}");
+    }
+}
+
+#[test]
 fn values_that_resemble_credentials_stay_readable() {
     for value in [
         "PLAINTEXT://:9092,SSL://broker-1:9093,CONTROLLER://[::1]:9094",
         "1@host:9093,2@host:9093",
+        "1@[::1]:9093, 2@[::2]:9093",
+        "/opt/homebrew/var/kafka@3/data,/mnt/disk@2",
+        "client_id=secret-service,client_software_name=java",
         "RULE:[2:$1@$0](.*@EXAMPLE.COM)s/@.*//,RULE:[1:$1@$0](.*)s/:.*://,RULE:[1:$1@$0],DEFAULT",
         "RULE:^CN=(.*?),OU=(.*?)$/$1@$2/L,DEFAULT",
         "User:kafka/host@EXAMPLE.COM;User:admin@example.com",

@@ -1,8 +1,9 @@
 //! Tells whether the message of a tree is malformed only because an export has masked it.
 
-use std::ops::Range;
+use std::{iter, ops::Range};
 
-use super::Tree;
+use super::{Log, NodeId, Tree};
+use crate::message::tree::NodeProblem;
 use crate::protocol::event::{Code, Problem, Role, Severity};
 use crate::protocol::wire::{BufferId, Span, asterisks};
 
@@ -39,6 +40,25 @@ impl Tree {
         };
         let undecoded = self.entries.iter().filter(|entry| entry.node.role == Role::Undecoded);
         errors().map(|it| it.span).chain(undecoded.map(|entry| entry.span)).any(is_in_run)
+    }
+
+    /// The runs of asterisks in which records of the metadata log fail and end, in order. An export masks
+    /// the undecoded bytes of such a record, which can be too few for [`asterisks::runs`].
+    pub(crate) fn metadata_masks(&self) -> Vec<Range<usize>> {
+        let errors = self.decoding_problems().filter(|it| it.problem.severity == Severity::Error);
+        let masks = errors.filter_map(|NodeProblem { problem, node }| {
+            let is_record = |&id: &NodeId| self.node(id).is_some_and(|it| it.role == Role::Record);
+            let record = iter::once(*node).chain(self.ancestors(*node)).find(is_record)?;
+            let span = self.span(record);
+            let len = self.raw_bytes(span).iter().rev().take_while(|&&byte| byte == b'*').count();
+            let run = span.end() - len..span.end();
+            let is_mask = span.buffer == BufferId::FRAME
+                && len > 0
+                && problem.span.at >= run.start
+                && Log::at(self, record) == Log::Metadata;
+            is_mask.then_some(run)
+        });
+        masks.collect()
     }
 
     /// Reports the sorted `masks`, which were decoded like gaps, and names their leaves.

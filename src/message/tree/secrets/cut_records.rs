@@ -3,7 +3,7 @@
 
 use super::{NodeId, Tree, metadata_log::Log, spans::within};
 use crate::protocol::event::Role;
-use crate::protocol::records::decompressed_start;
+use crate::protocol::records::{Codec, Overview, decompressed_start};
 use crate::protocol::schema::secrets::{connect, connect_status, metadata};
 use crate::protocol::wire::Span;
 
@@ -27,7 +27,7 @@ pub(super) fn in_cut_records(tree: &Tree, id: NodeId) -> Vec<Span> {
 }
 
 /// The undecoded bytes of the entry `batch`, if it is compressed and the part that decompresses has a
-/// secret.
+/// secret, or a gap keeps it from being searched.
 pub(super) fn in_cut_batch(tree: &Tree, batch: NodeId, log: Log) -> Vec<Span> {
     let undecoded = || tree.children(batch).filter(|&id| role(tree, id) == Some(Role::Undecoded));
     if undecoded().next().is_none() {
@@ -36,8 +36,13 @@ pub(super) fn in_cut_batch(tree: &Tree, batch: NodeId, log: Log) -> Vec<Span> {
     let span = tree.span(batch);
     let first_gap = tree.children(batch).find(|&id| role(tree, id) == Some(Role::NotCaptured));
     let end = first_gap.map_or(span.end(), |gap| tree.span(gap).at);
-    let start = decompressed_start(tree.raw_bytes(Span::new(span.buffer, span.at, end)));
-    let has_secret = connect::may_contain_secrets(&start)
+    let captured = tree.raw_bytes(Span::new(span.buffer, span.at, end));
+    // A cut block of zstd does not decompress, although its literals can be recovered.
+    let is_unsearchable = first_gap.is_some()
+        && Overview::of(captured).is_some_and(|it| it.attributes.codec() == Some(Codec::Zstd));
+    let start = if is_unsearchable { Vec::new() } else { decompressed_start(captured) };
+    let has_secret = is_unsearchable
+        || connect::may_contain_secrets(&start)
         || connect_status::may_contain_trace(&start)
         || log == Log::Unknown
             && !metadata::after_intact_headers(&start, 0..start.len()).is_empty();

@@ -33,6 +33,12 @@ impl Log {
         leaf.and_then(|(node, value)| is_metadata_log(node, value)).map_or(self, Log::known)
     }
 
+    /// The log of the record `id`.
+    pub(super) fn at(tree: &Tree, id: NodeId) -> Log {
+        let earlier = tree.notable_nodes().take_while(|&other| other < id);
+        earlier.fold(Log::of(tree), |log, other| log.after(tree, other))
+    }
+
     fn known(is_metadata: bool) -> Log {
         if is_metadata { Log::Metadata } else { Log::Other }
     }

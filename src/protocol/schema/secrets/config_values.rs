@@ -10,11 +10,19 @@ use super::{CREDENTIAL_WORDS, urls};
 
 /// The syntaxes of Kafka's configs that resemble a credential.
 static HARMLESS: LazyLock<Option<Regex>> = LazyLock::new(|| {
-    let pattern = r"(?sx-u) ^ [\s\[]* (?:
-          (?: \d+ @ [^\s,@]+ : \d+ (?: :[\w-]{22} )? [\s,\]]* )+  # voters: 1@c1:9093,2@c2:9093
-        | (?: DEFAULT [\s,]* )? RULE: .*                          # rules that map principals
-        | (?: / | [A-Za-z]:[\\/] ) [^:=?]*                        # paths: /opt/kafka@3/data
-    ) $";
+    let syntaxes = [
+        // Voters: 1@c1:9093,2@c2:9093
+        r"(?:\d+@[^\s,@]+:\d+(?::[\w-]{22})?[\s,\]]*)+",
+        // Rules that map principals: RULE:[1:$1@$0](.*),DEFAULT
+        r"(?:DEFAULT[\s,]*)?RULE:.*",
+        // Principals: User:kafka/host@REALM;User:CN=admin
+        r"User:[^;]*(?:;\s*\w+:[^;]*)*;?",
+        // Nothing but the variables of config providers: ${ssm::/kafka/url?ttl=300000}
+        r"(?:\$\{[^}]*\}[\s,]*)+",
+        // A path: /opt/kafka@3/data
+        r"(?:/|[A-Za-z]:[\\/])[^:=?]*",
+    ];
+    let pattern = &format!(r"(?s-u)^[\s\[]*(?:{})$", syntaxes.join("|"));
     Regex::new(pattern).ok()
 });
 

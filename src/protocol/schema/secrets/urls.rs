@@ -6,12 +6,9 @@ use std::ops::Range;
 use memchr::{memchr, memchr2, memchr2_iter, memmem, memrchr};
 
 use super::HIDDEN;
+use crate::protocol::wire::gaps;
 
 const AFTER_SCHEME: &[u8] = b"://";
-
-/// The start of a config provider's variable (KIP-297). It can stand for the scheme and the host, as in
-/// `${env:URL}/keys?token=secret`.
-const VARIABLE: &[u8] = b"${";
 
 /// The secret parts of the URLs in `text`, in order and disjoint. A URL ends at white space.
 pub(crate) fn secret_ranges(text: &[u8]) -> Vec<Range<usize>> {
@@ -23,21 +20,15 @@ pub(crate) fn secret_ranges(text: &[u8]) -> Vec<Range<usize>> {
         ranges.extend(found.filter(|it| !it.is_empty()).map(|it| start + it.start..start + it.end));
         at = start + urls.len();
     }
-    ranges.sort_unstable_by_key(|range| range.start);
-    ranges.dedup_by(|next, kept| {
-        let overlaps = next.start < kept.end;
-        if overlaps {
-            kept.end = kept.end.max(next.end);
-        }
-        overlaps
-    });
-    ranges
+    gaps::merged(ranges)
 }
 
 /// Whether a URL in `text` may have user information or a query (RFC 3986 section 3), even one whose
 /// parts [`secret_ranges`] cannot tell apart.
 pub(crate) fn may_have_credentials(text: &[u8]) -> bool {
-    url_start(text).and_then(|at| memchr2(b'@', b'?', text.get(at..)?)).is_some()
+    let after =
+        |sign: &[u8]| memmem::find(text, sign).and_then(|at| text.get(at..)).unwrap_or_default();
+    memchr2(b'@', b'?', after(AFTER_SCHEME)).is_some() || after(b"${").contains(&b'?')
 }
 
 /// `text` with a placeholder for each secret part; `None` if it has none.
@@ -49,12 +40,12 @@ pub(crate) fn masked(text: &[u8]) -> Option<Vec<u8>> {
     masked
 }
 
-/// The offset after the first `://` or `${`. The pattern `s/:.*://` has no URL.
+/// The offset of the first `://`, or of the brace that ends a config provider's variable (KIP-297), as in
+/// `${env:URL}/keys?token=secret`. The pattern `s/:.*://` has no URL.
 fn url_start(text: &[u8]) -> Option<usize> {
-    memchr2_iter(b':', b'$', text).find_map(|at| {
+    memchr2_iter(b':', b'}', text).find(|&at| {
         let (before, rest) = text.split_at(at);
-        let sign = [AFTER_SCHEME, VARIABLE].into_iter().find(|sign| rest.starts_with(sign))?;
-        (sign == VARIABLE || !before.ends_with(b"*")).then_some(at + sign.len())
+        rest.starts_with(b"}") || rest.starts_with(AFTER_SCHEME) && !before.ends_with(b"*")
     })
 }
 
@@ -62,14 +53,14 @@ fn first_word(text: &[u8]) -> &[u8] {
     text.split(|&byte| byte <= b' ').next().unwrap_or_default()
 }
 
-/// For each URL of a list that lacks its first scheme, all that precedes the last `@`. People write `@`
-/// and `/` in a password without escaping them.
+/// For each URL of a list, all between its scheme and its last `@`. People write `@` and `/` in a password
+/// without escaping them.
 fn user_information(urls: &[u8]) -> impl Iterator<Item = Range<usize>> {
-    let mut next_start = 0;
-    memmem::find_iter(urls, AFTER_SCHEME).chain([urls.len()]).filter_map(move |end| {
-        let start = std::mem::replace(&mut next_start, end + AFTER_SCHEME.len());
-        Some(start..start + memrchr(b'@', urls.get(start..end)?)?)
-    })
+    let starts = memmem::find_iter(urls, AFTER_SCHEME).map(|at| at + AFTER_SCHEME.len());
+    let ends = memmem::find_iter(urls, AFTER_SCHEME).skip(1).chain([urls.len()]);
+    starts
+        .zip(ends)
+        .filter_map(|(start, end)| Some(start..start + memrchr(b'@', urls.get(start..end)?)?))
 }
 
 /// The values in a query or a fragment, or in JDBC's `;name=value`. What has no name may be the rest of the

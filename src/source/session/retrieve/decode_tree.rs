@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use memchr::memchr;
+
 use super::reassembly::ReassembledMessage;
 use crate::message::annotate::is_suspect;
 use crate::message::redact::RedactionReport;
@@ -67,7 +69,7 @@ impl Session {
         exchange: &Exchange,
         direction: Direction,
     ) -> Option<Vec<Problem>> {
-        asterisks::runs(&self.frame(exchange.message(direction)?).bytes).next()?;
+        memchr(b'*', &self.frame(exchange.message(direction)?).bytes)?;
         let tree = self.outline(exchange, direction)?;
         let problems = Vec::from_iter(tree.problems().iter().map(|found| found.problem.clone()));
         problems.iter().any(|problem| problem.code == Code::Masked).then_some(problems)
@@ -104,9 +106,12 @@ impl Session {
         };
         let (mut tree, mut decoded) = decode(&gathered);
         // Indexing does not decode records, so it misses asterisks in them.
-        let has_masked_records = !message.is_masked && tree.fails_at_asterisks();
+        let mut masks = if message.is_masked { Vec::new() } else { tree.metadata_masks() };
+        let has_masked_records =
+            !masks.is_empty() || !message.is_masked && tree.fails_at_asterisks();
         if has_masked_records {
-            gathered.missing = asterisks::unreadable(&gathered.bytes, &gathered.missing);
+            let unreadable = asterisks::unreadable(&gathered.bytes, &gathered.missing);
+            gathered.missing = gaps::merged([unreadable, masks.clone()].concat());
             (tree, decoded) = decode(&gathered);
         }
         if (budget.stop)() {
@@ -115,8 +120,9 @@ impl Session {
         if direction == Direction::Request && exchange.is_accepted() {
             tree.set_accepted();
         }
-        let is_masked = message.is_masked || has_masked_records;
-        let masks = if is_masked { asterisks::masks(&gathered.bytes) } else { Vec::new() };
+        if message.is_masked || has_masked_records {
+            masks = gaps::merged([masks, asterisks::masks(&gathered.bytes)].concat());
+        }
         let is_mask =
             |range: &Range<usize>| masks.binary_search_by_key(&range.start, |it| it.start).is_ok();
         if let Some(first_gap) = gathered.missing.iter().find(|range| !is_mask(range)) {

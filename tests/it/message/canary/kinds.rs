@@ -53,6 +53,13 @@ pub(super) const IN_FIELDS: &[Kind<Frames>] = &[
         let configs = json!([{"Name": "sasl.jaas.config", "Value": it}]);
         asked("CreateTopics", 7, &json!({"Topics": [{"Name": "orders", "Configs": configs}]}))
     }),
+    ("unknown config of a new topic", |it| {
+        let configs = json!([{"Name": "plugin.setting", "Value": it}]);
+        asked("CreateTopics", 7, &json!({"Topics": [{"Name": "orders", "Configs": configs}]}))
+    }),
+    ("login outside a URL", |it| {
+        described(&json!({"Name": "zookeeper.connect", "Value": format!("svc/{it}@db.example")}))
+    }),
     ("config of a created topic", |it| {
         let configs = json!([{"Name": "sasl.jaas.config", "Value": it}]);
         answered("CreateTopics", 7, &json!({"Topics": [{"Name": "orders", "Configs": configs}]}))
@@ -105,6 +112,7 @@ pub(super) const IN_FIELDS: &[Kind<Frames>] = &[
 
 pub(super) const IN_RECORDS: &[Kind<Batch>] = &[
     ("connector config", connector),
+    ("connector status", failed_task),
     ("session key", |it| keyed("session-key", &json!({"key": it, "algorithm": "HmacSHA256"}))),
     ("config record", config_record),
     ("stored key", |it| scram_record("StoredKey", it)),
@@ -183,6 +191,19 @@ pub(super) fn exchange(api: &str, version: i16, request: &Json, response: &Json)
 fn connector(secret: &str) -> Batch {
     let configs = json!({"connector.class": "Jdbc", "connection.password": secret});
     keyed("connector-cdc", &json!({"properties": configs}))
+}
+
+/// A connector whose private key is `secret`.
+pub(super) fn connector_with_key(secret: &str) -> Batch {
+    let key = format!("-----BEGIN PRIVATE KEY-----\n{secret}\n-----END PRIVATE KEY-----");
+    keyed("connector-lake", &json!({"properties": {"name": "lake", "keyfile": key}}))
+}
+
+pub(super) fn failed_task(secret: &str) -> Batch {
+    let trace = format!("SQLException: no driver for \"thin:svc/{secret}@db\"\n\tat Task.start");
+    let status =
+        json!({"state": "FAILED", "trace": trace, "worker_id": "w1:8083", "generation": 4});
+    keyed("status-task-cdc-0", &status)
 }
 
 fn keyed(key: &str, value: &Json) -> Batch {

@@ -11,6 +11,7 @@ mod library;
 mod losses;
 mod planting;
 mod search;
+mod signs;
 mod tui;
 mod ways_in;
 

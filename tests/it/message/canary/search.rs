@@ -91,7 +91,7 @@ fn swapped_pairs(bytes: &[u8]) -> Vec<u8> {
 }
 
 /// As much as decompresses of the gzip data in `output`, as bytes or as hex.
-pub(super) fn inflated(output: &[u8]) -> Vec<u8> {
+fn inflated(output: &[u8]) -> Vec<u8> {
     const MAGIC: [u8; 3] = [0x1f, 0x8b, 8];
     let mut streams =
         Vec::from_iter(memmem::find_iter(output, &MAGIC).map(|at| output[at..].to_vec()));
