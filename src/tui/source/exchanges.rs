@@ -14,7 +14,6 @@ use crate::message::annotate::Annotated;
 use crate::message::tree::{Secrecy, Tree, TreeBudget};
 use crate::output::render::provenance::Comment;
 use crate::protocol::decode::Decoded;
-use crate::protocol::wire::Span;
 use crate::source::log_segment::BatchIndex;
 use crate::source::session::{Origin, Session};
 

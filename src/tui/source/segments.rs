@@ -28,7 +28,6 @@ use crate::protocol::decode::topic_log;
 use crate::protocol::event::{DAY, MILLISECOND};
 use crate::protocol::records::Overview;
 use crate::protocol::schema::Catalogue;
-use crate::protocol::wire::Span;
 use crate::source::log_segment::{BatchIndex, Logs, StoredBatch};
 use crate::source::record_scan::{History, Provenance, Scanner, Visitor};
 

@@ -28,7 +28,6 @@ use crate::message::tree::{Secrecy, TreeBudget};
 use crate::output::render::{ColumnCells, ExchangeRow, cut_to_width};
 use crate::protocol::event::DAY;
 use crate::protocol::schema::{Catalogue, Direction};
-use crate::protocol::wire::Span;
 use crate::source::session::{self, Error, Exchange, Index, Session, TcpTrouble, unresolved_note};
 
 /// Maximum number of capture notes shown.

@@ -70,6 +70,31 @@ fn a_message_that_lacks_bytes_is_left_out() {
     assert!(run.stderr.contains(cause), "{}", run.stderr);
 }
 
+#[test]
+fn only_a_message_that_the_capture_lost_is_a_failure() {
+    let mut traffic = Traffic::new();
+    heartbeat(&mut traffic);
+    let pending = traffic.ask(1, "app", ("Heartbeat", 0), &json!({}));
+    traffic.uncaptured(|traffic| traffic.answer(&pending, &json!({})));
+    let mut lost = None;
+    traffic.uncaptured(|traffic| lost = Some(traffic.ask(1, "app", ("Heartbeat", 0), &json!({}))));
+    traffic.answer(&lost.unwrap(), &json!({}));
+    heartbeat(&mut traffic);
+    traffic.ask(1, "app", ("Produce", 7), &json!({"Acks": 0}));
+    traffic.ask(1, "app", ("Heartbeat", 0), &json!({}));
+    let rows = traffic.json(&["list"]);
+    for (status, expected) in [
+        ("response-not-captured", [0, 2]),
+        ("request-not-captured", [2, 0]),
+        ("no-response-expected", [0, 0]),
+        ("unanswered", [0, 0]),
+    ] {
+        let n = rows.iter().find(|row| row["status"] == status).expect(status)["n"].to_string();
+        let run = |side| kafscope(&["show", "-", &n, side, "--hex"], traffic.file()).status;
+        assert_eq!(["--request", "--response"].map(run), expected, "{status}");
+    }
+}
+
 #[cfg(unix)]
 #[test]
 fn raw_bytes_are_not_written_to_a_terminal() {

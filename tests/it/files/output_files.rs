@@ -218,6 +218,16 @@ fn no_command_appends_to_its_input() {
 }
 
 #[test]
+fn an_excerpt_needs_no_temporary_directory() {
+    let dir = Dir::new();
+    assert_eq!(dir.run("kafscope export a.pcap 3 -o usual.pcap").status, 0);
+    let run = dir.run("TMPDIR=missing kafscope export a.pcap 3 -o excerpt.pcap");
+    assert_eq!(run.status, 0, "{}", run.stderr);
+    assert!(run.stderr.contains("its findings were not compared"), "{}", run.stderr);
+    assert_eq!(dir.read("excerpt.pcap"), dir.read("usual.pcap"));
+}
+
+#[test]
 fn errors_about_temporary_files_name_the_directory() {
     let dir = Dir::new();
     for arguments in ["list c.pcap.zst", "export a.pcap --redact -o r.pcap"] {

@@ -6,8 +6,9 @@ use serde_json::json;
 
 use crate::support::{
     batch_builder::Batch,
+    capture_builder::lines,
     payload::{encoded, hex},
-    planted_secrets::connected,
+    planted_secrets::{connected, export},
     program::kafscope,
     random::Random,
     sweep,
@@ -211,5 +212,26 @@ fn a_malformed_config_under_a_valid_crc_is_masked() {
     for shown in outputs {
         assert!(shown.contains("***") || shown.contains("2a2a2a"), "{shown}");
         assert!(!shows_part_of(&shown, secret.as_bytes()), "{shown}");
+    }
+}
+
+#[test]
+fn the_copy_of_a_malformed_record_has_no_error_that_its_mask_made() {
+    for (name, n_extra) in [("ssl.key.password", 0), ("retention.ms", 0), ("retention.ms", 6)] {
+        let mut records = Batch::new(0, 0).record(0, None, Some(&config(name, "8640000")), &[]);
+        // The count of headers is a varint that does not end.
+        records.records.pop();
+        records.records.extend(vec![0xfe; 1 + n_extra]);
+        records.records[0] += 2 * n_extra as u8;
+        let partitions = json!([{"Records": hex(&records.bytes())}]);
+        let topics = json!([{"Topic": "__cluster_metadata", "Partitions": partitions}]);
+        let mut traffic = connected();
+        traffic.exchange(1, "app", ("Fetch", 12), &json!({}), &json!({"Responses": topics}));
+        let (copy, _) = export(&traffic.file(), "pcap", &[]);
+        let shown = lines(&kafscope(&["show", "-", "2", "--response", "--json"], &copy));
+        let codes =
+            Vec::from_iter(shown[0]["problems"].as_array().unwrap().iter().map(|it| &it["code"]));
+        assert_eq!(codes, ["masked"], "{name} {n_extra}");
+        assert_eq!(kafscope(&["check", "-"], &copy).status, 0, "{name} {n_extra}");
     }
 }

@@ -13,6 +13,7 @@ use zip::{ZipWriter, write::SimpleFileOptions};
 
 use crate::support::{
     export::capture,
+    payload::hex,
     planted_secrets::{DOCUMENT_FORMATS, MARKER, export, leaks},
     program::{Run, kafscope},
     vectors::unhex,
@@ -237,4 +238,36 @@ fn redaction_removes_the_strings_of_fields_that_only_loaded_definitions_have() {
         let has_group = String::from_utf8_lossy(&copy).contains("potters");
         assert!(has_group || matches!(format, "csv" | "parquet"), "{format}");
     }
+}
+
+#[test]
+fn a_new_field_that_is_named_like_a_credential_is_masked() {
+    let login = r#"{
+      "apiKey": 121, "type": "request", "listeners": ["broker"], "name": "LoginRequest",
+      "validVersions": "0", "flexibleVersions": "0+",
+      "fields": [
+        { "name": "User", "type": "string", "versions": "0+" },
+        { "name": "Password", "type": "string", "versions": "0+" },
+        { "name": "RefreshTokens", "type": "[]string", "versions": "0+" },
+        { "name": "Keys", "type": "[]Key", "versions": "0+",
+          "fields": [ { "name": "PrivateKey", "type": "bytes", "versions": "0+" } ] }
+      ]
+    }"#;
+    let dir = tempfile::tempdir().unwrap();
+    fs::write(dir.path().join("LoginRequest.json"), login).unwrap();
+    let values = json!({
+        "User": "potter", "Password": MARKER, "RefreshTokens": [MARKER],
+        "Keys": [{"PrivateKey": hex(MARKER.as_bytes())}],
+    });
+    let frame = run_ok(dir.path(), &["encode", "121", "--hex"], &values.to_string());
+    let decoded = run_ok(dir.path(), &["decode", "--json"], &frame);
+    assert!(decoded.contains("potter") && !leaks(&decoded), "{decoded}");
+    assert!(leaks(run_ok(dir.path(), &["decode", "--json", "--show-secrets"], &frame)));
+    let (file, schemas) = (capture(&[unhex(frame.trim())]), dir.path().to_str().unwrap());
+    for format in DOCUMENT_FORMATS.into_iter().chain(["pcap"]) {
+        assert!(!leaks(export(&file, format, &["--schemas", schemas]).0), "{format}");
+    }
+    let args = ["list", "-", "--columns", "request.body", "--wide", "--schemas", schemas];
+    let listed = kafscope(&args, &file).stdout;
+    assert!(listed.contains("potter") && !leaks(&listed), "{listed}");
 }

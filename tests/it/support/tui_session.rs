@@ -158,6 +158,7 @@ impl Exchanges for Sample {
         };
         let len = tree.buffers()[0].raw_bytes.len();
         Some(DecodedMessage {
+            comments: Vec::new(),
             tree,
             decoded: Some(decoded),
             origins: vec![origin(0..half, 4), origin(half..len, 6)],

@@ -2,6 +2,7 @@
 
 mod archives;
 mod capture_gaps;
+mod comments;
 mod docker;
 mod exported_pdus;
 mod faulty_peers;

@@ -29,7 +29,7 @@ impl Case {
         match self.direction {
             Direction::Request => drop(request(catalogue, framing, frame, sink)),
             Direction::Response => {
-                drop(response(catalogue, self.api, self.version, framing, frame, sink))
+                drop(response(catalogue, framing, frame, self.api, self.version, sink))
             }
         }
     }
