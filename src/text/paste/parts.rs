@@ -4,7 +4,6 @@ use super::{
     content::decode_content,
     earlier::EarlierRequest,
     error::PasteError,
-    frame,
     gaps::{remaining_after_gap, split_at, split_at_gaps},
     identify::raw_evidence::first_credential,
     item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
@@ -150,11 +149,11 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             || is_config_fragment(&skipped.bytes)
             || !is_message_tail && first_credential(&skipped.bytes).is_some();
         let undecoded = |bytes: &[u8], at| {
+            let mut item = PasteItem::undecoded(AFTER_GAP, bytes.to_vec(), source.skip(at));
             if is_secret {
-                frame::undecoded(AFTER_GAP, bytes, Some(0), &source.skip(at))
-            } else {
-                PasteItem::undecoded(AFTER_GAP, bytes.to_vec(), source.skip(at))
+                item.tree.add_secrets(vec![item.tree.span(NodeId::ROOT)]);
             }
+            item
         };
         if salvage_batches(&skipped.bytes, &source, undecoded, &mut self.visitor)? {
             return Ok(());

@@ -276,8 +276,8 @@ fn a_status_record_loses_its_trace_and_nothing_else() {
         ("job-17", status(SECRET), status(SECRET)),
     ] {
         let traffic = fetched(&batch(key, &format!("{sent:#}")).bytes());
-        assert_eq!(traffic.json(&["records"])[0]["value"], expected, "{key}");
-        let shown = traffic.run(&["show", "1", "--json"]).stdout;
+        assert_eq!(traffic.json(&["records"])[0]["value"], format!("{expected:#}"), "{key}");
+        let shown = traffic.run(&["show", "--filter", "true", "--json"]).stdout;
         assert_eq!(shown.contains(&hex(SECRET.as_bytes())), sent == expected, "{key}");
     }
 }

@@ -37,7 +37,7 @@ fn without(frame: &[u8], lost: Range<usize>) -> Traffic {
 }
 
 fn shown_without(frame: &[u8], lost: Range<usize>) -> String {
-    without(frame, lost).run(&["show", "2", "--json"]).stdout
+    without(frame, lost).run(&["show", "--filter", "n == 2", "--json"]).stdout
 }
 
 #[test]
@@ -66,7 +66,9 @@ fn a_message_without_records_keeps_the_bytes_after_a_gap() {
     let body = encoded("DeleteGroupsRequest", 1, &values);
     let frame = request_frame(Catalogue::current(), ApiKey(42), 1, 100, Some("app"), &body);
     let from = memchr::memmem::find(&frame, b"first").unwrap() - 4;
-    assert!(leaks(shown_without(&frame, from..from + 10)));
+    let shown =
+        without(&frame, from..from + 10).run(&["show", "--filter", "n == 2", "--wide"]).stdout;
+    assert!(leaks(&shown) && !shown.contains("**"), "{shown}");
 }
 
 #[test]
@@ -97,7 +99,8 @@ fn a_cut_status_record_loses_only_its_trace() {
         traffic.n_cut = frame.len() - from;
         traffic.send(1, Direction::Request, &frame);
         let pasted = kafscope(&["decode", "-", "--only", "grid"], hex(&frame[..from])).stdout;
-        for grid in [traffic.run(&["show", "2", "--only", "grid"]).stdout, pasted] {
+        for grid in [traffic.run(&["show", "--filter", "n == 2", "--only", "grid"]).stdout, pasted]
+        {
             let text = String::from_iter(grid.lines().filter_map(|line| line.split('|').nth(1)));
             assert!(text.contains(readable) && !leaks(&text), "{grid}");
         }

@@ -128,8 +128,9 @@ fn configs_without_a_secret_stay_readable() {
         let trees = twin.malformed_trees(&mut random);
         // A stray byte in a response can look like a flag, or make a name an unknown one.
         let max_masked = if twin.direction == Direction::Request { 0 } else { trees.len() / 5 };
-        let n_masked = trees.iter().filter(|tree| !tree.hidden().is_empty()).count();
-        assert!(n_masked <= max_masked, "{message} {version}: {n_masked}");
+        let masked = trees.iter().filter(|tree| !tree.hidden().is_empty());
+        let masked = Vec::from_iter(masked.map(|tree| hex(&tree.buffers()[0].raw_bytes)));
+        assert!(masked.len() <= max_masked, "{message} {version}: {masked:?}");
     }
 }
 

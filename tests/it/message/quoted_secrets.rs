@@ -144,7 +144,7 @@ fn a_cut_or_malformed_response_is_masked() {
 }
 
 #[test]
-fn only_values_of_six_bytes_or_more_are_masked() {
+fn values_of_any_length_are_masked() {
     let (mut traffic, mut random) = (connected(), Random(2));
     let values = Vec::from_iter((0..60).map(|_| random.word().to_uppercase()));
     for value in &values {
@@ -152,10 +152,8 @@ fn only_values_of_six_bytes_or_more_are_masked() {
     }
     let shown = lines(&traffic.run(&["show", "--filter", "n > 1", "--response", "--json"]));
     assert_eq!(shown.len(), values.len());
-    for (line, value) in shown.iter().zip(&values) {
-        let expected = rejection(if value.len() < 6 { value } else { "***" });
-        let message = |body: &Json| body["Responses"][0]["ErrorMessage"].clone();
-        assert_eq!(message(&line["value"]), message(&expected));
+    for line in shown {
+        assert_eq!(line["value"]["Responses"][0]["ErrorMessage"], MASKED);
     }
 }
 
@@ -374,7 +372,8 @@ fn a_short_secret_is_masked_as_a_whole_word() {
         let response = json!({"Responses": [{"ErrorCode": 40, "ErrorMessage": message}]});
         let mut traffic = connected();
         traffic.exchange(1, "app", API, &request(&secret), &response);
-        let shown = &traffic.json(&["show", "2", "--response"])[0]["value"]["Responses"][0];
+        let shown = &traffic.json(&["show", "--filter", "n == 2", "--response"])[0]["value"]["Responses"]
+            [0];
         assert_eq!(shown["ErrorMessage"], message.replacen(&secret, "***", 1));
     }
 }

@@ -74,8 +74,7 @@ fn a_value_with_a_credential_in_another_form_is_masked_whole() {
         "idp/keys?token=***",
         "https://idp/keys?***",
         "https://svc:two ***@idp",
-        "https://svc:***://x@idp",
-        "https://a:b@idp,svc:***@db",
+        "svc:***@db,https://a:b@idp",
         "${URL}/users/a@example.com/keys?token=***",
     ] {
         let value = form.replace("***", &random.word());

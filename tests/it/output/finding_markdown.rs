@@ -148,7 +148,7 @@ fn a_malformed_message_shows_the_field_at_which_its_receiver_fails() {
 }
 
 #[test]
-fn a_redacted_finding_quotes_no_packet_comment() {
+fn a_finding_quotes_no_packet_comment() {
     let block = |ty: u32, body: &[u8]| {
         let len = (body.len() as u32 + 12).to_le_bytes();
         [&ty.to_le_bytes(), &len, body, &len].concat()
@@ -159,7 +159,8 @@ fn a_redacted_finding_quotes_no_packet_comment() {
     let comment = b"\x01\0\x08\0hunter22\0\0\0\0";
     let packet = block(6, &[&[0; 12], &lengths[..], &[0; 16], comment].concat());
     let capture = [section, ethernet, packet].concat();
-    assert!(markdown(&capture, &[]).contains("hunter22"));
+    let text = markdown(&capture, &[]);
+    assert!(text.contains("1 comment") && !text.contains("hunter22"), "{text}");
     assert!(!markdown(&capture, &["--redact"]).contains("hunter22"));
 }
 

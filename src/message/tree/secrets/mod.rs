@@ -23,9 +23,9 @@ use super::{NodeId, Stored, Tree};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Node, Role, Section, Shape, Value};
 use crate::protocol::schema::secrets::{
-    HIDDEN, Sensitivity, config_values, configs, connect, connect_status, is_credential_config,
-    is_error_message, is_public_config, is_secret_metadata_record, metadata, rejections,
-    secret_fields, secret_request_start, tokens, urls,
+    HIDDEN, Sensitivity, config_values, configs, connect, connect_status, is_config_name,
+    is_credential_config, is_error_message, is_public_config, is_secret_metadata_record, metadata,
+    rejections, secret_fields, secret_request_start, tokens, urls,
 };
 use crate::protocol::wire::{BufferId, Span, gaps::Condensed};
 use added_fields::added_credentials;
@@ -361,7 +361,9 @@ fn applies(tree: &Tree, message: NodeId, id: NodeId, sensitivity: Sensitivity) -
             let name = tree.config_name(id);
             let is_unknown = !name.is_some_and(is_public_config);
             if tree.node(message).is_some_and(|it| it.name.ends_with("Request")) {
-                return is_unknown;
+                // After a wrong length, the name may be other fields.
+                let is_name = name.is_some_and(is_config_name);
+                return is_unknown && (is_name || !is_malformed(tree, NodeId::ROOT));
             }
             // The flag of a config also covers its synonyms.
             let flag = tree.ancestors(id).find_map(|id| tree.field(id, "IsSensitive"));

@@ -27,7 +27,7 @@ const MIN_QUOTE_LEN: usize = 6;
 const BROKER_LOGGER: i8 = 8;
 
 /// The responses to requests that usually have a secret. A policy or a plugin may word their errors.
-const QUOTING_RESPONSES: [&str; 3] =
+pub(super) const QUOTING_RESPONSES: [&str; 3] =
     ["AlterConfigsResponse", "IncrementalAlterConfigsResponse", "SaslAuthenticateResponse"];
 
 impl Tree {

@@ -2,7 +2,7 @@
 //!
 //! Invariant: it sees a sign in every message in which `secrets` finds one.
 
-use super::{may_be_secret, metadata_log::is_metadata_log};
+use super::{may_be_secret, metadata_log::is_metadata_log, quotes::QUOTING_RESPONSES};
 use crate::protocol::event::{Descend, Node, Problem, RejectedAt, Section, Shape, Sink, Value};
 use crate::protocol::schema::secrets::{is_error_message, secret_fields, tokens::has_secret, urls};
 use crate::protocol::wire::{BufferId, Span};
@@ -16,7 +16,8 @@ pub struct SecretSigns {
 impl Sink for SecretSigns {
     fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
         if let Shape::Message { .. } | Shape::Body { .. } = node.shape {
-            self.has_any |= secret_fields(node.name).is_some();
+            self.has_any |=
+                secret_fields(node.name).is_some() || QUOTING_RESPONSES.contains(&node.name);
         }
         if self.has_any { Descend::Skip } else { Descend::Into }
     }

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use super::{config_values, is_credential_config, is_public_config};
+use super::{config_values, is_credential_config, is_in_name, is_public_config};
 
 /// The most bytes between a config's name and its value: a length that was written as an int64.
 const MAX_PREFIX_LEN: usize = 8;
@@ -89,9 +89,8 @@ impl<'a> Run<'a> {
 
     /// Whether the first word has a dot before a letter, as config names do.
     fn is_dotted(&self) -> bool {
-        let in_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"._-".contains(byte);
         let text = self.text().get(1..).unwrap_or_default();
-        let word = text.split(|byte| !in_name(byte)).next().unwrap_or_default();
+        let word = text.split(|byte| !is_in_name(byte)).next().unwrap_or_default();
         word.windows(2).any(|pair| matches!(pair, [b'.', b'a'..=b'z']))
     }
 

@@ -6,7 +6,7 @@
 
 use std::ops::{Range, RangeInclusive};
 
-use super::{config_values::has_credential, configs, is_public_config, is_text};
+use super::{config_values::has_credential, configs, is_in_name, is_public_config, is_text};
 use crate::protocol::wire::{BufferId, Cursor};
 
 /// How far after the start of a damaged config its name and value are looked for. The name of its
@@ -115,10 +115,6 @@ fn has_garbled_name(bytes: &[u8], at: usize) -> Option<bool> {
     let (resource, name) = (compact(&mut cursor)?, compact(&mut cursor)?);
     let n_foreign = name.iter().filter(|byte| !is_in_name(byte)).count();
     Some(is_text(resource) && name.contains(&b'.') && n_foreign == 1)
-}
-
-fn is_in_name(byte: &u8) -> bool {
-    byte.is_ascii_alphanumeric() || b"._-".contains(byte)
 }
 
 struct Config<'a> {

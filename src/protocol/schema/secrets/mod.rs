@@ -159,6 +159,15 @@ pub(crate) fn is_public_config(name: &[u8]) -> bool {
     NAMES.contains(name)
 }
 
+/// Whether `name` has the form of a config's name, such as `segment.ms`.
+pub(crate) fn is_config_name(name: &[u8]) -> bool {
+    name.contains(&b'.') && name.iter().all(is_in_name)
+}
+
+fn is_in_name(byte: &u8) -> bool {
+    byte.is_ascii_alphanumeric() || b"._-".contains(byte)
+}
+
 /// Whether `bytes` have no control characters, unlike most lengths and numbers.
 pub(crate) fn is_text(bytes: &[u8]) -> bool {
     !bytes.iter().any(u8::is_ascii_control)

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use memchr::memmem;
 
-use super::is_credential_config;
+use super::{is_credential_config, is_in_name};
 
 /// The words around the value in a `ConfigException`. The config's name follows them.
 const BEFORE_VALUE: &str = "Invalid value ";
@@ -43,7 +43,6 @@ fn between(text: &[u8], before: &str, after: &str) -> impl Iterator<Item = Range
 
 /// The config name that starts `text`, without the full stop of its sentence.
 fn leading_name(text: &[u8]) -> &[u8] {
-    let is_in_name = |byte: &u8| byte.is_ascii_alphanumeric() || b"._-".contains(byte);
     let word = text.split(|byte| !is_in_name(byte)).next().unwrap_or_default();
     word.strip_suffix(b".").unwrap_or(word)
 }
