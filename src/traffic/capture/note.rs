@@ -3,7 +3,6 @@
 use std::fmt;
 
 use super::FileOffset;
-use crate::protocol::event::counted;
 
 /// A warning or remark about a position in an input.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -78,11 +77,10 @@ impl fmt::Display for Note {
             CaptureWarning::Garbage { len } => {
                 write!(f, "the last {len} bytes of the file are not a packet record")
             }
-            CaptureWarning::Comments { n } => write!(
-                f,
-                "the packets have {}; see show --provenance, or v in the TUI",
-                counted(n, "comment")
-            ),
+            CaptureWarning::Comments { n } => {
+                let noun = if *n == 1 { "comment" } else { "comments" };
+                write!(f, "the packets have {n} {noun}; see show --provenance, or v in the TUI")
+            }
             CaptureWarning::Transit { text } => f.write_str(text),
             CaptureWarning::UnknownInterface { interface } => {
                 write!(f, "captured on interface {interface}, which the file does not describe")
