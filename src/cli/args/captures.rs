@@ -182,7 +182,7 @@ pub(in crate::cli) struct ShowArgs {
     #[arg(value_parser = clap::value_parser!(u8).range(1..=4))]
     pub reading: Option<u8>,
 
-    /// Show which packet carried each byte, and the TCP segments around the message
+    /// Show which packet carried each byte, the TCP segments around the message, and their comments
     #[arg(long)]
     pub provenance: bool,
 
@@ -191,7 +191,7 @@ pub(in crate::cli) struct ShowArgs {
         long,
         value_name = "N",
         value_parser = clap::value_parser!(u32).range(1..),
-        conflicts_with_all = ["request", "response", "tree", "only", "provenance"],
+        conflicts_with_all = ["request", "response", "tree", "only"],
         conflicts_with_all = ["filter", "since", "until"],
     )]
     pub connection: Option<u32>,

@@ -65,7 +65,9 @@ pub use retrieve::{DecodedMessage, Origin, ReassembledMessage};
 pub(crate) use rewrite::Selection;
 pub(crate) use software::ClientSoftware;
 pub use summary::{Facts, NoSummary, SchemaSummariser, Summariser};
-pub(crate) use tcp_segments::{AnalysisFlag, MAX_SEGMENTS, TcpFlags, TcpSegment, Window};
+pub(crate) use tcp_segments::{
+    AnalysisFlag, MAX_SEGMENTS, SegmentPacket, TcpFlags, TcpSegment, Window,
+};
 pub use tls::{KeyLogError, KeyLogFile};
 pub(crate) use topic_ids::{read_topic_ids, unresolved_note};
 

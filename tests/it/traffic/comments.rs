@@ -62,9 +62,15 @@ fn commands_count_the_comments() {
 
 #[test]
 fn provenance_and_v_show_them() {
-    let (file, _) = commented();
+    let (file, n_packets) = commented();
     for flag in ["--wide", "--json"] {
         assert!(leaks(kafscope(&["show", "-", "1", "--provenance", flag], &file).stdout), "{flag}");
+    }
+    for (flags, n_comments) in
+        [(&["--provenance"][..], n_packets), (&["--provenance", "--json"], n_packets), (&[], 0)]
+    {
+        let listed = kafscope(&[&["show", "-", "--connection", "1"], flags].concat(), &file).stdout;
+        assert_eq!(listed.matches(MARKER).count(), n_comments, "{listed}");
     }
     let path = tempfile::NamedTempFile::with_suffix(".pcapng").unwrap();
     fs::write(&path, file).unwrap();

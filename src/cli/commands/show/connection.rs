@@ -7,7 +7,10 @@ use crate::cli::{
     args::ShowArgs,
     support::{indexing, output::Output, screen},
 };
-use crate::output::render::{provenance::segments, reflowed};
+use crate::output::render::{
+    provenance::{comment_lines, segments},
+    reflowed,
+};
 use crate::source::session::{MAX_SEGMENTS, TcpSegment};
 
 pub(super) fn run(
@@ -35,12 +38,19 @@ pub(super) fn run(
     // Columns are aligned within a page, which bounds the memory.
     let mut print = |page: &mut Vec<TcpSegment>| -> anyhow::Result<()> {
         if args.json {
+            let json = if args.provenance { segments::commented_json } else { segments::json };
             for segment in page.iter() {
-                output.json(&segments::json(&session, segment))?;
+                output.json(&json(&session, segment))?;
             }
         } else if !page.is_empty() {
             let mut text = String::from("\n");
             segments::text(&mut text, &session, page, truncation)?;
+            if args.provenance {
+                comment_lines(
+                    &mut text,
+                    page.iter().flat_map(|it| segments::comments(&session, it)),
+                )?;
+            }
             output.text(text)?;
         }
         page.clear();

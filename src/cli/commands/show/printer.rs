@@ -265,7 +265,10 @@ impl Printer<'_> {
         let line = JsonLine {
             provenance: self.args.provenance.then(provenance),
             comments: if self.args.provenance {
-                provenance::comments_json(self.session, &opened.gathered)
+                provenance::comments_json(provenance::comments(
+                    self.session,
+                    &opened.gathered.origins,
+                ))
             } else {
                 None
             },
@@ -274,7 +277,7 @@ impl Printer<'_> {
         };
         match segments {
             Some(segments) => {
-                let json = |segment| provenance::segments::json(self.session, segment);
+                let json = |segment| provenance::segments::commented_json(self.session, segment);
                 let segments = segments.iter().map(json).collect();
                 write_json(&mut *out, &WithSegments { line, segments })?;
             }
@@ -301,6 +304,11 @@ impl Printer<'_> {
                 })?;
                 out.write_char('\n')?;
                 provenance::segments::text(out, self.session, segments, self.truncation)?;
+                // The comments on a packet with a message's bytes are shown with that message.
+                let empty = segments.iter().filter(|it| it.carried.is_empty());
+                let comments =
+                    empty.flat_map(|it| provenance::segments::comments(self.session, it));
+                provenance::comment_lines(out, comments)?;
                 if segments.len() == MAX_SEGMENTS {
                     writeln!(out, "more segments follow; see --connection")?;
                 }

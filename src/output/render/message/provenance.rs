@@ -38,7 +38,15 @@ pub fn text(out: &mut impl Write, session: &Session, message: &ReassembledMessag
     for gap in &message.missing {
         writeln!(out, "{:04x}-{:04x}    not captured", gap.start, gap.end.saturating_sub(1))?;
     }
-    for comment in comments(session, &message.origins) {
+    comment_lines(out, comments(session, &message.origins))
+}
+
+/// Writes each comment on a line of its own.
+pub(crate) fn comment_lines(
+    out: &mut impl Write,
+    comments: impl IntoIterator<Item = Comment>,
+) -> fmt::Result {
+    for comment in comments {
         let text = escape_str(&comment.text);
         writeln!(out, "comment on {}: {text}", comment.subject)?;
     }
@@ -85,9 +93,9 @@ pub fn byte(origin: &Origin, at: usize, file: &str) -> String {
     )
 }
 
-/// The pcapng comments that apply to a message's packets, or `None` if there are none.
-pub fn comments_json(session: &Session, message: &ReassembledMessage) -> Option<Json> {
-    let comments: Vec<Json> = comments(session, &message.origins)
+/// Comments as JSON, or `None` if there are none.
+pub(crate) fn comments_json(comments: Vec<Comment>) -> Option<Json> {
+    let comments: Vec<Json> = comments
         .into_iter()
         .map(|comment| match comment.subject {
             Subject::Packet(packet) => {

@@ -46,6 +46,8 @@ pub(crate) struct SegmentPacket {
     /// The index of the input.
     pub file: usize,
     pub number_in_file: u64,
+    /// The packet record.
+    pub header: FileOffset,
     /// Nanoseconds since the Unix epoch.
     pub time: i64,
     /// Nanoseconds since the previous segment of the connection.
@@ -92,7 +94,8 @@ impl Session {
             };
             let mut listed = lister.describe(&self.capture, from, segment, is_duplicate);
             if let Some(packet) = listed.packet.as_mut().filter(|_| self.capture.is_merged()) {
-                packet.number_in_file = numbers.find(&self.capture, &segment.payload);
+                (packet.number_in_file, packet.header) =
+                    numbers.find(&self.capture, &segment.payload);
             }
             let ack = segment.flags.has(Flags::ACK).then_some(segment.ack);
             for (end, reached) in [(from.other(), ack), (from, Some(segment.seq))] {
@@ -222,6 +225,7 @@ impl Lister {
                 number: piece.packet,
                 file: piece.place.file(),
                 number_in_file: piece.packet,
+                header: piece.record,
                 time: piece.time,
                 delta: previous.map(|previous| piece.time.saturating_sub(previous)),
                 flags,
@@ -275,22 +279,22 @@ fn alert(capture: &Capture, payload: Piece) -> Option<(Alert, [u8; ALERT_RECORD_
 #[derive(Default)]
 struct FileNumbers {
     reader: PacketReader,
-    /// The number of the packet last read, overall and in its file.
-    last: (u64, u64),
+    /// The number of the packet last read, and its number and record in its own file.
+    last: (u64, (u64, FileOffset)),
 }
 
 impl FileNumbers {
-    fn find(&mut self, capture: &Capture, piece: &Piece) -> u64 {
+    fn find(&mut self, capture: &Capture, piece: &Piece) -> (u64, FileOffset) {
         let number = piece.packet;
         if !(self.last.0..self.last.0 + MAX_SKIPPED_PACKETS).contains(&number) {
             self.reader =
                 PacketReader::at(capture, FileOffset::numbered(number), number, piece.time);
-            self.last = (0, 0);
+            self.last = Default::default();
         }
         while self.last.0 < number
             && let Step::Packet(packet) = self.reader.next(capture)
         {
-            self.last = (packet.number, packet.number_in_file);
+            self.last = (packet.number, (packet.number_in_file, packet.header));
         }
         self.last.1
     }

@@ -10,5 +10,5 @@ mod selection;
 
 pub(crate) use crate::traffic::flow::{AnalysisFlag, Window};
 pub(crate) use crate::traffic::net::Flags as TcpFlags;
-pub(crate) use listing::TcpSegment;
+pub(crate) use listing::{SegmentPacket, TcpSegment};
 pub(crate) use selection::MAX_SEGMENTS;

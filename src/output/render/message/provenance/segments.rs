@@ -4,13 +4,14 @@ use std::fmt::{self, Write};
 
 use serde_json::{Value as Json, json};
 
+use super::{Comment, Subject, comments_json};
 use crate::analysis::model::{Truncation, timestamp};
 use crate::output::render::report::wording::cells::{
     self, Sizing, TableCell, TableColumn, number_column, text_column,
 };
 use crate::output::render::text::{cut_between_facts, fitted_width, latency_text, time_of_day};
 use crate::protocol::schema::Direction;
-use crate::source::session::{AnalysisFlag, Session, TcpFlags, TcpSegment, Window};
+use crate::source::session::{AnalysisFlag, SegmentPacket, Session, TcpFlags, TcpSegment, Window};
 
 pub(crate) const COLUMNS: [TableColumn; 12] = [
     number_column("packet", "packet", 0),
@@ -235,6 +236,26 @@ pub(crate) fn text(
         writeln!(out, "{}", cut_between_facts(UNSCALED_NOTE, limit))?;
     }
     Ok(())
+}
+
+/// The pcapng comments on the packet of a segment.
+pub(crate) fn comments(session: &Session, segment: &TcpSegment) -> Vec<Comment> {
+    let on_packet = |packet: SegmentPacket| {
+        let texts = session.capture().annotation(packet.header).packet.into_iter();
+        texts.map(move |text| Comment { subject: Subject::Packet(packet.number), text })
+    };
+    segment.packet.into_iter().flat_map(on_packet).collect()
+}
+
+/// Like [`json()`], with the segment's [`comments`].
+pub(crate) fn commented_json(session: &Session, segment: &TcpSegment) -> Json {
+    let mut json = json(session, segment);
+    if let Some(comments) = comments_json(comments(session, segment))
+        && let Json::Object(members) = &mut json
+    {
+        members.insert("comments".into(), comments);
+    }
+    json
 }
 
 /// One segment as a JSON object.
