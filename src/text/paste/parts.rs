@@ -15,8 +15,9 @@ use super::{
     stated_request::decode_stated_requests,
     structure::decode_structure,
 };
-use crate::message::tree::{NodeId, Secrecy};
+use crate::message::tree::{NodeId, Secrecy, Tree};
 use crate::protocol::decode::{RequestHeader, Requests};
+use crate::protocol::event::Role;
 use crate::protocol::schema::{
     Catalogue,
     secrets::{connect::is_config_fragment, secret_fields},
@@ -50,7 +51,8 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
                 inner: visitor,
                 show_secrets: options.show_secrets,
                 last_had_secrets: false,
-                last_may_hold_secrets: false,
+                is_in_harmless_message: false,
+                lacks_start: false,
                 mask: &|_| {},
             },
         }
@@ -97,7 +99,8 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             // A secret that the gap interrupts, or that starts in it, must stay masked.
             let is_login = self.messages.correlator.requests.is_authenticating(part.way);
             let is_secret = is_login || self.visitor.last_had_secrets;
-            let must_resync = idx > 0 || is_login && self.lacks_start(part);
+            self.visitor.lacks_start = idx == 0 && self.lacks_start(part);
+            let must_resync = idx > 0 || is_login && self.visitor.lacks_start;
             let start = match (must_resync, self.mode) {
                 (false, _) => 0,
                 (_, DecodeMode::Auto | DecodeMode::Api(_) | DecodeMode::Messages(_)) => remaining
@@ -109,7 +112,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             };
             let (skipped, rest) = split_at(chunk, start);
             if !skipped.bytes.is_empty() {
-                let is_masked = is_secret || self.visitor.last_may_hold_secrets;
+                let is_masked = is_secret || !self.visitor.is_in_harmless_message;
                 self.report_skipped(skipped, remaining.is_some(), is_masked)?;
             }
             if !must_resync || !rest.bytes.is_empty() {
@@ -117,6 +120,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             }
             remaining = remaining_after_gap(chunk);
         }
+        self.visitor.lacks_start = false;
         Ok(())
     }
 
@@ -151,7 +155,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         let undecoded = |bytes: &[u8], at| {
             let mut item = PasteItem::undecoded(AFTER_GAP, bytes.to_vec(), source.skip(at));
             if is_secret {
-                item.tree.add_secrets(vec![item.tree.span(NodeId::ROOT)]);
+                mask_undecoded(&mut item.tree);
             }
             item
         };
@@ -203,10 +207,23 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     }
 }
 
-/// Whether the rest of `item` could have records or a secret.
-fn may_hold_secrets(item: &PasteItem) -> bool {
+/// Whether `item` is unfinished, and has a known type that can hold neither records nor a secret.
+fn is_harmless_start(item: &PasteItem) -> bool {
     let root = item.tree.node(NodeId::ROOT);
-    item.tree.may_hold_records() || root.is_some_and(|root| secret_fields(root.name).is_some())
+    item.is_decoded
+        && item.header().is_none_or(|header| header.plan.is_some())
+        && item.tree.has_errors()
+        && !item.tree.may_hold_records()
+        && root.is_some_and(|root| secret_fields(root.name).is_none())
+}
+
+fn mask_undecoded(tree: &mut Tree) {
+    let is_undecoded =
+        |&id: &NodeId| tree.node(id).is_some_and(|node| node.role == Role::Undecoded);
+    let spans = Vec::from_iter(tree.nodes().filter(is_undecoded).map(|id| tree.span(id)));
+    if !spans.is_empty() {
+        tree.add_secrets(spans);
+    }
 }
 
 /// Applies the topic of batches and the `show_secrets` option to every item on its way to the caller's
@@ -215,8 +232,10 @@ struct WithOptions<'v, V> {
     inner: &'v mut V,
     show_secrets: bool,
     last_had_secrets: bool,
-    /// Whether the last item before any gap has a type that can hold records or a secret.
-    last_may_hold_secrets: bool,
+    /// See [`is_harmless_start`], for the last item before any gap.
+    is_in_harmless_message: bool,
+    /// Whether the current bytes follow a gap at the start of their part.
+    lacks_start: bool,
     mask: &'v dyn Fn(&mut PasteItem),
 }
 
@@ -224,9 +243,12 @@ impl<V: PasteVisitor> PasteVisitor for WithOptions<'_, V> {
     type Error = V::Error;
 
     fn item(&mut self, mut item: PasteItem) -> Result<(), V::Error> {
+        if self.lacks_start {
+            mask_undecoded(&mut item.tree);
+        }
         self.last_had_secrets = item.tree.has_secrets();
         if !matches!(item.kind, ItemKind::Content(AFTER_GAP)) {
-            self.last_may_hold_secrets = may_hold_secrets(&item);
+            self.is_in_harmless_message = is_harmless_start(&item);
         }
         let mut note = None;
         if let Some(topic) = self.inner.topic() {
@@ -251,6 +273,9 @@ impl<V: PasteVisitor> PasteVisitor for WithOptions<'_, V> {
 
     fn mask(&self, item: &mut PasteItem) {
         (self.mask)(item);
+        if self.lacks_start {
+            mask_undecoded(&mut item.tree);
+        }
     }
 
     fn chosen_reading(&self) -> usize {

@@ -88,6 +88,25 @@ fn a_paste_masks_what_follows_a_gap_in_a_message_that_can_hold_records() {
 }
 
 #[test]
+fn a_paste_masks_what_follows_a_gap_that_takes_the_start_of_a_message() {
+    let value = "f".repeat(100) + MARKER;
+    let frame = produce(3, &Batch::new(0, 0).record(0, None, Some(value.as_bytes()), &[]));
+    let whole = request_frame(Catalogue::current(), ApiKey::API_VERSIONS, 0, 99, Some("app"), &[]);
+    let rest = hex(&frame[memchr::memmem::find(&frame, b"ffff").unwrap()..]);
+    for before in [&[][..], &whole, &frame[..3], &[&whole, &frame[..3]].concat()] {
+        let paste = format!("{}\n...\n{rest}\n", hex(before));
+        for flag in ["--json", "--wide"] {
+            let run = kafscope(&["decode", "-", flag], &paste);
+            assert!(!leaks(run.stdout + &run.stderr), "{paste}");
+        }
+        assert!(
+            leaks(kafscope(&["decode", "-", "--json", "--show-secrets"], &paste).stdout),
+            "{paste}"
+        );
+    }
+}
+
+#[test]
 fn a_cut_status_record_loses_only_its_trace() {
     let status = json!({"state": "FAILED", "trace": format!("\"{MARKER}\""), "worker_id": "w1:8083", "generation": 7});
     let value = status.to_string();
