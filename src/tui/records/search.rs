@@ -106,7 +106,7 @@ impl RecordSearch {
     }
 
     fn select(&mut self, step: Step, list: &mut RecordList) -> Option<String> {
-        let (Hits { exact, others }, index) = self.found.as_ref()?;
+        let (Hits { exact, others, skipped }, index) = self.found.as_ref()?;
         let (n_exact, len) = (exact.len(), exact.len() + others.len());
         if len == 0 {
             let scope = if index.n_records() > index.len() {
@@ -117,7 +117,7 @@ impl RecordSearch {
                     .map(|kinds| format!("; {kinds} records are hidden"))
                     .unwrap_or_default()
             };
-            return Some(format!("no key or value matches{scope}"));
+            return Some(skipped.qualify(&format!("no key or value matches{scope}"), None));
         }
         // Live input may have moved the rows since the search started.
         let from = list.selected_id().map_or(0, |id| index.row_of(id));

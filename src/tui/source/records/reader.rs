@@ -17,8 +17,8 @@ use crate::analysis::model;
 use crate::message::tree::Secrecy;
 use crate::protocol::records::Payload;
 use crate::protocol::value_format::interpret;
-use crate::source::record_scan::{History, Loss, Record, Scanner, Visitor};
-use crate::tui::source::{Exchanges, Pattern, record_input::RecordInput};
+use crate::source::record_scan::{History, Loss, Mark, Record, Scanner, Visitor};
+use crate::tui::source::{Exchanges, Pattern, Skipped, record_input::RecordInput};
 
 /// Time between two progress reports.
 pub(super) const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
@@ -41,6 +41,7 @@ pub(crate) struct Hits {
     /// Those whose whole key matches.
     pub exact: Vec<usize>,
     pub others: Vec<usize>,
+    pub skipped: Skipped,
 }
 
 /// The context of one task.
@@ -117,6 +118,9 @@ impl RecordReader<'_> {
                 } else if keys.chain(values.into_iter().flatten()).any(|it| pattern.is_in(it)) {
                     hits.others.push(row);
                 }
+            }
+            if record.marks.has(Mark::Masked) {
+                hits.skipped = Skipped::MaskedBytes;
             }
             n_searched += 1;
             if n_searched.is_multiple_of(64) && last_report.elapsed() > PROGRESS_INTERVAL {
