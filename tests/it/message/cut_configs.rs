@@ -38,6 +38,14 @@ fn a_value_whose_flag_was_not_captured_is_masked_unless_kafka_defines_the_config
 }
 
 #[test]
+fn voters_stay_readable_before_a_gap_whatever_their_length() {
+    for n_voters in 1..6 {
+        let voters = ["1@controller-0.kafka.svc:9093"].repeat(n_voters).join(",");
+        assert!(shown("controller.quorum.voters", &voters, 4, 2).contains(&voters), "{n_voters}");
+    }
+}
+
+#[test]
 fn the_parameters_of_a_url_are_masked_in_an_unknown_version() {
     let name = "sasl.oauthbearer.token.endpoint.url";
     // The length of the longer value is a printable byte.

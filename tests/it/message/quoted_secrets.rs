@@ -172,6 +172,9 @@ fn shown_rejection(resource_type: i8, (name, value): (&str, &str), message: &str
 fn an_error_keeps_what_is_not_a_secret() {
     for (resource_type, config, message) in [
         (4, ("listener.name.in.ssl.keystore.type", "PKCS12"), "Failed to load a PKCS12 keystore"),
+        (2, ("vendor.hotset.ms", "1"), "Replication factor: 3 larger than available brokers: 1."),
+        (4, ("vendor.balancer.enable", "true"), "Expected value to be either true or false"),
+        (4, ("vendor.limit", "3"), "Policy {min=3};actual=2 violated"),
         (8, ("kafka.server", "VERBOSE"), "Cannot set the log level to VERBOSE"),
         (2, ("delete.retention", "delete"), "Unknown topic config name: delete.retention"),
         (2, ("cleanup.polcy", "delete"), "Unknown topic config name: cleanup.polcy"),

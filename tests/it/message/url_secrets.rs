@@ -72,6 +72,10 @@ fn a_value_with_a_credential_in_another_form_is_masked_whole() {
         "svc:***@db",
         "jdbc:db2://db:50000/orders:password=***",
         "idp/keys?token=***",
+        "{\"password\":\"***==\"}",
+        "secret key=***",
+        "password: ***, mode=x",
+        "${LOGIN:svc:***@db}",
         "https://idp/keys?***",
         "https://svc:two ***@idp",
         "svc:***@db,https://a:b@idp",
@@ -83,12 +87,25 @@ fn a_value_with_a_credential_in_another_form_is_masked_whole() {
 }
 
 #[test]
+fn the_default_value_of_a_variable_is_searched_too() {
+    for (value, masked) in [
+        ("${URL:https://kafka:Harbour9@idp/token}", "${URL:https://***@idp/token}"),
+        ("${env:URL:-https://idp/token?key=Harbour9}", "${env:URL:-https://idp/token?key=***"),
+    ] {
+        assert_eq!(shown(value), [masked; 3]);
+    }
+}
+
+#[test]
 fn values_that_resemble_credentials_stay_readable() {
     for value in [
         "PLAINTEXT://:9092,SSL://broker-1:9093,CONTROLLER://[::1]:9094",
         "1@host:9093,2@host:9093",
         "1@[::1]:9093, 2@[::2]:9093",
         "/opt/homebrew/var/kafka@3/data,/mnt/disk@2",
+        "/opt/kafka@3/core/*:/opt/s3/*",
+        "./certs/al@corp.jks",
+        "file:/home/al@corp.com/k.jks",
         "client_id=secret-service,client_software_name=java",
         "RULE:[2:$1@$0](.*@EXAMPLE.COM)s/@.*//,RULE:[1:$1@$0](.*)s/:.*://,RULE:[1:$1@$0],DEFAULT",
         "RULE:^CN=(.*?),OU=(.*?)$/$1@$2/L,DEFAULT",

@@ -249,6 +249,8 @@ fn a_new_field_that_is_named_like_a_credential_is_masked() {
         { "name": "User", "type": "string", "versions": "0+" },
         { "name": "Password", "type": "string", "versions": "0+" },
         { "name": "RefreshTokens", "type": "[]string", "versions": "0+" },
+        { "name": "Credential", "type": "Login", "versions": "0+",
+          "fields": [ { "name": "Data", "type": "string", "versions": "0+" } ] },
         { "name": "Keys", "type": "[]Key", "versions": "0+",
           "fields": [ { "name": "PrivateKey", "type": "bytes", "versions": "0+" } ] }
       ]
@@ -256,7 +258,7 @@ fn a_new_field_that_is_named_like_a_credential_is_masked() {
     let dir = tempfile::tempdir().unwrap();
     fs::write(dir.path().join("LoginRequest.json"), login).unwrap();
     let values = json!({
-        "User": "potter", "Password": MARKER, "RefreshTokens": [MARKER],
+        "User": "potter", "Password": MARKER, "RefreshTokens": [MARKER], "Credential": {"Data": MARKER},
         "Keys": [{"PrivateKey": hex(MARKER.as_bytes())}],
     });
     let frame = run_ok(dir.path(), &["encode", "121", "--hex"], &values.to_string());

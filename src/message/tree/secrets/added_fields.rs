@@ -1,6 +1,8 @@
 //! Finds the credentials in fields that only a loaded definition has. Nobody has judged those, so their
 //! names decide.
 
+use std::iter;
+
 use super::{NodeId, Tree};
 use crate::protocol::event::Shape;
 use crate::protocol::schema::{Catalogue, secrets::is_credential_field};
@@ -11,10 +13,16 @@ pub(crate) fn has_added_credentials() -> bool {
     !Catalogue::current().with_added_credentials().is_empty()
 }
 
-/// The leaves of the added fields that are named like a credential.
+/// The leaves of the added fields that are named like a credential, or are in a struct that is.
 pub(super) fn added_credentials(tree: &Tree) -> impl Iterator<Item = NodeId> {
     let data = tree.notable_nodes().filter(|&id| tree.raw_data(id).is_some());
-    data.filter(|&id| tree.added_field(id).is_some_and(is_credential_field))
+    data.filter(|&id| {
+        let nodes = iter::once(id).chain(tree.ancestors(id)).filter_map(|id| tree.node(id));
+        let mut fields = nodes
+            .take_while(|node| !matches!(node.shape, Shape::Body { .. } | Shape::Message { .. }));
+        tree.added_field(id).is_some()
+            && fields.any(|node| node.index.is_none() && is_credential_field(node.name))
+    })
 }
 
 impl Tree {

@@ -331,7 +331,7 @@ fn in_misidentified(tree: &Tree) -> Vec<Span> {
     if !has_configs && !configs::has_public_name(&searched.bytes) {
         return Vec::new();
     }
-    let sensitive = configs::first_sensitive(&searched.bytes).filter(|_| has_configs);
+    let sensitive = if has_configs { configs::first_sensitive(&searched.bytes) } else { None };
     configs::in_values(&searched.bytes)
         .map(|it| {
             Span::new(BufferId::FRAME, searched.original(it.start), searched.original(it.end))

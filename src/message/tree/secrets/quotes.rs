@@ -16,7 +16,8 @@ use super::{
 };
 use crate::protocol::event::{Role, Value};
 use crate::protocol::schema::secrets::{
-    config_values, fixed_errors, is_error_message, is_public_config, is_text, jaas, rejections,
+    config_values, fixed_errors, is_credential_config, is_error_message, is_public_config, is_text,
+    jaas, rejections,
 };
 use crate::protocol::wire::Span;
 
@@ -29,6 +30,14 @@ const BROKER_LOGGER: i8 = 8;
 /// The responses to requests that usually have a secret. A policy or a plugin may word their errors.
 pub(super) const QUOTING_RESPONSES: [&str; 3] =
     ["AlterConfigsResponse", "IncrementalAlterConfigsResponse", "SaslAuthenticateResponse"];
+
+/// Whether a config that Kafka does not define is a flag or a small number. Ordinary errors have such
+/// words too.
+fn is_plain_setting(name: &[u8], value: &[u8]) -> bool {
+    let is_number = value.iter().all(|byte| byte.is_ascii_digit() || b"-.".contains(byte));
+    let is_flag = [&b"true"[..], b"false"].iter().any(|flag| value.eq_ignore_ascii_case(flag));
+    !is_credential_config(name) && (is_flag || is_number && value.len() < MIN_QUOTE_LEN)
+}
 
 impl Tree {
     /// Masks each run of text in this response's error messages that is also in a secret of the
@@ -144,9 +153,10 @@ impl<'a> SecretText<'a> {
             }
             for part in request.secret_parts(request.value_span(id)) {
                 let value = request.raw_bytes(part).trim_ascii();
-                if jaas::is_config(request.config_name(id).unwrap_or_default(), value) {
+                let name = request.config_name(id);
+                if jaas::is_config(name.unwrap_or_default(), value) {
                     text.add_with(value, &jaas::private_tokens(value));
-                } else {
+                } else if !name.is_some_and(|name| is_plain_setting(name, value)) {
                     text.add(value);
                 }
             }

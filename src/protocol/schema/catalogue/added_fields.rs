@@ -10,7 +10,7 @@ use crate::protocol::schema::{Definition, Field};
 type Leaf<'d> = (Vec<&'d str>, &'d str);
 
 /// The names of the string and bytes fields of a loaded definition that the embedded one lacks at the
-/// same place.
+/// same place, and of the fields that enclose those.
 pub(super) fn of(entry: &Entry) -> BTreeSet<String> {
     let known = entry.embedded.as_deref().map(leaves).unwrap_or_default();
     let own = leaves(entry);
@@ -18,7 +18,7 @@ pub(super) fn of(entry: &Entry) -> BTreeSet<String> {
     let is_data = |ty: &str| matches!(ty.trim_start_matches("[]"), "string" | "bytes");
     added
         .filter(|(_, ty)| is_data(ty))
-        .filter_map(|(path, _)| Some((*path.last()?).to_owned()))
+        .flat_map(|(path, _)| path.iter().map(|&name| name.to_owned()))
         .collect()
 }
 

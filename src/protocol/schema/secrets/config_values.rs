@@ -6,10 +6,10 @@ use std::{ops::Range, sync::LazyLock};
 use memchr::memchr3;
 use regex::bytes::Regex;
 
-use super::{CREDENTIAL_WORDS, urls};
+use super::{CREDENTIAL_WORDS, regex, urls};
 
 /// The syntaxes of Kafka's configs that resemble a credential.
-static HARMLESS: LazyLock<Option<Regex>> = LazyLock::new(|| {
+static HARMLESS: LazyLock<Regex> = LazyLock::new(|| {
     let syntaxes = [
         // Voters: 1@c1:9093,2@c2:9093
         r"(?:\d+@[^\s,@]+:\d+(?::[\w-]{22})?[\s,\]]*)+",
@@ -18,31 +18,28 @@ static HARMLESS: LazyLock<Option<Regex>> = LazyLock::new(|| {
         // Principals: User:kafka/host@REALM;User:CN=admin
         r"User:[^;]*(?:;\s*\w+:[^;]*)*;?",
         // Nothing but the variables of config providers: ${ssm::/kafka/url?ttl=300000}
-        r"(?:\$\{[^}]*\}[\s,]*)+",
-        // A path: /opt/kafka@3/data
-        r"(?:/|[A-Za-z]:[\\/])[^:=?]*",
+        // A URL or a login in one is a default value: ${URL:https://user:password@host}
+        r"(?:\$\{(?:/?[^}@/])*/?\}[\s,]*)+",
+        // Paths: /opt/kafka@3/data:/opt/plugins
+        r"(?:(?:file:|\.\.?)?/|[A-Za-z]:[\\/])(?:[^:=?]|:/[^/])*",
     ];
-    let pattern = &format!(r"(?s-u)^[\s\[]*(?:{})$", syntaxes.join("|"));
-    Regex::new(pattern).ok()
+    regex(&format!(r"^[\s\[]*(?:{})$", syntaxes.join("|")))
 });
 
 /// The forms of a credential. The group of each is one byte of the secret.
-static FORMS: LazyLock<Vec<Regex>> = LazyLock::new(|| {
+static FORMS: LazyLock<[Regex; 3]> = LazyLock::new(|| {
     let words = CREDENTIAL_WORDS.join("|");
     let user_information = r"[:/].*?(.)@";
     let parameter = r"[?&;#][\w.%-]+=([^\s&;])";
-    let assignment = &format!(r#"(?i:{words})[\w.-]*["']?\s*=\s*([^\s&;])"#);
-    let forms = [user_information, parameter, assignment].into_iter();
-    forms.filter_map(|form| Regex::new(&format!("(?s-u){form}")).ok()).collect()
+    let assignment = &format!(r#"(?i:{words})(?:[^=,]*=|[\w.-]*(?:["']\s*:|:\s))\s*(.?)"#);
+    [user_information, parameter, assignment].map(regex)
 });
 
 /// The secret parts of the URLs in `value`, or all of it if it has a credential in another form, such as
 /// `user/password@host`.
 pub(crate) fn secret_ranges(value: &[u8]) -> Vec<Range<usize>> {
     // Every form has one of these bytes.
-    if memchr3(b'@', b'=', b'?', value).is_none()
-        || HARMLESS.as_ref().is_some_and(|syntaxes| syntaxes.is_match(value))
-    {
+    if memchr3(b'@', b'=', b'?', value).is_none() || is_harmless(value) {
         return Vec::new();
     }
     let in_urls = urls::secret_ranges(value);
@@ -56,6 +53,10 @@ pub(crate) fn secret_ranges(value: &[u8]) -> Vec<Range<usize>> {
         return Vec::from_iter(std::iter::once(0..value.len()));
     }
     in_urls
+}
+
+pub(super) fn is_harmless(value: &[u8]) -> bool {
+    HARMLESS.is_match(value)
 }
 
 pub(crate) fn has_credential(value: &[u8]) -> bool {

@@ -41,7 +41,9 @@ pub(crate) fn has_public_name(bytes: &[u8]) -> bool {
 
 /// The credentials in any text that may be the value of a config.
 pub(crate) fn in_values(bytes: &[u8]) -> impl Iterator<Item = Range<usize>> {
-    runs(bytes).flat_map(|run| {
+    let is_harmless =
+        |run: &Run<'_>| run.after_own_length().is_some_and(config_values::is_harmless);
+    runs(bytes).filter(move |run| !is_harmless(run)).flat_map(|run| {
         let (ranges, at) = (config_values::secret_ranges(run.text()), run.range.start);
         ranges.into_iter().map(move |range| at + range.start..at + range.end)
     })
@@ -67,6 +69,12 @@ impl<'a> Run<'a> {
 
     fn text(&self) -> &'a [u8] {
         self.bytes.get(self.range.clone()).unwrap_or_default()
+    }
+
+    /// The rest of the text, if its first byte is the low byte of its length in either of Kafka's forms.
+    fn after_own_length(&self) -> Option<&'a [u8]> {
+        let (&first, rest) = self.text().split_first()?;
+        [rest.len(), rest.len() + 1].iter().any(|&len| len as u8 == first).then_some(rest)
     }
 
     fn is_public(&self) -> bool {

@@ -10,12 +10,12 @@ use regex::bytes::Regex;
 const KEY_PREFIXES: [&[u8]; 2] = [b"status-task-", b"status-connector-"];
 
 /// A string member named `trace`, which may be cut, and the member that Connect writes before it.
-static TRACE: LazyLock<Option<Regex>> = LazyLock::new(|| {
-    let pattern = r#"(?sx-u)
+static TRACE: LazyLock<Regex> = LazyLock::new(|| {
+    let pattern = r#"(?x)
         (?<state> "state" \s*:\s*
             "(?:UNASSIGNED|RUNNING|PAUSED|FAILED|DESTROYED|RESTARTING|STOPPED)" \s*,\s* )?
         "trace" \s*:\s* " (?<trace> (?:[^"\\]|\\.)+ )"#;
-    Regex::new(pattern).ok()
+    super::regex(pattern)
 });
 
 #[inline]
@@ -46,7 +46,7 @@ struct Trace {
 
 fn traces(bytes: &[u8]) -> impl Iterator<Item = Trace> {
     // Most inputs never need the expression compiled.
-    let pattern = memmem::find(bytes, br#""trace""#).and_then(|_| TRACE.as_ref());
+    let pattern = memmem::find(bytes, br#""trace""#).map(|_| &*TRACE);
     let matches = pattern.into_iter().flat_map(move |pattern| pattern.captures_iter(bytes));
     matches.filter_map(|found| {
         let follows_state = found.name("state").is_some();

@@ -14,6 +14,8 @@ pub(crate) mod urls;
 
 use std::{collections::HashSet, sync::LazyLock};
 
+use regex::bytes::Regex;
+
 use super::{ApiKey, Catalogue, Direction, Plan};
 
 /// The placeholder for a secret.
@@ -72,15 +74,17 @@ pub(crate) fn secret_fields(message: &str) -> Option<(&'static [&'static str], S
 
 /// Whether the name of a field suggests a credential.
 pub(crate) fn is_credential_field(name: &str) -> bool {
-    const WORDS: [&str; 11] = [
+    const WORDS: [&str; 13] = [
         "accesskey",
         "apikey",
         "authbytes",
         "bearer",
         "hmac",
+        "jwt",
         "passwd",
         "privatekey",
         "salt",
+        "sessionkey",
         "signature",
         "ticket",
         "token",
@@ -171,6 +175,12 @@ fn is_in_name(byte: &u8) -> bool {
 /// Whether `bytes` have no control characters, unlike most lengths and numbers.
 pub(crate) fn is_text(bytes: &[u8]) -> bool {
     !bytes.iter().any(u8::is_ascii_control)
+}
+
+/// Compiles a constant pattern in which `.` matches any byte.
+#[expect(clippy::expect_used, reason = "without the pattern, secrets would be shown")]
+fn regex(pattern: &str) -> Regex {
+    Regex::new(&format!("(?s-u){pattern}")).expect("a valid pattern")
 }
 
 const CREDENTIAL_WORDS: [&str; 6] =

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use memchr::{memchr, memchr2, memchr2_iter, memmem, memrchr};
+use memchr::{memchr, memchr2, memchr3_iter, memmem, memrchr};
 
 use super::HIDDEN;
 use crate::protocol::wire::gaps;
@@ -43,9 +43,12 @@ pub(crate) fn masked(text: &[u8]) -> Option<Vec<u8>> {
 /// The offset of the first `://`, or of the brace that ends a config provider's variable (KIP-297), as in
 /// `${env:URL}/keys?token=secret`. The pattern `s/:.*://` has no URL.
 fn url_start(text: &[u8]) -> Option<usize> {
-    memchr2_iter(b':', b'}', text).find(|&at| {
+    let mut is_in_variable = false;
+    memchr3_iter(b':', b'$', b'}', text).find(|&at| {
         let (before, rest) = text.split_at(at);
-        rest.starts_with(b"}") || rest.starts_with(AFTER_SCHEME) && !before.ends_with(b"*")
+        is_in_variable |= rest.starts_with(b"${");
+        is_in_variable && rest.starts_with(b"}")
+            || rest.starts_with(AFTER_SCHEME) && !before.ends_with(b"*")
     })
 }
 

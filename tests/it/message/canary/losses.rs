@@ -63,7 +63,8 @@ fn lose_each_packet(planted: &[Planted], len: usize) {
 
 /// Secrets that span several packets, without compression and with each codec.
 fn long_secrets(random: &mut Random) -> Vec<Planted> {
-    let kinds: [(_, fn(&str) -> Batch); 2] =
+    type Carrier = fn(&str) -> Batch;
+    let kinds: [(_, Carrier); 2] =
         [("connector with a key", connector_with_key), ("connector status", failed_task)];
     let mut planted = Vec::new();
     for (kind, carrier) in kinds {
