@@ -7,6 +7,7 @@ pub mod event;
 pub mod explain;
 pub mod payload;
 pub mod records;
+pub(crate) mod rules;
 pub mod schema;
 pub(crate) mod value_format;
 pub mod wire;

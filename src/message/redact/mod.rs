@@ -17,7 +17,6 @@ mod uncaptured;
 
 pub(crate) use in_place::{InPlace, mask_in_place};
 pub(crate) use malformed::is_intact;
-pub(crate) use policy::is_public_text;
 pub(crate) use report::RedactionReport;
 pub(crate) use serialize::Serialized;
 

@@ -6,7 +6,9 @@ use crate::protocol::event::{Node, Role, Shape, Value};
 use crate::protocol::payload::{METRICS, Token, group_type_of};
 use crate::protocol::schema::{
     error_codes::*,
-    secrets::{Sensitivity, config_values::has_credential, is_public_config, secret_fields, urls},
+    secrets::{
+        Sensitivity, config_values::has_credential, is_public_config, is_public_text, secret_fields,
+    },
 };
 
 /// What happens to a node.
@@ -66,14 +68,6 @@ pub(super) fn actions(tree: &Tree, untrusted: &[bool]) -> Vec<Action> {
         actions.push(action);
     }
     actions
-}
-
-/// Whether bytes are ordinary text without credentials in a URL. A string that has swallowed the
-/// fields after it is not ordinary text.
-pub(crate) fn is_public_text(bytes: &[u8]) -> bool {
-    let is_plain = |c: char| !c.is_control() && c != char::REPLACEMENT_CHARACTER || c == '\n';
-    str::from_utf8(bytes).is_ok_and(|text| text.chars().all(is_plain))
-        && !urls::may_have_credentials(bytes)
 }
 
 /// The kind of private data in a node; `None` if it is safe.

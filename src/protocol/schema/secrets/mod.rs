@@ -183,6 +183,14 @@ fn regex(pattern: &str) -> Regex {
     Regex::new(&format!("(?s-u){pattern}")).expect("a valid pattern")
 }
 
+/// Whether bytes are ordinary text without credentials in a URL. A string that has swallowed the
+/// fields after it is not ordinary text.
+pub(crate) fn is_public_text(bytes: &[u8]) -> bool {
+    let is_plain = |c: char| !c.is_control() && c != char::REPLACEMENT_CHARACTER || c == '\n';
+    str::from_utf8(bytes).is_ok_and(|text| text.chars().all(is_plain))
+        && !urls::may_have_credentials(bytes)
+}
+
 const CREDENTIAL_WORDS: [&str; 6] =
     ["password", "passphrase", "secret", "jaas", "credential", "keystore.key"];
 

@@ -4,13 +4,12 @@ use std::io;
 
 use super::{decode_tree::DecodedMessage, reassembly::Origin};
 use crate::message::redact::{
-    FILLER, Identification, RedactionReport, Serialized, is_public_text, redact, redact_header,
-    redact_to_wire,
+    FILLER, Identification, RedactionReport, Serialized, redact, redact_header, redact_to_wire,
 };
 use crate::message::tree::{Builder, NodeId, Tree, TreeBudget};
 use crate::protocol::decode::{Framing, response, response_candidates};
 use crate::protocol::event::Shape;
-use crate::protocol::schema::{Catalogue, Direction};
+use crate::protocol::schema::{Catalogue, Direction, secrets::is_public_text};
 use crate::protocol::wire::gaps;
 use crate::source::session::{Exchange, Kind, Session};
 
