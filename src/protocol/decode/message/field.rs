@@ -254,6 +254,9 @@ impl<S: Sink> Walker<'_, S> {
         let count = length.map(|length| u32::try_from(length).unwrap_or(u32::MAX));
         let shape = Shape::Array { of: element.node.name, len: count };
         let node = Node { shape, ..*node };
+        if count == Some(0) && plan.nullable {
+            self.check_empty_array(&node, cursor.since(from));
+        }
         self.compound_from(&node, from, cursor, |walker, cursor| {
             let span = cursor.since(from);
             let stored = count.unwrap_or_default();

@@ -1,4 +1,4 @@
-//! The enumerations and topic ids that a broker checks in a request.
+//! The enumerations, topic ids and arrays that a broker checks in a request.
 
 use crate::protocol::event::{Meaning, Names, Node, Role, Section, Severity, Sink, Walker, listed};
 use crate::protocol::explain::names;
@@ -75,6 +75,18 @@ impl<S: Sink> Walker<'_, S> {
             let name = node.index.map_or(node.name, |_| "the element");
             let message = format!("{name} is {value}, but brokers accept only {accepted}");
             self.reject_value_as(severity, node, span, message);
+        }
+    }
+
+    /// Checks an empty array that could have been null. CreatePartitions needs one assignment for each
+    /// new partition, and at least one new partition (`ReplicationControlManager.createPartitions`).
+    pub(super) fn check_empty_array(&mut self, node: &Node, span: Span) {
+        if node.name == "Assignments"
+            && matches!(self.message_mut(), Some(("CreatePartitionsRequest", _)))
+        {
+            let message = "Assignments is empty, but brokers require one for each new partition; null \
+                           was probably meant, which lets the broker choose the replicas";
+            self.reject_value_as(Severity::Warning, node, span, message.to_owned());
         }
     }
 
