@@ -36,6 +36,8 @@ enum Within {
     Int(Names, i64),
     /// Every batch, or entry of a message set.
     Batches,
+    /// The batch or entry at this position in a partition's records.
+    Batch(u32),
     /// The record at this position in the message.
     Record(u32),
 }
@@ -131,6 +133,10 @@ impl FieldRef {
     /// Searches for the field inside record batches, which are skipped by default.
     pub(in crate::analysis::check) fn in_batch(self) -> FieldRef {
         self.inside(Within::Batches)
+    }
+
+    pub(in crate::analysis::check) fn in_nth_batch(self, nth: u32) -> FieldRef {
+        self.inside(Within::Batch(nth))
     }
 
     /// Restricts the search for the field to one record, given by its position in the message.
@@ -277,6 +283,11 @@ impl Within {
         let mut undecided = Vec::new();
         match self {
             Within::Batches => selected.extend(subtrees(tree, scopes).filter(is_batch)),
+            &Within::Batch(nth) => {
+                let first = subtrees(tree, scopes).find(is_batch)?;
+                selected
+                    .extend(tree.children(tree.parent(first)?).filter(is_batch).nth(nth as usize));
+            }
             &Within::Record(ordinal) => selected.extend(record_node(tree, ordinal)),
             _ => {
                 let mut keys = fields(tree, scopes).filter(|&id| self.is_key(tree, id)).peekable();
@@ -300,7 +311,7 @@ impl Within {
                 Within::Partition(_) => node.role == Role::Partition,
                 Within::Group(_) => node.role == Role::GroupId,
                 Within::Int(names, _) => names.contains(&node.name),
-                Within::Batches | Within::Record(_) => false,
+                Within::Batches | Within::Batch(_) | Within::Record(_) => false,
             })
     }
 

@@ -49,6 +49,8 @@ pub(crate) struct Breach {
     /// The offset that the faulty response contradicts, such as the high watermark or an earlier
     /// commit.
     pub(crate) other: Position,
+    /// For descending offsets, the position of the faulty batch among those of its partition.
+    pub(crate) batch: Option<u32>,
 }
 
 /// Checks the Fetch responses to consumers against Kafka's guarantees.
@@ -88,11 +90,17 @@ impl FetchAudit {
         let partition = row.partition;
         let at = |offset| Position { n, time, offset };
         let mut last = None;
-        for (batch, bytes) in batches(records) {
+        for (nth, (batch, bytes)) in (0..).zip(batches(records)) {
             let first = at(batch.base_offset.unwrap_or(batch.last_offset));
             match last.replace(batch.last_offset) {
                 Some(last) if last >= first.offset => {
-                    self.report(Guarantee::AscendingOffsets, partition, first, at(last));
+                    self.breaches.push(Breach {
+                        guarantee: Guarantee::AscendingOffsets,
+                        partition,
+                        at: first,
+                        other: at(last),
+                        batch: Some(nth),
+                    });
                 }
                 _ => self.add_batch(partition, first, &batch, bytes),
             }
@@ -183,7 +191,7 @@ impl FetchAudit {
         at: Position,
         other: Position,
     ) {
-        self.breaches.push(Breach { guarantee, partition, at, other });
+        self.breaches.push(Breach { guarantee, partition, at, other, batch: None });
     }
 }
 

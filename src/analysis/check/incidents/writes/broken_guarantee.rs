@@ -35,6 +35,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         partition: truncation.partition,
         at: truncation.resumed,
         other: truncation.reached,
+        batch: None,
     });
     let mut by_guarantee: BTreeMap<_, Vec<Breach>> = BTreeMap::new();
     for breach in offsets.audit.breaches.iter().copied().chain(reuses) {
@@ -93,6 +94,14 @@ fn describe(breach: &Breach) -> (String, &'static str, RecordHarm) {
     }
 }
 
+/// The field to cite in the faulty response. An earlier batch may have the same offset.
+fn faulty_field(breach: &Breach) -> Shown {
+    match breach.batch {
+        Some(nth) => Shown::Own(FieldRef::response(&["base_offset", "offset"]).in_nth_batch(nth)),
+        None => shown(breach.guarantee, breach.at.offset),
+    }
+}
+
 /// The response field to cite for a broken guarantee: the contradictory offset, or the watermark
 /// that the records exceed.
 fn shown(guarantee: Guarantee, offset: i64) -> Shown {
@@ -115,19 +124,9 @@ fn incident(traffic: &Traffic<'_>, breaches: &[Breach]) -> Option<Incident> {
     let first = breaches.iter().min_by_key(|breach| (breach.at.time, breach.partition))?;
     let mut evidence = Citations::default();
     for breach in breaches {
-        evidence.add(
-            breach.at.n,
-            breach.partition,
-            shown(breach.guarantee, breach.at.offset),
-            describe(breach).0,
-        );
+        evidence.add(breach.at.n, breach.partition, faulty_field(breach), describe(breach).0);
     }
-    evidence.name(
-        first.at.n,
-        first.partition,
-        shown(first.guarantee, first.at.offset),
-        describe(first).0,
-    );
+    evidence.name(first.at.n, first.partition, faulty_field(first), describe(first).0);
     let detail = format!("states offset {}", first.other.offset);
     evidence.add(
         first.other.n,
