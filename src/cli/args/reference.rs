@@ -61,7 +61,7 @@ pub(in crate::cli) enum LayoutPart {
     Wire,
     /// Fields and types in compact notation, with a matching example
     Notation,
-    /// The API's purpose, callers and errors
+    /// The API's purpose, callers and errors, and the rules of its response
     About,
     /// The changes in each version
     History,

@@ -43,6 +43,7 @@ pub(super) fn run(args: &LayoutArgs, output: &mut Output) -> anyhow::Result<Outc
             prose.purpose(&mut text, api)?;
             text.push('\n');
             prose.errors(&mut text, api)?;
+            prose.rules(&mut text, api, version)?;
         }
         LayoutPart::History => prose.history(&mut text, api)?,
         _ => {

@@ -4,7 +4,7 @@ use std::fmt::{self, Write};
 
 use super::{
     embedded::embedded_section,
-    links::{lead, link_errors, related_errors, version_bar},
+    links::{lead, link_errors, related_errors, response_rules, version_bar},
     map::{ApiEntry, SiteMap, Support},
     template::{Position, SiteSection, Template},
 };
@@ -35,6 +35,7 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &ApiEntry) -> fmt::Re
     }
     embedded_section(out, map, entry)?;
     related_errors(out, entry)?;
+    response_rules(out, entry, entry.newest())?;
     versions(out, entry, api_info)?;
     writeln!(out, "<section><h2 id=\"definition\">Definition</h2>")?;
     for definition in [entry.request, entry.response] {

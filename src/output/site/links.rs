@@ -1,10 +1,11 @@
-//! Links and navigation elements shared by several pages.
+//! Links, navigation elements and sections shared by several pages.
 
 use std::fmt::{self, Write};
 
 use super::map::{ApiEntry, ERRORS, Support};
 use crate::output::render::Markup;
 use crate::protocol::explain::{ApiFacts, ErrorCode, api_facts, errors_of};
+use crate::protocol::rules::{RULES_INTRO, descriptions};
 
 /// Writes the API's one-line summary and returns its reference information.
 pub(super) fn lead(
@@ -105,4 +106,20 @@ pub(super) fn api_chips<'m>(
         write!(out, "<li><a href=\"{}\">{}</a></li>", entry.page(), Markup(&entry.name))?;
     }
     writeln!(out, "</ul>")
+}
+
+/// Writes the rules of one version of the response, if it has any.
+pub(super) fn response_rules(out: &mut String, entry: &ApiEntry, version: i16) -> fmt::Result {
+    let rules = descriptions(entry.api, version);
+    if rules.is_empty() {
+        return Ok(());
+    }
+    writeln!(out, "<section><h2 id=\"rules\">Rules of the v{version} response</h2>")?;
+    writeln!(out, "<p class=\"prose\">{}</p>\n<ul class=\"prose\">", Markup(RULES_INTRO))?;
+    for (severity, text) in rules {
+        write!(out, "<li><span class=\"tag\">{}</span> ", severity.name())?;
+        link_errors(out, &text)?;
+        writeln!(out, "</li>")?;
+    }
+    writeln!(out, "</ul></section>")
 }

@@ -4,7 +4,7 @@
 use std::fmt::{self, Write};
 
 use super::{
-    links::{lead, link_errors, related_errors, version_bar},
+    links::{lead, link_errors, related_errors, response_rules, version_bar},
     map::{ApiEntry, ERRORS, RECORD_FORMAT, SiteMap, Support, TYPES},
     notation::notation,
     template::{Position, SiteSection, Template},
@@ -73,6 +73,7 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &ApiEntry, version: i
     for direction in [Direction::Request, Direction::Response] {
         message_section(out, map, entry, direction, version)?;
     }
+    response_rules(out, entry, version)?;
     template.close(out)
 }
 

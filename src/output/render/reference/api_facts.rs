@@ -1,10 +1,12 @@
-//! The prose sections of an API's reference page: purpose, related errors and version history.
+//! The prose sections of an API's reference page: purpose, related errors, the rules of its
+//! response and version history.
 
 use std::fmt::{self, Write};
 
 use crate::analysis::model::Truncation;
 use crate::output::render::text::{Palette, fitted_width, wrap};
 use crate::protocol::explain::{ErrorCode, VersionFact, api_facts, errors_of};
+use crate::protocol::rules::{RULES_INTRO, descriptions};
 use crate::protocol::schema::ApiKey;
 
 /// The widest line of wrapped prose.
@@ -63,6 +65,22 @@ impl Prose {
         let title = self.palette.title();
         writeln!(out, "{title}Related Errors{title:#}\n")?;
         self.line(out, &names.join(" · "))
+    }
+
+    /// Writes the rules of the response after an empty line, if it has any.
+    pub(crate) fn rules(self, out: &mut impl Write, api: ApiKey, version: i16) -> fmt::Result {
+        let rules = descriptions(api, version);
+        if rules.is_empty() {
+            return Ok(());
+        }
+        let title = self.palette.title();
+        writeln!(out, "\n{title}Rules of the response{title:#}\n")?;
+        self.paragraph(out, RULES_INTRO)?;
+        writeln!(out)?;
+        for (severity, text) in rules {
+            self.labelled_paragraph(out, severity.name(), &text)?;
+        }
+        Ok(())
     }
 
     /// Writes what each version changed.

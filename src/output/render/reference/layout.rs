@@ -131,6 +131,9 @@ fn write_page(
 /// Writes the sections after the byte layouts.
 fn write_appendix(out: &mut String, page: &Page, prose: Prose, palette: Palette) -> fmt::Result {
     prose.history(out, page.api)?;
+    if page.trees.iter().any(|(direction, _)| *direction == Direction::Response) {
+        prose.rules(out, page.api, page.version)?;
+    }
     let title = palette.title();
     writeln!(out, "\n{title}Wire Diagram{title:#}")?;
     for (direction, _) in &page.trees {
