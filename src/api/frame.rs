@@ -34,6 +34,8 @@ pub fn decode_request(bytes: &[u8]) -> Message {
 /// or key) and version.
 ///
 /// It is as strict as [`decode_request`]. An unknown API or version is an error among the problems too.
+/// A value that contradicts the rest of the response, such as a leader that is no listed broker, is a
+/// warning or a note.
 ///
 /// ```
 /// use kafscope::{Value, decode_response};
@@ -47,6 +49,7 @@ pub fn decode_response(bytes: &[u8], api: &str, version: i16) -> Message {
     let (mut tree, decoded) = Builder::build(bytes.to_vec(), |bytes, sink| {
         response(Catalogue::current(), Framing::Sized, bytes, key, version, sink)
     });
+    tree.judge((key, version), Framing::Sized, None);
     if key == ApiKey::UNKNOWN {
         let (span, text) =
             (Span::new(BufferId::FRAME, 0, bytes.len()), format!("unknown API {api:?}"));

@@ -57,6 +57,10 @@ impl FindingKey {
     pub(super) fn new(severity: Severity, kind: Kind, subject: String) -> FindingKey {
         FindingKey { severity, kind, subject, detail: "" }
     }
+
+    pub(super) fn with_detail(self, detail: &'static str) -> FindingKey {
+        FindingKey { detail, ..self }
+    }
 }
 
 /// A problem that the decoder found in a message, worded as a finding.

@@ -5,6 +5,7 @@
 //! artefact of uncaptured data says so. Strings from the wire are not escaped. The caller prints
 //! the findings and decides which severity is a failure.
 
+mod answers;
 mod capture_loss;
 mod client;
 mod cluster;
@@ -145,7 +146,9 @@ pub(crate) fn check_beside<'a>(
     let (detected, history) = thread::scope(|scope| {
         let detection =
             parallel::spawn(scope, || incidents::detect(session, index, endings, beside));
-        messages::check(session, index, &without_copies(session, index, keep), &mut findings);
+        let keep = without_copies(session, index, keep);
+        messages::check(session, index, &keep, &mut findings);
+        answers::check(session, index, &keep, &mut findings);
         detection()
     });
     let incidents = incidents::rank(detected, &history, keep, focus);

@@ -28,7 +28,9 @@ pub(super) fn context_note(tree: &Tree, id: NodeId) -> Option<&'static str> {
         }
         None
     };
-    state_note(&FieldContext { message, version, name, value: seen(tree, id), around: &around })
+    let field = FieldContext { message, version, name, value: seen(tree, id), around: &around };
+    let note = state_note(&field)?;
+    (!tree.is_contradicted(id)).then_some(note)
 }
 
 /// Finds a field of a struct by name, including tagged fields.

@@ -11,8 +11,8 @@ use std::cell::Cell;
 use crate::message::tree::{Builder, Tree, TreeBudget};
 use crate::protocol::decode::{
     DecodeAs, Decoded, Doubt, Edit, Fix, Framing, Premises, Repair, StructurePrefix, Subject,
-    as_guesses, diagnose, diagnose_records, group_type_of, request, request_as, response,
-    response_given, sasl_token, split_messages, structure, structure_from, topic_log,
+    as_guesses, diagnose, diagnose_records, group_type_of, request, request_as, request_given,
+    response, response_given, sasl_token, split_messages, structure, structure_from, topic_log,
 };
 use crate::protocol::event::{Context, Shape};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
@@ -68,9 +68,11 @@ pub(crate) fn annotate(
             (tree, Some(decoded), None)
         }
         &Interpretation::Message { direction: Direction::Response, api, version } => {
-            let (tree, decoded) = builder.decode_within(budget, bytes.to_vec(), |bytes, sink| {
-                response(catalogue, framing, bytes, api, version, sink)
-            });
+            let (mut tree, decoded) =
+                builder.decode_within(budget, bytes.to_vec(), |bytes, sink| {
+                    response(catalogue, framing, bytes, api, version, sink)
+                });
+            tree.judge((api, version), framing, None);
             let subject = Subject::Message(DecodeAs::Responses { api, version }, Framing::Sized);
             (tree, Some(decoded), Some(subject))
         }
@@ -111,7 +113,7 @@ pub(crate) fn decode_message(
     decode_message_given(catalogue, claim, framing, Context::default(), TreeBudget::USUAL, bytes)
 }
 
-/// Like [`decode_message`], with what the request says about the content of a response.
+/// Like [`decode_message`], with what requests say about the content of its exchange.
 pub(crate) fn decode_message_given(
     catalogue: &'static Catalogue,
     claim: DecodeAs,
@@ -123,7 +125,7 @@ pub(crate) fn decode_message_given(
     let holes = if let Framing::Cut { holes } = framing { holes } else { &[] };
     let bytes = gaps::copy(bytes, 0..bytes.len(), holes);
     Builder::new(Vec::new()).decode_within(budget, bytes, |bytes, sink| match claim {
-        DecodeAs::Requests => request(catalogue, framing, bytes, sink),
+        DecodeAs::Requests => request_given(catalogue, framing, bytes, context.group, sink),
         DecodeAs::Responses { api, version } => {
             response_given(catalogue, framing, bytes, (api, version), context, sink)
         }

@@ -18,9 +18,9 @@ mod readings;
 mod recovered;
 mod repair;
 mod row_fault;
-mod searched_offsets;
 mod secrets;
 mod undo;
+mod violations;
 
 pub(crate) use assigned_offsets::AssignedOffset;
 pub use budget::TreeBudget;
@@ -405,7 +405,7 @@ impl Tree {
         self.problems.push(NodeProblem { problem, node: NodeId::ROOT });
     }
 
-    /// Adds a problem of the leaf `id` that makes its description untrue, and replaces that.
+    /// Adds a problem of the field `id` that makes its description untrue, and replaces that.
     pub(crate) fn contradict(&mut self, id: NodeId, about: &'static str, problem: Problem) {
         if let Some(entry) = self.entries.get_mut(id.idx()) {
             entry.node.about = about;

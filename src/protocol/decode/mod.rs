@@ -40,14 +40,14 @@ pub(crate) use identify::{
 pub use identify::{
     FrameRange, Identification, IdentifiedMessage, PasteCorrelator, split_messages,
 };
+pub(crate) use message::{
+    Contexts, StoredEntry, control_value_format, has_context, other_field, request_given,
+    response_given, resume_entry, topic_log,
+};
 pub use message::{
     Decoded, broker_rejects_records, content, count_records, count_records_in_pieces, log,
     metadata_log, record_set, request, request_as, response, sasl_token, structure, structure_from,
     undecoded,
-};
-pub(crate) use message::{
-    StoredEntry, control_value_format, has_response_context, other_field, response_context,
-    response_given, resume_entry, topic_log,
 };
 pub(crate) use own_version::exceeds_own_maximum;
 pub(crate) use search::{Anchors, uuid_as_text};

@@ -75,7 +75,7 @@ rules! {
         "Responses" 7..=LATEST, [OwnEmpty, Not("SessionId", 0), Is("ErrorCode", 0)], "no partition in the session has changed";
         "HighWatermark" 0..=LATEST, [Not("ErrorCode", 0)], NOT_MEANINGFUL;
         "LastStableOffset" 4..=LATEST, [Not("ErrorCode", 0)], NOT_MEANINGFUL;
-        "PreferredReadReplica" 11..=LATEST, [OwnAbove(-1)], "no records: the consumer should fetch from this replica (KIP-392)";
+        "PreferredReadReplica" 11..=LATEST, [OwnAbove(-1)], "the consumer should fetch from this replica instead (KIP-392)";
 
     ListOffsetsRequest =>
         "Timestamp" 0..=6, [Own(-3)], "unsupported in this version: requires version 7 (KIP-734)";

@@ -90,6 +90,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLo
 use std::thread;
 use std::time::Duration;
 
+use crate::protocol::decode::Contexts;
 use crate::protocol::explain::Cluster;
 use crate::protocol::schema::Catalogue;
 use crate::protocol::wire::asterisks;
@@ -147,6 +148,8 @@ pub struct Session {
     relay_scan: Mutex<relays::RelayScan>,
     /// Locked separately and only briefly, because messages are decoded with the index locked.
     cluster: Mutex<Arc<Cluster>>,
+    /// Shared with the summariser.
+    contexts: Contexts,
     /// The names that the indexing thread has yet to put into the live index.
     offered_names: Mutex<Option<Arc<InferredNames>>>,
     search_budget: Arc<SearchBudget>,
@@ -193,6 +196,7 @@ impl Session {
             derived: derived::Derived::default(),
             relay_scan: Mutex::default(),
             cluster: Mutex::default(),
+            contexts: Contexts::default(),
             bytes_read: AtomicU64::new(0),
             last_packet: LastPacket::default(),
             finished: AtomicBool::new(false),
@@ -221,7 +225,8 @@ impl Session {
 
     /// A summariser that starts with the names known to this session.
     pub(crate) fn summariser(&self) -> SchemaSummariser {
-        SchemaSummariser::with_cluster(self.options.catalogue, Cluster::clone(&self.cluster()))
+        let cluster = Cluster::clone(&self.cluster());
+        SchemaSummariser::sharing(self.options.catalogue, cluster, self.contexts.clone())
     }
 
     /// Indexes the whole capture, or a pipe until it closes. Call this once. To read the index

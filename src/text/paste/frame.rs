@@ -3,6 +3,7 @@
 use super::{
     content::decode_content,
     identify::{
+        MAX_DIAGNOSED,
         confidence::rivals,
         evidence::POSSIBLE,
         frame_type::{FrameType, Scored},
@@ -21,9 +22,9 @@ use crate::protocol::decode::{
     DecodeAs, Doubt, Framing, Premises, Repair, StructurePrefix, Subject, as_guesses, diagnose,
     sasl_token,
 };
-use crate::protocol::event::{Context, Role};
+use crate::protocol::event::{Code, Context, FieldRef, Problem, Role, Severity};
 use crate::protocol::schema::{Catalogue, Plan};
-use crate::protocol::wire::BufferId;
+use crate::protocol::wire::{BufferId, Span};
 
 /// The closest types of unrecognised bytes that are searched for secrets.
 const MAX_SEARCHED_FOR_SECRETS: usize = 8;
@@ -249,5 +250,15 @@ pub(super) fn undecoded(
     PasteItem {
         is_decoded: false,
         ..PasteItem::new(tree, ItemKind::Content(label), source.clone())
+    }
+}
+
+pub(super) fn diagnosis_limit_problem() -> Problem {
+    Problem {
+        severity: Severity::Note,
+        code: Code::Bound,
+        span: Span::default(),
+        place: FieldRef::Here,
+        message: format!("not diagnosed: {MAX_DIAGNOSED} malformed messages came before it"),
     }
 }

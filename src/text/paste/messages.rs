@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{
     earlier::EarlierRequest,
-    frame::{FrameDecoder, undecoded},
+    frame::{FrameDecoder, diagnosis_limit_problem, undecoded},
     identify::{
         Identifier, Identity, MAX_DIAGNOSED, MAX_GUESSED,
         frame_type::{FrameType, Scored},
@@ -25,12 +25,10 @@ use super::{
 };
 use crate::message::tree::{Awaited, NoRepair};
 use crate::protocol::decode::{
-    DecodeAs, Endpoints, Framing, Identification, IdentifiedMessage, PasteCorrelator, Premises,
-    RequestHeader, RequestState, Requests, split_messages,
+    Contexts, DecodeAs, Endpoints, Framing, Identification, IdentifiedMessage, PasteCorrelator,
+    Premises, RequestHeader, RequestState, Requests, SeenRequest, split_messages,
 };
-use crate::protocol::event::{self, Code, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::protocol::wire::Span;
 use crate::text::hextext::Part;
 
 /// Labels of undecoded items. They appear as `name` in the JSON output.
@@ -49,6 +47,7 @@ pub(super) struct MessageDecoder<'a> {
     identifier: Identifier,
     /// It has the table of requests.
     pub correlator: PasteCorrelator,
+    contexts: Contexts,
     /// `None` in a trial, which needs no warnings about unanswered requests.
     pub look_ahead: Option<LookAhead<'a>>,
     /// The bytes that follow the gap at the end of the current chunk.
@@ -93,6 +92,7 @@ impl MessageDecoder<'_> {
             stated,
             identifier: Identifier::new(api),
             correlator: PasteCorrelator::new(catalogue),
+            contexts: Contexts::default(),
             look_ahead: None,
             after_gap: None,
             previous_request: None,
@@ -107,6 +107,7 @@ impl MessageDecoder<'_> {
         let (framing, size) =
             if earlier.has_size { (Framing::Sized, &size[..]) } else { (Framing::Bare, &[][..]) };
         let frame = [size, &earlier.content].concat();
+        self.contexts.of(self.catalogue, framing, &frame);
         let item = self.frames.item(FrameType::Request(framing), &frame, &SourceMap::default());
         if let Some(mut request) = pairing::as_request(&item, framing, None) {
             if earlier.is_answered {
@@ -283,7 +284,12 @@ impl MessageDecoder<'_> {
         let Frame { bytes, proposal, .. } = frame;
         let (way, requests) = (frame.chunk.way, &self.correlator.requests);
         let request = frame.request.and_then(|idx| requests.get(idx));
-        let context = request.map(|request| request.context()).unwrap_or_default();
+        let asking = match proposal.decode_as {
+            DecodeAs::Requests => Some((proposal.framing, *bytes)),
+            DecodeAs::Responses { .. } => request.map(SeenRequest::message),
+        };
+        let context = asking.map(|(framing, it)| self.contexts.of(self.catalogue, framing, it));
+        let context = context.unwrap_or_default();
         let proposed = (proposal.decode_as, proposal.framing);
         let mut item = self.frames.message(proposed, context, bytes, source);
         let mut ty = Some(FrameType::of(proposed));
@@ -333,10 +339,14 @@ impl MessageDecoder<'_> {
             frame.request.filter(|_| message.is_some_and(|it| it.0 == proposal.decode_as));
         let framing = message.map_or(proposal.framing, |(_, framing)| framing);
         let requests = &mut self.correlator.requests;
-        pairing::answer(requests, answered, &mut item, (framing, way), self.look_ahead);
+        let paired =
+            pairing::answer(requests, answered, &mut item, (framing, way), self.look_ahead);
         let own_idx = pairing::as_request(&item, framing, way).map(|it| requests.push(it));
         self.previous_request = own_idx.filter(|_| !identity.is_guess);
         if visitor.purpose() == Purpose::Display {
+            if !identity.is_guess && !frame.ends_at_gap {
+                pairing::judge(&self.correlator.requests, paired, framing, &mut item);
+            }
             // A gap at the end of the frame already explains its errors.
             if let Some(ty) = ty.filter(|_| item.tree.needs_diagnosis() && !frame.ends_at_gap) {
                 self.diagnose(ty, (own_idx, answered), bytes, &mut item);
@@ -484,15 +494,5 @@ impl MessageDecoder<'_> {
         {
             item.tree.set_repair(Err(NoRepair::Valid));
         }
-    }
-}
-
-fn diagnosis_limit_problem() -> Problem {
-    Problem {
-        severity: Severity::Note,
-        code: Code::Bound,
-        span: Span::default(),
-        place: event::FieldRef::Here,
-        message: format!("not diagnosed: {MAX_DIAGNOSED} malformed messages came before it"),
     }
 }

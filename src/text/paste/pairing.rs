@@ -48,18 +48,17 @@ pub(super) fn as_request(
     Some(request)
 }
 
-/// Records `item` if it is a response. `known` is its request, if that has been found already.
+/// Records `item` if it is a response, and returns the index of the request that awaited it. `known`
+/// is its request, if that has been found already.
 pub(super) fn answer(
     requests: &mut Requests,
     known: Option<usize>,
     item: &mut PasteItem,
     (framing, endpoints): (Framing<'_>, Endpoints),
     look_ahead: Option<LookAhead<'_>>,
-) {
-    let header = item.header().filter(|header| header.direction == Direction::Response);
-    let Some((api, Some(id))) = header.map(|header| (header.api, header.correlation_id)) else {
-        return;
-    };
+) -> Option<usize> {
+    let header = item.header().filter(|header| header.direction == Direction::Response)?;
+    let (api, id) = (header.api, header.correlation_id?);
     let ids = response_ids(framing, item.tree.raw_bytes(item.tree.span(NodeId::ROOT)));
     let found = || ids.into_iter().flatten().find_map(|id| requests.find(id, api, endpoints));
     if let Some(idx) = known.or_else(found)
@@ -68,13 +67,7 @@ pub(super) fn answer(
         if let Some(frame) = item.tree.buffers().first() {
             requests.keep_response(idx, &frame.raw_bytes);
         }
-        item.tree.check_searched_offsets(|| {
-            // A client that reuses its ids leaves open which request is answered.
-            let all = (0..).map_while(|idx| requests.get(idx));
-            let n_with_id = all.filter(|it| (it.api, it.correlation_id) == (api, id)).count();
-            requests.get(idx).filter(|it| it.api == api && n_with_id == 1).map(request_tree)
-        });
-        return;
+        return Some(idx);
     }
     let is_never_answered = |idx| look_ahead.is_some_and(|at_end| !is_answered(at_end(), idx));
     let pending = requests.pending(endpoints);
@@ -82,6 +75,28 @@ pub(super) fn answer(
     if let Some((_, request)) = orphans.min_by_key(|(_, seen)| seen.api != api) {
         warn_of_mismatch(&mut item.tree, id, request);
     }
+    None
+}
+
+/// Holds `item`, if it is a response, against the rules of its API and the request `paired`.
+pub(super) fn judge(
+    requests: &Requests,
+    paired: Option<usize>,
+    framing: Framing<'_>,
+    item: &mut PasteItem,
+) {
+    let Some(header) = item.header().filter(|header| header.direction == Direction::Response)
+    else {
+        return;
+    };
+    let layout = (header.api, header.version);
+    let paired = paired.and_then(|idx| requests.get(idx)).filter(|it| it.api == header.api);
+    if paired.is_some_and(|request| request.is_guess) {
+        return;
+    }
+    // A client that reuses its ids leaves open which request is answered.
+    let request = paired.filter(|request| !requests.reuses_id(request));
+    item.tree.judge(layout, framing, request.map(SeenRequest::message));
 }
 
 /// Masks what `item` quotes from the secrets of request `idx`.

@@ -173,4 +173,6 @@ pub(crate) struct MatchedRequest {
     pub request_version: i16,
     /// The version of the response body, which is lower if the broker fell back (KIP-511).
     pub version: i16,
+    /// Whether the client reuses correlation ids, so that only order or content has matched it.
+    pub has_reused_id: bool,
 }

@@ -1,6 +1,7 @@
 //! `check`: findings, false positives and exit status.
 
 mod advice;
+mod answers;
 mod causes;
 mod claims;
 mod cuts;

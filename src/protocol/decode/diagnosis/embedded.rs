@@ -21,8 +21,9 @@ impl Case<'_> {
     pub(super) fn embedded_repairs(&self, budget: &mut Budget) -> Vec<Repair> {
         let contents = self.baseline.iter().flat_map(|baseline| &baseline.contents);
         let decoding = std::cell::LazyCell::new(|| self.decoding());
-        // The request of a response may state a protocol type that the response does not.
-        let may_be_typed = self.premises.is_api_confirmed && self.direction == Direction::Response;
+        // An earlier request may state a protocol type that this message does not.
+        let may_be_typed = self.premises.is_api_confirmed && self.direction == Direction::Response
+            || self.api == ApiKey::SYNC_GROUP;
         contents
             .map(|content| (*content, decoding.structure_of(content)))
             .filter(|(content, structure)| {

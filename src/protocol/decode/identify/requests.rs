@@ -3,12 +3,14 @@
 use std::{net::SocketAddr, sync::Arc};
 
 use super::header::RequestHeader;
-use crate::protocol::decode::{Anchors, Framing, has_response_context, response_context};
-use crate::protocol::event::Context;
+use crate::protocol::decode::{Anchors, Framing};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::carries_secrets};
 
 /// The source and destination of a message, if it comes from packets.
 pub(crate) type Endpoints = Option<(SocketAddr, SocketAddr)>;
+
+/// Far more requests than a client has in flight.
+const MAX_COMPARED_REQUESTS: usize = 1024;
 
 /// The requests so far, in order.
 #[derive(Debug, Default)]
@@ -55,6 +57,15 @@ impl Requests {
         let same_id = self.sent_to(endpoints).filter(|(_, seen)| seen.correlation_id == id);
         let best = same_id.min_by_key(|(_, seen)| (seen.api != api, !seen.is_pending()));
         best.map(|(idx, _)| idx)
+    }
+
+    /// Whether a recent request with the API and correlation id of `request` asks for something else.
+    pub(crate) fn reuses_id(&self, request: &SeenRequest) -> bool {
+        let way = request.endpoints.map(|(client, broker)| (broker, client));
+        self.sent_to(way).take(MAX_COMPARED_REQUESTS).any(|(_, other)| {
+            (other.api, other.correlation_id) == (request.api, request.correlation_id)
+                && other.frame != request.frame
+        })
     }
 
     /// Records a response to request `idx`. Returns whether that awaited one.
@@ -142,16 +153,6 @@ impl SeenRequest {
 
     pub(crate) fn has_size(&self) -> bool {
         self.frame.1 > 0
-    }
-
-    /// The values of this request that decoding its response needs, such as a group's protocol type.
-    pub(crate) fn context(&self) -> Context {
-        let (framing, bytes) = self.message();
-        if has_response_context(self.api) {
-            response_context(Catalogue::current(), framing, bytes)
-        } else {
-            Context::default()
-        }
     }
 
     pub(crate) fn anchors(&self) -> Anchors {

@@ -5,6 +5,7 @@
 //! another structure or message.
 
 mod api_versions;
+mod contexts;
 mod embedded;
 mod field;
 mod gaps;
@@ -16,6 +17,7 @@ mod sasl_token;
 mod structure;
 mod tagged;
 
+pub(crate) use contexts::{Contexts, has_context};
 pub use embedded::{content, undecoded};
 pub(crate) use other_field::other_field;
 pub(crate) use records::{StoredEntry, control_value_format, resume_entry, topic_log};
@@ -27,12 +29,10 @@ pub use structure::{structure, structure_from};
 
 use super::{DecodeAs, Framing, framing::fits_exactly};
 use crate::protocol::event::{
-    Code, Context, DynSink, FieldRef, FieldSink, Meaning, Node, Role, Scope, Section, Shape, Sink,
-    Stop, Value, Walker,
+    Code, Context, FieldRef, GroupType, Meaning, Node, Role, Section, Shape, Sink, Stop, Walker,
 };
-use crate::protocol::payload::update_context_from_string;
 use crate::protocol::schema::{
-    ApiKey, Catalogue, ContextField, Direction, Plan, fallback_version, request_header_version,
+    ApiKey, Catalogue, Direction, Plan, fallback_version, request_header_version,
     response_header_version, secrets::carries_secrets,
 };
 use crate::protocol::wire::{BufferId, Cursor, Span};
@@ -54,6 +54,17 @@ pub struct Decoded {
 }
 
 impl Decoded {
+    fn request(catalogue: &'static Catalogue, api: ApiKey, version: i16) -> Decoded {
+        let plan = catalogue.api_plan(api, Direction::Request, version);
+        // The header version depends only on the version number, so the header of a future version
+        // can be read. An unknown API gets version 1, the oldest with a client id.
+        let header_version = match catalogue.api(api, Direction::Request) {
+            Some(definition) => request_header_version(definition, version),
+            None => 1,
+        };
+        Decoded::new(Direction::Request, api, (version, header_version), plan)
+    }
+
     /// The state before any byte is read.
     fn new(
         direction: Direction,
@@ -80,8 +91,21 @@ pub fn request<S: Sink>(
     bytes: &[u8],
     sink: &mut S,
 ) -> Decoded {
+    request_given(catalogue, framing, bytes, GroupType::Unknown, sink)
+}
+
+/// Like [`request`], for a group whose protocol type an earlier request has stated.
+pub(crate) fn request_given<S: Sink>(
+    catalogue: &'static Catalogue,
+    framing: Framing<'_>,
+    bytes: &[u8],
+    group: GroupType,
+    sink: &mut S,
+) -> Decoded {
     let (api, version) = api_and_version(framing, bytes);
-    request_as(catalogue, framing, bytes, api, version, sink)
+    let mut decoded = Decoded::request(catalogue, api, version);
+    message(framing, bytes, Context { group, ..Context::default() }, sink, &mut decoded);
+    decoded
 }
 
 /// Decodes a request as `api` and `version`, overriding the values in its header.
@@ -93,15 +117,7 @@ pub fn request_as<S: Sink>(
     version: i16,
     sink: &mut S,
 ) -> Decoded {
-    let plan = catalogue.api_plan(api, Direction::Request, version);
-    // The header version depends only on the version number, so the header of a future version can
-    // be read. An unknown API gets version 1, the oldest with a client id.
-    let header_version = match catalogue.api(api, Direction::Request) {
-        Some(definition) => request_header_version(definition, version),
-        None => 1,
-    };
-    let versions = (version, header_version);
-    let mut decoded = Decoded::new(Direction::Request, api, versions, plan);
+    let mut decoded = Decoded::request(catalogue, api, version);
     message(framing, bytes, Context::default(), sink, &mut decoded);
     decoded
 }
@@ -119,57 +135,7 @@ pub fn response<S: Sink>(
     response_given(catalogue, framing, bytes, (api, version), Context::default(), sink)
 }
 
-/// API key and version of the request that an Envelope request wraps.
-pub(crate) fn wrapped_request(
-    catalogue: &'static Catalogue,
-    framing: Framing<'_>,
-    bytes: &[u8],
-) -> Option<(i16, i16)> {
-    let (mut headers, mut key) = (Vec::new(), None);
-    // The version follows the key.
-    let mut read = |node: &Node, value: Value<'_>, _| match (key.take(), node.role, value) {
-        (Some(key), _, Value::Int16(version)) => headers.push((key, version)),
-        (_, Role::ApiKey, Value::Int16(found)) if headers.len() < 2 => key = Some(found),
-        _ => {}
-    };
-    request(catalogue, framing, bytes, &mut DynSink(&mut FieldSink(Scope::ALL, &mut read)));
-    headers.get(1).copied()
-}
-
-/// Whether the request can say something about the content of a response of `api`.
-pub(crate) fn has_response_context(api: ApiKey) -> bool {
-    matches!(api, ApiKey::ENVELOPE | ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP)
-}
-
-/// What a request says about the content of its response: the wrapped request, or the group's
-/// protocol type.
-pub(crate) fn response_context(
-    catalogue: &'static Catalogue,
-    framing: Framing<'_>,
-    bytes: &[u8],
-) -> Context {
-    let mut context = Context::default();
-    let mut read = |node: &Node, value: Value<'_>, _| {
-        if let ("ProtocolType", Value::String(text, _)) = (node.name, value) {
-            update_context_from_string(ContextField::GroupType, Some(text), &mut context);
-        }
-    };
-    match api_and_version(framing, bytes).0 {
-        ApiKey::ENVELOPE => context.wrapped = wrapped_request(catalogue, framing, bytes),
-        api if has_response_context(api) => {
-            request(
-                catalogue,
-                framing,
-                bytes,
-                &mut DynSink(&mut FieldSink(Scope::SCALARS, &mut read)),
-            );
-        }
-        _ => {}
-    }
-    context
-}
-
-/// Like [`response`], with the [`response_context`] of its request.
+/// Like [`response`], with what its request says about its content.
 pub(crate) fn response_given<S: Sink>(
     catalogue: &'static Catalogue,
     framing: Framing<'_>,

@@ -233,6 +233,12 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
             if request.version != request.request_version {
                 row.flags.set(RowFlags::VERSION_FALLBACK);
             }
+            let connection_idx = row.connection;
+            if request.has_reused_id
+                && let Some(connection) = self.index.connection_mut(connection_idx)
+            {
+                connection.reuses_ids = true;
+            }
         }
         MessageKind::Response { api_key: request.api_key, version: request.version }
     }

@@ -58,6 +58,8 @@ pub struct Connection {
     pub(crate) is_in_response: bool,
     /// Whether live input has data that reassembly holds back until a hole is filled.
     pub(crate) is_stalled: bool,
+    /// Whether the client has sent the same correlation id twice in a row.
+    pub(crate) reuses_ids: bool,
     pub(super) apis: ApiSet,
     client_side: Side,
     /// The side that closed first.
@@ -99,6 +101,7 @@ impl Connection {
             unframed: Both::default(),
             is_in_response: false,
             is_stalled: false,
+            reuses_ids: false,
             apis: ApiSet::default(),
             client_side: Side::A,
             closed_by: None,

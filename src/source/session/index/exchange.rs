@@ -221,6 +221,8 @@ pub struct Message {
     pub(crate) hides_fields: bool,
     /// Whether it is an unmatched response that arrived while a request for a secret was pending.
     pub(crate) may_be_secret: bool,
+    /// Whether its connection reuses correlation ids.
+    pub(crate) has_reused_id: bool,
     /// For a response without its request, the APIs of the other requests on its connection.
     pub(crate) likely_apis: ApiSet,
 }
@@ -259,6 +261,7 @@ impl Message {
             is_masked: extent.is_masked,
             hides_fields,
             may_be_secret: false,
+            has_reused_id: connection.reuses_ids,
             likely_apis: ApiSet::EMPTY,
         })
     }

@@ -3,8 +3,8 @@
 //!
 //! The events are not masked, so each name starts with `raw_`. Outputs use `Session::decode_masked`.
 
-use crate::protocol::decode::{Decoded, request, response_given};
-use crate::protocol::event::{DynSink, FieldSink, OnField, Scope, Sink};
+use crate::protocol::decode::{Decoded, request_given, response_given};
+use crate::protocol::event::{Context, DynSink, FieldSink, OnField, Scope, Sink};
 use crate::protocol::schema::{ApiKey, Catalogue};
 use crate::source::session::{
     Direction, Exchange, Kind, Message, Session, misread::has_broken_layout,
@@ -25,7 +25,7 @@ impl Session {
         self.decode_given(catalogue, exchange, direction, exchange.problems > 0, sink)
     }
 
-    /// With `needs_request`, that tells what the bytes fields of a response contain.
+    /// With `needs_request`, that tells what the bytes fields contain.
     pub(super) fn decode_given<S: Sink>(
         &self,
         catalogue: &'static Catalogue,
@@ -38,12 +38,12 @@ impl Session {
         let (api, version) = exchange.api.filter(|_| exchange.kind == Kind::Api)?;
         let frame = self.frame(message);
         let (framing, bytes) = (frame.framing(), &frame.bytes);
+        let context =
+            if needs_request { self.context(catalogue, exchange) } else { Context::default() };
         Some(match direction {
-            Direction::Request => request(catalogue, framing, bytes, sink),
+            Direction::Request => request_given(catalogue, framing, bytes, context.group, sink),
             Direction::Response => {
                 let version = exchange.response_version.unwrap_or(version);
-                let context = needs_request.then(|| self.response_context(catalogue, exchange));
-                let context = context.flatten().unwrap_or_default();
                 response_given(catalogue, framing, bytes, (ApiKey(api), version), context, sink)
             }
         })

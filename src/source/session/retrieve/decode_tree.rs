@@ -9,8 +9,7 @@ use crate::message::annotate::is_suspect;
 use crate::message::redact::RedactionReport;
 use crate::message::tree::{Awaited, Builder, Tree, TreeBudget};
 use crate::protocol::decode::{
-    Decoded, Framing, has_response_context, request, response, response_context, response_given,
-    sasl_token,
+    Decoded, Framing, has_context, request_given, response, response_given, sasl_token,
 };
 use crate::protocol::event::{Code, Context, FieldRef, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::may_quote_secrets};
@@ -166,14 +165,15 @@ impl Session {
                 (tree, decoded)
             }
             (_, Some(_), Direction::Request) => {
+                let group = self.context(catalogue, exchange).group;
                 let (tree, decoded) = builder.decode_within(budget, bytes, |bytes, sink| {
-                    request(catalogue, framing, bytes, sink)
+                    request_given(catalogue, framing, bytes, group, sink)
                 });
                 (tree, Some(decoded))
             }
             (_, Some((key, version)), Direction::Response) => {
                 let version = exchange.response_version.unwrap_or(version);
-                let context = self.response_context(catalogue, exchange).unwrap_or_default();
+                let context = self.context(catalogue, exchange);
                 let (mut tree, decoded) = builder.decode_within(budget, bytes, |bytes, sink| {
                     response_given(catalogue, framing, bytes, (ApiKey(key), version), context, sink)
                 });
@@ -185,22 +185,23 @@ impl Session {
                 if may_quote_secrets(ApiKey(key)) {
                     tree.mask_quotes_of(request);
                 }
-                tree.check_searched_offsets(request);
+                self.with_judged_request(exchange, |request| {
+                    tree.judge((ApiKey(key), version), framing, request);
+                });
                 (tree, Some(decoded))
             }
         }
     }
 
-    /// What the request of `exchange` says about the content of its response.
-    pub(super) fn response_context(
-        &self,
-        catalogue: &'static Catalogue,
-        exchange: &Exchange,
-    ) -> Option<Context> {
-        exchange.api.filter(|&(key, _)| has_response_context(ApiKey(key)))?;
-        let gathered = self.bytes(exchange.request.as_ref()?);
-        let framing = Framing::Cut { holes: &gathered.missing };
-        Some(response_context(catalogue, framing, &gathered.bytes))
+    /// What requests say about the content of `exchange`.
+    pub(super) fn context(&self, catalogue: &'static Catalogue, exchange: &Exchange) -> Context {
+        match &exchange.request {
+            Some(request) if has_context(exchange.api_key()) => {
+                let frame = self.frame(request);
+                self.contexts.of(catalogue, frame.framing(), &frame.bytes)
+            }
+            _ => Context::default(),
+        }
     }
 }
 

@@ -39,6 +39,7 @@ impl Session {
         exchange.message(direction).is_some_and(|message| self.frame(message).missing.is_empty())
             && self.raw_decode_dyn(exchange, direction, &mut check).is_some()
             && !check.needs_tree
+            && (direction == Direction::Request || self.violations(exchange).is_empty())
     }
 
     /// Attaches to `tree` the diagnosis of `bytes` as one direction of an exchange.

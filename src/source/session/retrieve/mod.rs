@@ -18,6 +18,7 @@ mod secret_free;
 mod shared_cluster_ids;
 mod topic_instances;
 mod validation;
+mod violations;
 
 pub use decode_tree::DecodedMessage;
 pub(crate) use entities::Entity;

@@ -20,7 +20,9 @@ impl Session {
                 self.raw_decode_dyn(exchange, direction, &mut counter);
             }
         }
-        counter.n_problems
+        let violations = self.violations(exchange);
+        let warnings = violations.iter().filter(|it| it.problem.severity > Severity::Note);
+        counter.n_problems.saturating_add(warnings.count() as u32)
     }
 
     /// The number of problems among the default fields of an exchange. Validation takes far longer than

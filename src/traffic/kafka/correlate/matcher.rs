@@ -166,6 +166,7 @@ impl Correlator {
                 api_key,
                 request_version,
                 version,
+                has_reused_id: self.pending.reuses_ids(),
             }),
             standing: request.match_status(),
         })
@@ -211,7 +212,13 @@ impl Correlator {
                 let bytes = window.bytes(frame.at, frame.len as usize);
                 version = self.check_version(bytes, api_key, request_version, classification);
             }
-            Some(MatchedRequest { ticket: request.exchange, api_key, request_version, version })
+            Some(MatchedRequest {
+                ticket: request.exchange,
+                api_key,
+                request_version,
+                version,
+                has_reused_id: self.pending.reuses_ids(),
+            })
         });
         Some(StreamEvent::Response { frame, correlation_id, answers: matched, standing: status })
     }

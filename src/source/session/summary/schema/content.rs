@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::protocol::decode::{Framing, response_context};
 use crate::protocol::event::{Context, GroupType, Problem, ProblemSink, Scope, Sink};
 use crate::protocol::payload::{group_data, group_structures};
-use crate::protocol::schema::{ApiKey, Catalogue, FieldContent};
+use crate::protocol::schema::{ApiKey, FieldContent};
 
 /// Far more members than join groups at one time. Beyond it, the oldest request is forgotten.
 const MAX_GROUP_REQUESTS: usize = 1 << 14;
@@ -42,11 +41,11 @@ pub(super) struct GroupTypes(BTreeMap<u32, GroupType>);
 
 impl GroupTypes {
     #[cold]
-    pub(super) fn remember(&mut self, catalogue: &'static Catalogue, row: u32, request: &[u8]) {
+    pub(super) fn remember(&mut self, row: u32, group: GroupType) {
         if self.0.len() >= MAX_GROUP_REQUESTS {
             self.0.pop_first();
         }
-        self.0.insert(row, response_context(catalogue, Framing::Sized, request).group);
+        self.0.insert(row, group);
     }
 
     /// The context in which to decode the response of `row`.

@@ -15,9 +15,9 @@ use std::{
 
 use super::{Facts, Summariser};
 use crate::protocol::decode::{
-    Framing, fits_only, only_response, request, response, response_given,
+    Contexts, Framing, fits_only, only_response, request, request_given, response, response_given,
 };
-use crate::protocol::event::{DynSink, Sink};
+use crate::protocol::event::{DynSink, GroupType, Sink};
 use crate::protocol::explain::{Cluster, ClusterFact, ErrorCode, FactCollector};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
 use crate::protocol::wire::Pieces;
@@ -42,6 +42,7 @@ pub struct SchemaSummariser {
     bodies: BodyLocator,
     cluster: Cluster,
     listener: FactCollector,
+    contexts: Contexts,
     group_types: GroupTypes,
     /// For responses without a request, the API and version if exactly one is plausible, and whether
     /// any other fits at all. The key is a hash of the bytes after the correlation id, since most
@@ -67,18 +68,20 @@ impl SchemaSummariser {
             bodies: BodyLocator::new(catalogue),
             cluster: Cluster::default(),
             listener: FactCollector::default(),
+            contexts: Contexts::default(),
             group_types: GroupTypes::default(),
             orphans: HashMap::new(),
             orphan_budget: ORPHAN_BUDGET_BYTES,
         }
     }
 
-    /// A summariser that starts with the names in `cluster`.
-    pub(crate) fn with_cluster(
+    /// A summariser that starts with the names in `cluster`, and adds to `contexts`.
+    pub(crate) fn sharing(
         catalogue: &'static Catalogue,
         cluster: Cluster,
+        contexts: Contexts,
     ) -> SchemaSummariser {
-        SchemaSummariser { cluster, ..SchemaSummariser::new(catalogue) }
+        SchemaSummariser { cluster, contexts, ..SchemaSummariser::new(catalogue) }
     }
 
     fn sink<'d>(&'d mut self, facts: &'d mut Facts) -> FactSink<'d> {
@@ -171,15 +174,17 @@ impl SchemaSummariser {
 impl Summariser for SchemaSummariser {
     fn request(&mut self, head: &RequestHeader, frame: &[u8], facts: &mut Facts) {
         let catalogue = self.catalogue;
+        let mut group = GroupType::Unknown;
+        if states_group_type(ApiKey(head.api_key)) {
+            group = self.contexts.of(catalogue, Framing::Sized, frame).group;
+            self.group_types.remember(facts.row, group);
+        }
         let body = self.bodies.request(head, frame);
         if !self.try_fast_path(body, Direction::Request, facts) {
             request(catalogue, framing(frame), frame, &mut self.sink(facts));
             examine(ApiKey(head.api_key), Direction::Request, facts, &|sink| {
-                request(catalogue, framing(frame), frame, &mut DynSink(sink));
+                request_given(catalogue, framing(frame), frame, group, &mut DynSink(sink));
             });
-        }
-        if states_group_type(ApiKey(head.api_key)) {
-            self.group_types.remember(catalogue, facts.row, frame);
         }
         self.learn(facts);
     }

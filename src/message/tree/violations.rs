@@ -1,0 +1,38 @@
+//! Attaches the rules that a response breaks to the fields that break them.
+
+use super::{NodeId, NodeProblem, Tree};
+use crate::protocol::decode::Framing;
+use crate::protocol::event::{Code, FieldRef, Problem};
+use crate::protocol::rules::{Encoded, violations};
+use crate::protocol::schema::ApiKey;
+
+impl Tree {
+    /// Holds this response against the rules of its API and version.
+    pub(crate) fn judge(
+        &mut self,
+        layout: (ApiKey, i16),
+        framing: Framing<'_>,
+        request: Option<Encoded<'_>>,
+    ) {
+        let bytes = self.raw_bytes(self.span(NodeId::ROOT));
+        for violation in violations(layout, (framing, bytes), request) {
+            let field = self.nodes().find(|&id| self.is_place_of(id, &violation.problem));
+            if let Some(id) = field {
+                self.contradict(id, violation.rule.requirement(), violation.problem);
+            }
+        }
+    }
+
+    /// Whether other fields contradict the field `id`, so that it does not mean what it usually does.
+    pub(crate) fn is_contradicted(&self, id: NodeId) -> bool {
+        self.problems.iter().any(|NodeProblem { problem, .. }| {
+            problem.code == Code::Inconsistent && self.is_place_of(id, problem)
+        })
+    }
+
+    fn is_place_of(&self, id: NodeId, problem: &Problem) -> bool {
+        let span = self.span(id);
+        (span.buffer, span.at) == (problem.span.buffer, problem.span.at)
+            && self.node(id).map(FieldRef::from) == Some(problem.place)
+    }
+}
