@@ -9,6 +9,7 @@ mod catalogue;
 mod definition;
 mod embedded;
 pub(crate) mod error_codes;
+mod field_names;
 mod load;
 mod narrow;
 mod nearest;
@@ -26,6 +27,7 @@ pub use api::{
 };
 pub use catalogue::{Catalogue, Direction, ResponseShape};
 pub use definition::{Definition, Field, Kind, StructDefinition, Type};
+pub(crate) use field_names::is_credential_field;
 pub use load::{LoadError, load};
 pub use narrow::narrowed;
 pub use nearest::nearest;

@@ -5,7 +5,7 @@ use std::iter;
 
 use super::{NodeId, Tree};
 use crate::protocol::event::Shape;
-use crate::protocol::schema::{Catalogue, secrets::is_credential_field};
+use crate::protocol::schema::{Catalogue, is_credential_field};
 
 /// Whether any loaded definition adds a field that is named like a credential.
 #[inline]

@@ -8,8 +8,8 @@ mod response_shapes;
 use std::{borrow::Cow, collections::BTreeSet, sync::OnceLock};
 
 use super::{
-    ApiKey, Definition, Kind, LoadError, Plan, ReleaseDefinition, Versions, embedded, load,
-    secrets::is_credential_field,
+    ApiKey, Definition, Kind, LoadError, Plan, ReleaseDefinition, Versions, embedded,
+    field_names::is_credential_field, load,
 };
 
 pub use response_shapes::ResponseShape;

@@ -16,7 +16,8 @@ use std::{collections::HashSet, sync::LazyLock};
 
 use regex::bytes::Regex;
 
-use super::{ApiKey, Catalogue, Direction, Plan};
+pub(crate) use super::field_names::is_error_message;
+use super::{ApiKey, Catalogue, Direction, Plan, field_names::CREDENTIAL_WORDS};
 
 /// The placeholder for a secret.
 pub(crate) const HIDDEN: &str = "***";
@@ -62,7 +63,7 @@ const SECRET_FIELDS: &[(&str, &[&str], Sensitivity)] = &[
 ];
 
 /// The built-in secret fields of a message, and when they are secret. A message also counts if a loaded
-/// definition gives it a field that [is named like a credential](is_credential_field).
+/// definition gives it a field that [is named like a credential](super::is_credential_field).
 pub(crate) fn secret_fields(message: &str) -> Option<(&'static [&'static str], Sensitivity)> {
     match SECRET_FIELDS.iter().find(|row| row.0 == message) {
         Some(&(_, fields, sensitivity)) => Some((fields, sensitivity)),
@@ -70,28 +71,6 @@ pub(crate) fn secret_fields(message: &str) -> Option<(&'static [&'static str], S
             Catalogue::current().with_added_credentials().contains(message).then_some((&[], Always))
         }
     }
-}
-
-/// Whether the name of a field suggests a credential.
-pub(crate) fn is_credential_field(name: &str) -> bool {
-    const WORDS: [&str; 13] = [
-        "accesskey",
-        "apikey",
-        "authbytes",
-        "bearer",
-        "hmac",
-        "jwt",
-        "passwd",
-        "privatekey",
-        "salt",
-        "sessionkey",
-        "signature",
-        "ticket",
-        "token",
-    ];
-    let lowercase = name.to_lowercase().replace('_', "");
-    !is_error_message(name)
-        && CREDENTIAL_WORDS.iter().chain(&WORDS).any(|word| lowercase.contains(word))
 }
 
 /// Whether messages of an API carry credentials in normal use, in any version.
@@ -105,11 +84,6 @@ pub(crate) fn carries_secrets(api: ApiKey, direction: Direction) -> bool {
 pub(crate) fn may_quote_secrets(api: ApiKey) -> bool {
     let definition = Catalogue::current().api(api, Direction::Request);
     definition.is_some_and(|definition| secret_fields(&definition.name).is_some())
-}
-
-/// Whether a field of this name holds a broker's explanation of an error.
-pub(crate) fn is_error_message(field: &str) -> bool {
-    field.ends_with("ErrorMessage")
 }
 
 /// The offset after the correlation id, if a frame with or without its size starts like a request
@@ -190,9 +164,6 @@ pub(crate) fn is_public_text(bytes: &[u8]) -> bool {
     str::from_utf8(bytes).is_ok_and(|text| text.chars().all(is_plain))
         && !urls::may_have_credentials(bytes)
 }
-
-const CREDENTIAL_WORDS: [&str; 6] =
-    ["password", "passphrase", "secret", "jaas", "credential", "keystore.key"];
 
 /// Whether a config name suggests a credential.
 pub(crate) fn is_credential_config(name: &[u8]) -> bool {

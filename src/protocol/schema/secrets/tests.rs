@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::{SECRET_FIELDS, is_credential_field};
+use super::SECRET_FIELDS;
+use crate::protocol::schema::is_credential_field;
 use crate::protocol::schema::{Catalogue, Field};
 
 /// The bytes fields, and the strings named like a credential, that are known to hold no secret.
