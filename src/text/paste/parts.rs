@@ -17,7 +17,7 @@ use super::{
 };
 use crate::message::tree::{NodeId, Secrecy, Tree};
 use crate::protocol::decode::{RequestHeader, Requests};
-use crate::protocol::event::Role;
+use crate::protocol::event::{Code, Role};
 use crate::protocol::schema::{
     Catalogue,
     secrets::{connect::is_config_fragment, secret_fields},
@@ -212,7 +212,11 @@ fn is_harmless_start(item: &PasteItem) -> bool {
     let root = item.tree.node(NodeId::ROOT);
     item.is_decoded
         && item.header().is_none_or(|header| header.plan.is_some())
-        && item.tree.has_errors()
+        && item
+            .tree
+            .problems()
+            .iter()
+            .any(|it| matches!(it.problem.code, Code::Short | Code::ImpossibleCount))
         && !item.tree.may_hold_records()
         && root.is_some_and(|root| secret_fields(root.name).is_none())
 }

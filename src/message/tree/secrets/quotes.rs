@@ -31,12 +31,11 @@ const BROKER_LOGGER: i8 = 8;
 pub(super) const QUOTING_RESPONSES: [&str; 3] =
     ["AlterConfigsResponse", "IncrementalAlterConfigsResponse", "SaslAuthenticateResponse"];
 
-/// Whether a config that Kafka does not define is a flag or a small number. Ordinary errors have such
+/// Whether a config that Kafka does not define is a flag or a digit. Ordinary errors have such
 /// words too.
 fn is_plain_setting(name: &[u8], value: &[u8]) -> bool {
-    let is_number = value.iter().all(|byte| byte.is_ascii_digit() || b"-.".contains(byte));
     let is_flag = [&b"true"[..], b"false"].iter().any(|flag| value.eq_ignore_ascii_case(flag));
-    !is_credential_config(name) && (is_flag || is_number && value.len() < MIN_QUOTE_LEN)
+    !is_credential_config(name) && (is_flag || matches!(value, [b'0'..=b'9'] | b"-1"))
 }
 
 impl Tree {
