@@ -28,7 +28,10 @@ pub(super) fn requirement(shape: &Shape) -> (String, String) {
             let text = format!("must have one entry for each of the request's {asked}");
             (path(|level| level.answered.name), text)
         }
-        Shape::Holds(test) => (test.path.text.to_owned(), format!("must be {}", complement(test))),
+        Shape::Holds(test) => {
+            let verb = if test.path.last() == "Records" { "have an offset of" } else { "be" };
+            (test.path.text.to_owned(), format!("must {verb} {}", complement(test)))
+        }
         Shape::Lists(list, value) => {
             (list.first().to_owned(), format!("must have {}", name(value)))
         }
@@ -77,12 +80,14 @@ pub(super) fn description(rule: &Rule, api: ApiKey, version: i16) -> Option<Stri
     if Path::new("NextCursor").starts_in(bodies.1) {
         text += ". Only those from the request's Cursor to NextCursor are due";
     }
-    text += &format!(". If one is missing, {}.", rule.effect);
-    text += &match rule.surplus_effect {
-        Some(effect) => format!(" If one was not requested, {effect}."),
-        None => " One that was not requested is only a note.".to_owned(),
-    };
-    Some(text)
+    let missing = rule.effect;
+    Some(match rule.surplus_effect {
+        Some(surplus) if surplus == missing => format!("{text}. Otherwise, {missing}."),
+        Some(surplus) => {
+            format!("{text}. If one is missing, {missing}. If one was not requested, {surplus}.")
+        }
+        None => format!("{text}. If one is missing, {missing}. A surplus one is only a note."),
+    })
 }
 
 /// Whether the bodies of a request and its response have the fields that `test` reads.

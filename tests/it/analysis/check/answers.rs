@@ -7,7 +7,7 @@ use crate::support::{
     batch_builder::Batch,
     capture_builder::{Traffic, lines},
     payload::{encoded, hex},
-    planted_secrets::framed,
+    planted_secrets::{export, framed},
     program::kafscope,
     recording::{findings_of, recordings},
 };
@@ -74,8 +74,12 @@ fn a_broken_rule_is_reported_once_and_shown_at_its_field() {
     assert!(
         finding["message"].as_str().unwrap().contains("LeaderId is 0, but Brokers has only 1; ")
     );
-    assert_eq!(problems(&traffic.json(&["show"])), vec![format!("inconsistent {path}"); 3]);
-    assert_eq!(problems(&traffic.json(&["show", "--redact"])).len(), 3);
+    assert_eq!(
+        problems(&traffic.json(&["show", "--filter", "true"])),
+        vec![format!("inconsistent {path}"); 3]
+    );
+    let redacted = export(&traffic.file(), "html", &["--redact"]).0;
+    assert!(String::from_utf8(redacted).unwrap().contains("but Brokers has only 1"));
     assert_eq!(traffic.json(&["list", "--filter", "problems > 0"]).len(), 3);
     assert_eq!(traffic.run(&["check", "--fail-on", "warning"]).status, 1);
 }
@@ -104,7 +108,7 @@ fn a_reused_correlation_id_leaves_only_the_rules_about_the_response() {
     for (line, direction) in text.lines().zip([Direction::Request, Direction::Response].repeat(2)) {
         traffic.send(1, direction, &hex::decode(line).unwrap());
     }
-    assert_eq!(problems(&traffic.json(&["show"])), expected);
+    assert_eq!(problems(&traffic.json(&["show", "--filter", "true"])), expected);
 }
 
 #[test]
@@ -124,8 +128,9 @@ fn the_library_judges_a_response_by_itself_and_repair_changes_nothing() {
 #[test]
 fn a_problem_quotes_no_credential() {
     let topic = "https://admin:hunter2-hunter2@registry";
-    let text = paste(("Metadata", 3, 8), 7, &asking_for(topic), &metadata("orders", 1));
-    let shown = kafscope(&["decode", "--wide"], text).stdout;
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, "shop", METADATA, &asking_for(topic), &metadata("orders", 1));
+    let shown = inconsistencies(&traffic.json(&["check"]))[0]["message"].to_string();
     assert!(shown.contains("has no entry for ***") && !shown.contains("hunter2"), "{shown}");
 }
 
@@ -178,7 +183,9 @@ fn sync_group_takes_the_protocol_type_from_join_group() {
         traffic.exchange(1, "shop", ("SyncGroup", 3), &sync, &synced);
         let text = paste(("JoinGroup", 11, 5), 1, &join, &joined)
             + &paste(("SyncGroup", 14, 3), 2, &sync, &synced);
-        for found in [pasted_problems(&text), problems(&traffic.json(&["show"]))] {
+        for found in
+            [pasted_problems(&text), problems(&traffic.json(&["show", "--filter", "true"]))]
+        {
             let n_diagnoses = found.iter().filter(|it| it.starts_with("diagnosis")).count();
             assert_eq!(
                 (n_diagnoses, found.is_empty()),
