@@ -60,7 +60,7 @@ mod tests {
             ("show samples/top* 1", "show samples/topics.pcap 1"),
             ("list - --keylog LIC*", "list - --keylog LICENSE"),
             ("list - --key-schema LIC*", "list - --key-schema LICENSE"),
-            ("diff samples/*.pcap", "diff samples/malformed.pcap samples/topics.pcap"),
+            ("diff samples/t*.pcap*", "diff samples/tls.pcapng samples/topics.pcap"),
         ] {
             assert_eq!(expanded(line), expected);
         }

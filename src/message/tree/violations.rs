@@ -3,8 +3,8 @@
 use super::{NodeId, NodeProblem, Tree};
 use crate::protocol::decode::Framing;
 use crate::protocol::event::{Code, FieldRef, Problem};
-use crate::protocol::rules::{Encoded, violations};
-use crate::protocol::schema::ApiKey;
+use crate::protocol::rules::{Encoded, Violation, body_violations, violations};
+use crate::protocol::schema::{ApiKey, Plan};
 
 impl Tree {
     /// Holds this response against the rules of its API and version.
@@ -15,7 +15,16 @@ impl Tree {
         request: Option<Encoded<'_>>,
     ) {
         let bytes = self.raw_bytes(self.span(NodeId::ROOT));
-        for violation in violations(layout, (framing, bytes), request) {
+        self.add_violations(violations(layout, (framing, bytes), request));
+    }
+
+    /// Like [`Tree::judge`], if this is the body of a response without its header.
+    pub(crate) fn judge_body(&mut self, plan: &'static Plan) {
+        self.add_violations(body_violations(plan, self.raw_bytes(self.span(NodeId::ROOT))));
+    }
+
+    fn add_violations(&mut self, violations: Vec<Violation>) {
+        for violation in violations {
             let field = self.nodes().find(|&id| self.is_place_of(id, &violation.problem));
             if let Some(id) = field {
                 self.contradict(id, violation.rule.requirement(), violation.problem);

@@ -13,8 +13,8 @@ pub(super) type KeyValue<'a> = (Value<'a>, Option<Value<'a>>);
 
 /// A difference between the keys of the two messages.
 pub(super) enum Mismatch<'a> {
-    /// The response's `list` lacks `keys`.
-    Missing { list: Field<'a>, keys: Vec<KeyValue<'a>> },
+    /// The response's `list`, in the entry with the key `owner`, lacks `keys`.
+    Missing { list: Field<'a>, owner: KeyValue<'a>, keys: Vec<KeyValue<'a>> },
     /// The response has `key` in `field`, but the request has only `asked`.
     Surplus { list: Field<'a>, field: Field<'a>, key: KeyValue<'a>, asked: Vec<KeyValue<'a>> },
     /// The response has `key` in `field` once too often.
@@ -35,6 +35,18 @@ struct Entry<'a> {
     element: Field<'a>,
     /// The field that holds the key.
     field: Field<'a>,
+}
+
+impl Entry<'_> {
+    /// Whether it has an error for a key that the broker could not echo: a deleted topic's id, or an
+    /// unknown type of resource.
+    fn is_anonymous_error(&self) -> bool {
+        self.element.error_code() != 0
+            && match self.key {
+                (Value::Id(id), None) => id.is_nil(),
+                (first, second) => first == Value::Int(0) && second.is_some(),
+            }
+    }
 }
 
 impl<'a> Matching<'a> {
@@ -73,7 +85,7 @@ impl<'a> Matching<'a> {
             match (requested, with_key(&answered, key)) {
                 (_, []) => {
                     let has_content = |it: &Entry<'_>| has_keys(it.element, inner, |it| &it.asked);
-                    if is_due(key.0) && requested.iter().any(has_content) {
+                    if key.0 != Value::Null && is_due(key.0) && requested.iter().any(has_content) {
                         missing.push(key);
                     }
                 }
@@ -89,8 +101,9 @@ impl<'a> Matching<'a> {
                 }
             }
         }
-        if !missing.is_empty() {
-            self.mismatches.push(Mismatch::Missing { list, keys: missing });
+        if !missing.is_empty() && !answered.iter().any(Entry::is_anonymous_error) {
+            let owner = answering.first()?.key;
+            self.mismatches.push(Mismatch::Missing { list, owner, keys: missing });
         }
         // One example stands for a list, which may have every topic of the cluster.
         let surplus = answered.iter().filter(|it| {

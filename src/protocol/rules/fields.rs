@@ -6,7 +6,7 @@ use std::iter;
 use uuid::Uuid;
 
 use super::Encoded;
-use crate::protocol::decode::{Decoded, Framing};
+use crate::protocol::decode::Framing;
 use crate::protocol::event::{
     self, Descend, FieldRef, Node, Problem, RejectedAt, Role, Severity, Shape, Sink,
 };
@@ -142,10 +142,10 @@ pub(super) struct Fields<'a> {
 }
 
 impl<'a> Fields<'a> {
-    /// Returns `None` if the message is malformed or incomplete.
+    /// Returns `None` if the message is malformed or incomplete, or `decode` says that its type is unknown.
     pub(super) fn read(
         message: Encoded<'a>,
-        decode: impl FnOnce(Encoded<'a>, &mut Fields<'a>) -> Decoded,
+        decode: impl FnOnce(&mut Fields<'a>) -> bool,
     ) -> Option<Fields<'a>> {
         let (framing, bytes) = message;
         if matches!(framing, Framing::Cut { .. }) {
@@ -159,8 +159,7 @@ impl<'a> Fields<'a> {
             open: Vec::new(),
             is_malformed: false,
         };
-        decode(message, &mut fields).plan?;
-        (!fields.is_malformed).then_some(fields)
+        (decode(&mut fields) && !fields.is_malformed).then_some(fields)
     }
 
     pub(super) fn root(&self) -> Field<'_> {

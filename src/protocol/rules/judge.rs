@@ -161,6 +161,11 @@ impl<'a> Judge<'a> {
             Relation::Set => Some(value.is_set()),
             Relation::Unset => Some(!value.is_set()),
             Relation::Within(range) => Some(range.contains(&value.number()?)),
+            Relation::SendersOwn => {
+                let is_own =
+                    field.get("MemberId")?.value() == self.request?.get("MemberId")?.value();
+                Some(is_own && field.get("Assignment")?.value().is_set())
+            }
             Relation::Listed(path) => {
                 let at = self.start(path, owner)?.span().at;
                 cache.take_if(|(cached, _)| *cached != at);

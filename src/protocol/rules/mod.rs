@@ -19,9 +19,9 @@ pub(crate) use wording::RULES_INTRO;
 
 use fields::Fields;
 
-use crate::protocol::decode::{self, Framing};
-use crate::protocol::event::{Problem, Severity};
-use crate::protocol::schema::{ApiKey, Catalogue};
+use crate::protocol::decode::{self, Framing, StructurePrefix};
+use crate::protocol::event::{DynSink, Problem, ProblemSink, Scope, Severity};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, Kind, Plan};
 
 /// The bytes of one message.
 pub(crate) type Encoded<'a> = (Framing<'a>, &'a [u8]);
@@ -54,17 +54,53 @@ pub(crate) fn violations(
     request: Option<Encoded<'_>>,
 ) -> Vec<Violation> {
     let (catalogue, rules) = (Catalogue::current(), table::rules(api));
+    let (framing, bytes) = response;
     let judged = || {
-        let response = Fields::read(response, |(framing, bytes), sink| {
-            decode::response(catalogue, framing, bytes, api, version, sink)
+        let fields = Fields::read(response, |sink| {
+            decode::response(catalogue, framing, bytes, api, version, sink).plan.is_some()
         })?;
         let request = match request {
-            Some(request) => Some(Fields::read(request, |(framing, bytes), sink| {
-                decode::request(catalogue, framing, bytes, sink)
+            Some((framing, bytes)) => Some(Fields::read((framing, bytes), |sink| {
+                decode::request(catalogue, framing, bytes, sink).plan.is_some()
             })?),
             None => None,
         };
-        Some(judge::judge(rules, version, response.root(), request.as_ref().map(Fields::root)))
+        Some(judge::judge(rules, version, fields.root(), request.as_ref().map(Fields::root)))
     };
-    if rules.is_empty() { Vec::new() } else { judged().unwrap_or_default() }
+    let found = if rules.is_empty() { Vec::new() } else { judged().unwrap_or_default() };
+    unless_records_are_malformed(found, api, |sink| {
+        decode::response(catalogue, framing, bytes, api, version, sink);
+    })
+}
+
+/// Like [`violations`], for a body without a header. There are none unless `plan` is a response's.
+pub(crate) fn body_violations(plan: &'static Plan, bytes: &[u8]) -> Vec<Violation> {
+    let (Some(api), Kind::Response) = (plan.api(), plan.kind) else {
+        return Vec::new();
+    };
+    let fields = Fields::read((Framing::Bare, bytes), |sink| {
+        decode::structure(plan, StructurePrefix::None, bytes, sink);
+        true
+    });
+    let found = fields.map(|it| judge::judge(table::rules(api), plan.version, it.root(), None));
+    unless_records_are_malformed(found.unwrap_or_default(), api, |sink| {
+        decode::structure(plan, StructurePrefix::None, bytes, sink);
+    })
+}
+
+/// Rules trust the headers of batches. Checking those is costly, so it waits for a violation.
+fn unless_records_are_malformed(
+    mut found: Vec<Violation>,
+    api: ApiKey,
+    decode: impl FnOnce(&mut DynSink<'_>),
+) -> Vec<Violation> {
+    if !found.is_empty() && api.records_direction() == Some(Direction::Response) {
+        let mut on_problem = |problem: Problem| {
+            if problem.severity == Severity::Error {
+                found.clear();
+            }
+        };
+        decode(&mut DynSink(&mut ProblemSink(Scope::OUTER, &mut on_problem)));
+    }
+    found
 }

@@ -92,6 +92,8 @@ pub(super) enum Relation {
     Set,
     Unset,
     Within(RangeInclusive<i64>),
+    /// It is an element of SyncGroup's `Assignments` that gives the sender something.
+    SendersOwn,
     /// It is one of the values at the path.
     Listed(Path),
     /// It stands in this order to the value at the path, unless either is null.
@@ -166,7 +168,7 @@ impl Test {
     pub(super) fn operand(&self) -> Option<&Path> {
         match &self.relation {
             Relation::Listed(path) | Relation::Compared(_, path) => Some(path),
-            Relation::Set | Relation::Unset | Relation::Within(_) => None,
+            Relation::Set | Relation::Unset | Relation::Within(_) | Relation::SendersOwn => None,
         }
     }
 

@@ -9,7 +9,7 @@ use super::path::{Path, Step};
 use super::rule::{Key, KeyedList, Order, Relation, Rule, Shape, Test};
 use super::{Violation, table, violations, wording};
 use crate::protocol::decode::{self, Framing};
-use crate::protocol::encode::{body, request_frame, response_frame};
+use crate::protocol::encode::{body, example_frame, request_frame, response_frame};
 use crate::protocol::event::{Role, Severity};
 use crate::protocol::schema::{
     ApiKey, Catalogue, Direction, FieldPlan, Plan, StructPlan, TypePlan,
@@ -138,8 +138,16 @@ impl Exchange {
     /// The offset of the response's field at the JSON `pointer`.
     fn offset(&self, pointer: &str) -> usize {
         let [_, response] = self.frames();
-        let fields = Fields::read((Framing::Sized, &response), |(framing, bytes), sink| {
-            decode::response(Catalogue::current(), framing, bytes, self.api, self.version, sink)
+        let fields = Fields::read((Framing::Sized, &response), |sink| {
+            decode::response(
+                Catalogue::current(),
+                Framing::Sized,
+                &response,
+                self.api,
+                self.version,
+                sink,
+            );
+            true
         });
         fn descend<'a>(field: Field<'a>, step: &str) -> Field<'a> {
             step.parse().map_or_else(|_| field.get(step), |idx| field.children().nth(idx)).unwrap()
@@ -276,6 +284,50 @@ fn every_row_covers_a_version_and_names_fields_that_exist() {
             }
         }
     }
+}
+
+#[test]
+fn the_examples_break_no_rule() {
+    for (api, version) in layouts() {
+        let [request, response] = [Direction::Request, Direction::Response]
+            .map(|it| example_frame(Catalogue::current(), plan(api, it, version)).unwrap());
+        let request = Some((Framing::Sized, request.as_slice()));
+        let found = violations((api, version), (Framing::Sized, &response), request);
+        assert!(found.is_empty(), "{api} {version}: {}", found[0].problem.message);
+    }
+}
+
+#[test]
+fn a_key_is_not_missing_if_an_error_answers_it_under_another() {
+    let seed = Seed { prefix: "orders".into(), len: 2, rotation: 0 };
+    for (api, version, entry, (key, unknown)) in [
+        (ApiKey::DESCRIBE_CONFIGS, 2, "/Results/1", ("ResourceType", json!(0))),
+        (ApiKey::METADATA, 12, "/Topics/1", ("TopicId", json!(Uuid::nil().to_string()))),
+    ] {
+        let mut exchange = seed.exchange(api, version);
+        exchange.at(entry)[key] = unknown;
+        assert!(!exchange.violations().is_empty(), "{api}");
+        exchange.at(entry)["ErrorCode"] = json!(42);
+        assert!(exchange.violations().is_empty(), "{api}");
+    }
+}
+
+#[test]
+fn only_the_senders_own_assignment_is_due() {
+    let mut exchange =
+        Seed { prefix: "m".into(), len: 2, rotation: 0 }.exchange(ApiKey::SYNC_GROUP, 3);
+    exchange.response["Assignment"] = json!("");
+    for (emptied, n_violations) in [(1, 1), (0, 0)] {
+        exchange.request["Assignments"][emptied]["Assignment"] = json!("");
+        assert_eq!(exchange.violations().len(), n_violations);
+    }
+}
+
+#[test]
+fn a_batch_whose_header_is_wrong_is_not_judged() {
+    let mut exchange = Seed { prefix: "t".into(), len: 2, rotation: 0 }.exchange(ApiKey::FETCH, 12);
+    exchange.at("/Responses/0/Partitions/0/Records/0")["last_offset_delta"] = json!(0);
+    assert!(exchange.violations().is_empty());
 }
 
 proptest! {

@@ -110,6 +110,7 @@ fn complement(test: &Test) -> String {
     match &test.relation {
         Relation::Set => "set".to_owned(),
         Relation::Unset => "not set".to_owned(),
+        Relation::SendersOwn => "set for its own MemberId".to_owned(),
         Relation::Within(range) => match (*range.start(), *range.end()) {
             (min, i64::MAX) => format!("at least {min}"),
             (min, max) if min == max => min.to_string(),
@@ -149,11 +150,14 @@ pub(super) fn failure(rule: &Rule, test: &Test, field: Field<'_>, others: &[Fiel
     let others = some_of(others.iter().map(|&other| field_text(other)));
     let contrast = match &test.relation {
         Relation::Set if field.value().number().is_some() => ", expected at least 0".to_owned(),
-        Relation::Set | Relation::Unset => String::new(),
+        Relation::Set | Relation::Unset | Relation::SendersOwn => String::new(),
         Relation::Within(_) => format!(", expected {}", complement(test)),
         Relation::Listed(path) => {
             let owner = if path.is_in_request { "the request's " } else { "" };
             format!(", but {owner}{} has {}", path.first(), only(others))
+        }
+        Relation::Compared(_, path) if others == field_text(field) => {
+            format!(", and so is {}", name(path))
         }
         Relation::Compared(_, path) => format!(", but {} is {others}", name(path)),
     };
@@ -163,8 +167,11 @@ pub(super) fn failure(rule: &Rule, test: &Test, field: Field<'_>, others: &[Fiel
 pub(super) fn mismatch(rule: &Rule, mismatch: &Mismatch<'_>) -> String {
     let keys = |keys: &[KeyValue<'_>]| some_of(keys.iter().map(|&key| key_text(key)));
     match mismatch {
-        Mismatch::Missing { list, keys: missing } => {
-            let (list, missing) = (list.name(), keys(missing));
+        Mismatch::Missing { list, owner, keys: missing } => {
+            let (mut list, missing) = (list.name().to_owned(), keys(missing));
+            if owner.0 != Value::Null {
+                list += &format!(" of {}", key_text(*owner));
+            }
             format!(
                 "{list} has no entry for {missing}, which the request asks for; {}",
                 rule.effect
@@ -235,9 +242,9 @@ fn field_text(field: Field<'_>) -> String {
 fn value_text(value: Value<'_>) -> String {
     match value {
         Value::Null => "null".to_owned(),
-        Value::Text([]) | Value::Bytes([]) | Value::List(0) => "empty".to_owned(),
+        Value::Bytes([]) | Value::List(0) => "empty".to_owned(),
         Value::Text(text) if has_secret(text) || !is_public_text(text) => HIDDEN.to_owned(),
-        Value::Text(text) => format!("{:?}", String::from_utf8_lossy(text)),
+        Value::Text(text) => format!("'{}'", String::from_utf8_lossy(text)),
         Value::Id(id) => base64(id),
         Value::Bytes(bytes) => n_bytes(bytes.len() as u64),
         Value::Int(_) | Value::Records(_) | Value::List(_) | Value::Struct => {

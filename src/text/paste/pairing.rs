@@ -9,7 +9,7 @@ use super::{
         label::is_exact,
         raw_evidence::{header_offset, int32, is_size_prefixed},
     },
-    item::PasteItem,
+    item::{ItemKind, PasteItem},
 };
 use crate::message::{
     annotate::decode_message,
@@ -85,6 +85,9 @@ pub(super) fn judge(
     framing: Framing<'_>,
     item: &mut PasteItem,
 ) {
+    if let ItemKind::Structure(plan) = item.kind {
+        return item.tree.judge_body(plan);
+    }
     let Some(header) = item.header().filter(|header| header.direction == Direction::Response)
     else {
         return;

@@ -49,6 +49,9 @@ pub(super) fn decode_structure(
         _ => plan_from_prefix(catalogue, plan, bytes)?,
     };
     let mut tree = strict_plan(plan, lead, bytes);
+    if purpose == Purpose::Display {
+        tree.judge_body(plan);
+    }
     if purpose == Purpose::Display && tree.has_errors() {
         match lead {
             StructurePrefix::None => {

@@ -139,7 +139,7 @@ impl<'s> SessionSource<'s> {
             }
             Target::Error => return has_error.then_some(Side::Response),
             Target::Problem => {
-                return (exchange.problems > 0)
+                return (exchange.problems > 0 || self.breaks_rule(exchange))
                     .then(|| self.problem_side(index, exchange))
                     .flatten();
             }
@@ -176,13 +176,20 @@ impl<'s> SessionSource<'s> {
             let is_request = self.has_problems(exchange, Side::Request);
             return Some(if is_request { Side::Request } else { Side::Response });
         }
-        (!index.errors(exchange).is_empty()).then_some(Side::Response)
+        (!index.errors(exchange).is_empty() || self.breaks_rule(exchange)).then_some(Side::Response)
+    }
+
+    /// Whether `check` has cited the exchange, and its response breaks a rule.
+    fn breaks_rule(&self, exchange: &Exchange) -> bool {
+        Verdicts::of(self.session).evidence.contains(&exchange.n)
+            && !self.session.violations(exchange).is_empty()
     }
 
     /// The index does not record which side has a problem, so this decodes the message.
     fn has_problems(&self, exchange: &Exchange, side: Side) -> bool {
         let tree = || self.session.outline(exchange, direction(side));
         exchange.problems > 0 && tree().is_some_and(|tree| !tree.problems().is_empty())
+            || side == Side::Response && self.breaks_rule(exchange)
     }
 }
 

@@ -100,7 +100,8 @@ pub(super) fn explain(kind: Kind) -> Explanation {
         ),
         Kind::Irregular => Explanation::new(
             "A message violates the protocol but can be decoded, or its subscription or \
-             assignment is malformed.",
+             assignment is malformed. Or a response breaks a rule of its API, which is reported \
+             once for each rule and broker.",
             Some("show N"),
             "It marks the bytes in the cited exchange.",
         ),

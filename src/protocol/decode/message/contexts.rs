@@ -20,11 +20,14 @@ pub(crate) fn has_context(api: ApiKey) -> bool {
     matches!(api, ApiKey::ENVELOPE | ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP)
 }
 
+/// A client id and a group id.
+type Membership = (Option<String>, Vec<u8>);
+
 /// Remembers the protocol type of each group, because SyncGroup states it only from version 5. Clones
 /// share what they learn.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Contexts {
-    groups: Arc<Mutex<HashMap<Vec<u8>, GroupType>>>,
+    groups: Arc<Mutex<HashMap<Membership, GroupType>>>,
 }
 
 impl Contexts {
@@ -39,9 +42,9 @@ impl Contexts {
         match api_and_version(framing, bytes).0 {
             ApiKey::ENVELOPE => context.wrapped = wrapped_request(catalogue, framing, bytes),
             api if has_context(api) => {
-                let mut id = None;
+                let mut group_id = Vec::new();
                 let mut read = |node: &Node, value: Value<'_>, _| match (node.name, value) {
-                    ("GroupId", Value::String(text, _)) => id = Some(text.to_vec()),
+                    ("GroupId", Value::String(text, _)) => group_id = text.to_vec(),
                     ("ProtocolType", Value::String(text, _)) => {
                         update_context_from_string(
                             ContextField::GroupType,
@@ -52,8 +55,8 @@ impl Contexts {
                     _ => {}
                 };
                 let mut sink = FieldSink(Scope::SCALARS, &mut read);
-                request(catalogue, framing, bytes, &mut DynSink(&mut sink));
-                context.group = id.map_or(context.group, |id| self.group_type(id, context.group));
+                let header = request(catalogue, framing, bytes, &mut DynSink(&mut sink));
+                context.group = self.group_type((header.client_id, group_id), context.group);
             }
             _ => {}
         }
@@ -61,14 +64,16 @@ impl Contexts {
     }
 
     /// The type that a request has `stated`, or else the only one that was stated for its group.
-    fn group_type(&self, id: Vec<u8>, stated: GroupType) -> GroupType {
+    fn group_type(&self, id: Membership, stated: GroupType) -> GroupType {
         let mut groups = self.groups.lock().unwrap_or_else(PoisonError::into_inner);
         if stated == GroupType::Unknown {
             return groups.get(&id).copied().unwrap_or_default();
         }
+        // Other implementations of Connect's protocol type may have other formats.
+        let remembered = if stated == GroupType::Connect { GroupType::Unknown } else { stated };
         if groups.len() < MAX_GROUPS {
-            let known = groups.entry(id).or_insert(stated);
-            if *known != stated {
+            let known = groups.entry(id).or_insert(remembered);
+            if *known != remembered {
                 *known = GroupType::Unknown;
             }
         }

@@ -83,15 +83,14 @@ fn add_groups(table: &mut Table) {
         warning(mirrored(partitions("Topics", "Name")), "sarama reports an incomplete response")
             .on_surplus("the classic Java consumer throws an exception"),
     ]);
-    let never_starts = "librdkafka never starts to read it";
     table.add(&[ApiKey::OFFSET_FETCH], &[
-        note(answered([by("Topics", "Name"), elements("PartitionIndexes")], partitions("Topics", "Name")), never_starts),
+        note(answered([by("Topics", "Name"), elements("PartitionIndexes")], partitions("Topics", "Name")), "librdkafka never starts to read it"),
         note(
             answered(
                 [by("Groups", "GroupId"), by("Topics", "Name"), elements("PartitionIndexes")],
                 [by("Groups", "GroupId"), by("Topics", "Name"), by("Partitions", "PartitionIndex")],
             ),
-            never_starts,
+            "librdkafka never starts to read a missing partition, and the Java client throws for a missing group",
         ),
     ]);
     table.add(&[ApiKey::OFFSET_DELETE], &[note(mirrored(partitions("Topics", "Name")), ADMIN_FAILS)]);

@@ -6,7 +6,7 @@
 use super::{Table, compared, distinct, is, listed, note, positive, set, unset, warning, within};
 use crate::protocol::rules::path::{Path, REQUEST_VERSION};
 use crate::protocol::rules::rule::Order::{Above, AtLeast, AtMost, Below, Equal};
-use crate::protocol::rules::rule::{Rule, Shape};
+use crate::protocol::rules::rule::{Relation, Rule, Shape, Test};
 use crate::protocol::schema::ApiKey;
 use crate::protocol::schema::error_codes::{MEMBER_ID_REQUIRED, UNSUPPORTED_VERSION};
 
@@ -133,8 +133,7 @@ fn add_groups(table: &mut Table) {
     table.add(&[ApiKey::SYNC_GROUP], &[
         warning(compared("ProtocolName", Equal, "request.ProtocolName"), inconsistent),
         warning(set("Assignment"), "the Java consumer throws an exception, and librdkafka reads no partitions")
-            .only_if(listed("request.MemberId", "request.Assignments[].MemberId"))
-            .unless(unset("request.Assignments[].Assignment")),
+            .only_if(Test { path: Path::new("request.Assignments[]"), relation: Relation::SendersOwn }),
     ]);
     // A member leaves with a negative epoch.
     table.add(&[ApiKey::CONSUMER_GROUP_HEARTBEAT], &[

@@ -6,7 +6,7 @@ use std::{ops::Range, sync::LazyLock};
 use memchr::memchr3;
 use regex::bytes::Regex;
 
-use super::{CREDENTIAL_WORDS, regex, urls};
+use super::{CREDENTIAL_WORDS, is_credential_config, regex, urls};
 
 /// The syntaxes of Kafka's configs that resemble a credential.
 static HARMLESS: LazyLock<Regex> = LazyLock::new(|| {
@@ -38,8 +38,8 @@ static FORMS: LazyLock<[Regex; 3]> = LazyLock::new(|| {
 /// The secret parts of the URLs in `value`, or all of it if it has a credential in another form, such as
 /// `user/password@host`.
 pub(crate) fn secret_ranges(value: &[u8]) -> Vec<Range<usize>> {
-    // Every form has one of these bytes.
-    if memchr3(b'@', b'=', b'?', value).is_none() || is_harmless(value) {
+    let has_sign = memchr3(b'@', b'=', b'?', value).is_some() || is_credential_config(value);
+    if !has_sign || is_harmless(value) {
         return Vec::new();
     }
     let in_urls = urls::secret_ranges(value);

@@ -45,7 +45,9 @@ impl Exchange {
     /// Whether a message has records, or is a request that a broker may reject for its values.
     pub(crate) fn needs_validation(&self, direction: Direction) -> bool {
         match (direction, self.api_key()) {
-            (Direction::Request, ApiKey::API_VERSIONS) => !self.is_accepted(),
+            (Direction::Request, ApiKey::API_VERSIONS | ApiKey::CREATE_PARTITIONS) => {
+                !self.is_accepted()
+            }
             (Direction::Request, api) => api == ApiKey::PRODUCE,
             (Direction::Response, api) => api != ApiKey::PRODUCE && self.records > 0,
         }
