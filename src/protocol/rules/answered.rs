@@ -85,7 +85,10 @@ impl<'a> Matching<'a> {
             match (requested, with_key(&answered, key)) {
                 (_, []) => {
                     let has_content = |it: &Entry<'_>| has_keys(it.element, inner, |it| &it.asked);
-                    if key.0 != Value::Null && is_due(key.0) && requested.iter().any(has_content) {
+                    // Null is the name of the default entity of a quota, and otherwise names nothing.
+                    let is_named =
+                        key.0 != Value::Null || matches!(level.asked.key, Key::QuotaEntity);
+                    if is_named && is_due(key.0) && requested.iter().any(has_content) {
                         missing.push(key);
                     }
                 }
@@ -101,7 +104,7 @@ impl<'a> Matching<'a> {
                 }
             }
         }
-        if !missing.is_empty() && !answered.iter().any(Entry::is_anonymous_error) {
+        if missing.len() > answered.iter().filter(|it| it.is_anonymous_error()).count() {
             let owner = answering.first()?.key;
             self.mismatches.push(Mismatch::Missing { list, owner, keys: missing });
         }

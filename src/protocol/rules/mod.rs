@@ -18,6 +18,7 @@ pub(crate) use rule::Rule;
 pub(crate) use wording::RULES_INTRO;
 
 use fields::Fields;
+use rule::Shape;
 
 use crate::protocol::decode::{self, Framing, StructurePrefix};
 use crate::protocol::event::{DynSink, Problem, ProblemSink, Scope, Severity};
@@ -88,7 +89,8 @@ pub(crate) fn body_violations(plan: &'static Plan, bytes: &[u8]) -> Vec<Violatio
     })
 }
 
-/// Rules trust the headers of batches. Checking those is costly, so it waits for a violation.
+/// The rules about values trust the headers of batches. Checking those is costly, so it waits for
+/// a violation.
 fn unless_records_are_malformed(
     mut found: Vec<Violation>,
     api: ApiKey,
@@ -97,7 +99,7 @@ fn unless_records_are_malformed(
     if !found.is_empty() && api.records_direction() == Some(Direction::Response) {
         let mut on_problem = |problem: Problem| {
             if problem.severity == Severity::Error {
-                found.clear();
+                found.retain(|it| matches!(it.rule.shape, Shape::Answered(_)));
             }
         };
         decode(&mut DynSink(&mut ProblemSink(Scope::OUTER, &mut on_problem)));

@@ -313,6 +313,16 @@ fn a_key_is_not_missing_if_an_error_answers_it_under_another() {
 }
 
 #[test]
+fn an_error_without_a_key_answers_only_one_key() {
+    let seed = Seed { prefix: "orders".into(), len: 3, rotation: 0 };
+    let mut exchange = seed.exchange(ApiKey::METADATA, 12);
+    exchange.at("/Topics/1")["TopicId"] = json!(Uuid::nil().to_string());
+    exchange.at("/Topics/1")["ErrorCode"] = json!(42);
+    exchange.at("/Topics").as_array_mut().unwrap().pop();
+    assert_eq!(exchange.violations().len(), 1);
+}
+
+#[test]
 fn only_the_senders_own_assignment_is_due() {
     let mut exchange =
         Seed { prefix: "m".into(), len: 2, rotation: 0 }.exchange(ApiKey::SYNC_GROUP, 3);

@@ -156,7 +156,7 @@ pub(super) fn failure(rule: &Rule, test: &Test, field: Field<'_>, others: &[Fiel
             let owner = if path.is_in_request { "the request's " } else { "" };
             format!(", but {owner}{} has {}", path.first(), only(others))
         }
-        Relation::Compared(_, path) if others == field_text(field) => {
+        Relation::Compared(_, path) if others == field_text(field) && others != HIDDEN => {
             format!(", and so is {}", name(path))
         }
         Relation::Compared(_, path) => format!(", but {} is {others}", name(path)),
