@@ -40,6 +40,7 @@ use serde_json::{Value as Json, json};
 use crate::support::{
     capture_builder::{SegmentKind, Traffic, lines},
     program::kafscope,
+    sound_answers::admission,
 };
 
 /// Formats each finding as its severity, kind, subject and count.
@@ -208,7 +209,7 @@ fn removed_versions_are_found_with_the_clients_that_use_them() {
     let mut traffic = healthy_traffic();
     let request = json!({"Topics": [{"Name": "orders"}]});
     for (connection, client) in [(1, "app"), (1, "app"), (3, "other")] {
-        traffic.exchange(connection, client, ("CreateTopics", 1), &request, &json!({"Topics": []}));
+        traffic.exchange(connection, client, ("CreateTopics", 1), &request, &request);
     }
     traffic.exchange(2, "old\u{202e}", ("DeleteTopics", 0), &json!({"TopicNames": []}), &json!({}));
     let found = traffic.json(&["check"]);
@@ -414,7 +415,7 @@ fn real_captures_have_their_expected_findings() {
     has("midstream_tansu.pcap", &["note unexpected-response"]);
     has("kafka0822_cluster.pcap", &["warning removed-version"]);
     // Unlike Apache Kafka, this broker responds to Produce requests with acks=0. It also fails
-    // an InitProducerId request.
+    // an InitProducerId request, and lists topics to those who ask for none.
     let clean = kinds("full_same_as_snaplen.pcap");
     assert_eq!(
         clean,
@@ -422,6 +423,7 @@ fn real_captures_have_their_expected_findings() {
             "warning persistent-error",
             "note error-response",
             "warning unexpected-response",
+            "note irregular",
             "note error-response"
         ]
     );
@@ -470,9 +472,11 @@ fn tail_of_a_message_is_not_mistaken_for_another_protocol() {
 #[test]
 fn each_removed_version_has_its_own_reason() {
     let mut traffic = Traffic::new();
-    for api in [("JoinGroup", 2), ("JoinGroup", 1), ("ShareGroupHeartbeat", 0)] {
-        traffic.exchange(1, "app", api, &json!({"GroupId": "g"}), &json!({}));
+    let (join, joined) = admission(json!({"GroupId": "g"}));
+    for version in [2, 1] {
+        traffic.exchange(1, "app", ("JoinGroup", version), &join, &joined);
     }
+    traffic.exchange(1, "app", ("ShareGroupHeartbeat", 0), &json!({"GroupId": "g"}), &json!({}));
     let found = traffic.json(&["check"]);
     let expected =
         ["warning removed-version ShareGroupHeartbeat 0 1", "note removed-version JoinGroup 1 1"];

@@ -5,6 +5,7 @@ use serde_json::{Value as Json, json};
 use crate::support::{
     capture_builder::{Traffic, values},
     program::kafscope,
+    sound_answers::admission,
 };
 
 const SECOND: u64 = 1_000_000;
@@ -65,7 +66,7 @@ fn silent_member(seconds: u64, code: i16) -> Traffic {
     let mut traffic = Traffic::new();
     let join = json!({"GroupId": "g", "MemberId": "m", "SessionTimeoutMs": 10_000,
         "RebalanceTimeoutMs": 300_000, "ProtocolType": "consumer"});
-    let joined = json!({"MemberId": "m", "GenerationId": 1, "Leader": "other"});
+    let (join, joined) = admission(join);
     traffic.exchange(1, "app", ("JoinGroup", 5), &join, &joined);
     let heartbeat = json!({"GroupId": "g", "MemberId": "m", "GenerationId": 1});
     traffic.exchange(1, "app", ("Heartbeat", 3), &heartbeat, &json!({}));
@@ -103,7 +104,12 @@ fn producer_ids_leak_only_if_they_are_new_and_keep_coming() {
 
 #[test]
 fn routine_notes_are_one_line_unless_all_are_asked_for() {
-    let mut traffic = answered_with(("JoinGroup", 5), [79, 0]);
+    let mut traffic = Traffic::new();
+    let (join, joined) = admission(json!({}));
+    for response in [json!({"ErrorCode": 79, "MemberId": "m"}), joined] {
+        traffic.exchange(1, "app", ("JoinGroup", 5), &join, &response);
+        traffic.wait(SECOND);
+    }
     traffic.exchange(1, "app", ("Heartbeat", 3), &json!({}), &json!({"ErrorCode": 22}));
     traffic.ask(1, "app", ("Heartbeat", 3), &json!({}));
     let text = traffic.run(&["check"]).stdout;

@@ -3,6 +3,7 @@
 use kafscope::internals::{explain::ErrorCode, schema::Direction};
 use serde_json::{Value as Json, json};
 
+use crate::support::network_scene::metadata;
 use crate::support::{
     capture_builder::{SegmentKind, Traffic},
     program::kafscope,
@@ -66,7 +67,8 @@ fn a_refused_creation_counts_if_the_topic_is_missed() {
         traffic.exchange(1, "admin", ("CreateTopics", 5), &request, &result(38));
         for &code in lookup_errors {
             traffic.wait(1_000_000);
-            traffic.exchange(2, "app", ("Metadata", 9), &json!({"Topics": topics}), &result(code));
+            let response = if code == 0 { metadata(&[1], 1) } else { result(code) };
+            traffic.exchange(2, "app", ("Metadata", 9), &json!({"Topics": topics}), &response);
         }
         warnings(traffic)
     };

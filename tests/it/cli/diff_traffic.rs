@@ -6,6 +6,7 @@ use crate::support::{
     capture_builder::{Traffic, lines},
     program::kafscope,
     random::Random,
+    sound_answers::admission,
     sweep::property,
     tui_tree::Tui,
 };
@@ -123,8 +124,9 @@ fn a_setting_that_only_one_side_shows_is_no_change() {
     let mut is_first = true;
     let traffic = minute(|traffic, _| {
         if std::mem::take(&mut is_first) {
-            let join = json!({"ProtocolType": "consumer", "SessionTimeoutMs": 45_000});
-            traffic.exchange(1, "app", ("JoinGroup", 5), &join, &json!({}));
+            let (join, joined) =
+                admission(json!({"ProtocolType": "consumer", "SessionTimeoutMs": 45_000}));
+            traffic.exchange(1, "app", ("JoinGroup", 5), &join, &joined);
         }
         traffic.exchange(1, "app", ("Heartbeat", 2), &json!({}), &json!({}));
     });

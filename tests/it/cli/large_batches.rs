@@ -15,6 +15,7 @@ use crate::support::{
     payload::hex,
     planted_secrets::export,
     program::kafscope,
+    sound_answers::acknowledgement,
 };
 
 /// With 10 records each, enough for several chunks of work.
@@ -49,7 +50,7 @@ fn capture(batches: &[Batch]) -> Traffic {
     for (n, batch) in batches.iter().enumerate() {
         let partitions = json!([{"Records": hex(&batch.bytes())}]);
         let request = json!({"Acks": 1, "TopicData": [{"Name": format!("t{n}"), "PartitionData": partitions}]});
-        traffic.exchange(1, "app", ("Produce", 9), &request, &json!({}));
+        traffic.exchange(1, "app", ("Produce", 9), &request, &acknowledgement(&request, 0));
     }
     traffic
 }

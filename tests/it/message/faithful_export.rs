@@ -13,6 +13,7 @@ use crate::support::{
     program::{Run, kafscope},
     random::Random,
     recording::{DIRECTORY, Recording, recordings, warnings},
+    sound_answers::acknowledgement,
     sweep,
 };
 
@@ -165,7 +166,8 @@ fn a_fault_beside_the_asterisks_of_a_record_is_diagnosed() {
         // The length of the value.
         batch.records[5] -= 10;
         let mut traffic = connected();
-        traffic.exchange(1, "app", ("Produce", 7), &produce(1, &[batch.bytes()]), &json!({}));
+        let request = produce(1, &[batch.bytes()]);
+        traffic.exchange(1, "app", ("Produce", 7), &request, &acknowledgement(&request, 0));
         assert_eq!(kinds(&traffic.file()), ["malformed"], "{value}");
     }
 }
@@ -178,7 +180,7 @@ fn a_masked_batch_hides_no_fault_of_another() {
     corrupt[17] ^= 1;
     let mut traffic = connected();
     let request = produce(1, &[secret.compressed(Codec::Gzip).bytes(), corrupt]);
-    traffic.exchange(1, "app", ("Produce", 7), &request, &json!({}));
+    traffic.exchange(1, "app", ("Produce", 7), &request, &acknowledgement(&request, 0));
     assert_eq!(kinds(&export(&traffic.file(), "pcap", &[]).0), ["checksum", "masked"]);
 }
 
@@ -190,7 +192,10 @@ fn masked_neighbours_stay_masked_and_healthy_also_when_redacted() {
             let body = encoded("ProduceRequest", 7, &produce(acks, slice::from_ref(&batch)));
             framed(&[&[0, 0, 0, 7, 0, 0, 0, id, 0xff, 0xff], &body])
         };
-        let response = |id: u8| framed(&[&[0, 0, 0, id], &[0; 8]]);
+        let response = |id: u8| {
+            let values = acknowledgement(&produce(1, slice::from_ref(&batch)), id.into());
+            framed(&[&[0, 0, 0, id], &encoded("ProduceResponse", 7, &values)])
+        };
         let mut traffic = Traffic::new();
         traffic.send(1, Direction::Request, &[request(1, acks), request(2, 1)].concat());
         let responses = [response(1), response(2)];

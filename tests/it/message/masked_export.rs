@@ -21,6 +21,7 @@ use crate::support::{
     program::kafscope,
     random::Random,
     recording::warnings,
+    sound_answers::acknowledgement,
     sweep::{self, property},
     tui_shop::hex,
 };
@@ -223,9 +224,15 @@ fn a_compressed_batch_with_a_secret_is_masked_and_others_are_not() {
     let order = || Batch::new(0, 0).record(0, Some(b"order-17"), Some(b"paid"), &[]);
     for codec in CODECS {
         let mut traffic = connected();
-        for batch in [connect_batch(MARKER), order()] {
+        for (offset, batch) in [(0, connect_batch(MARKER)), (10, order())] {
             let request = produce(&batch.compressed(codec));
-            traffic.exchange(1, "worker", ("Produce", 7), &request, &json!({}));
+            traffic.exchange(
+                1,
+                "worker",
+                ("Produce", 7),
+                &request,
+                &acknowledgement(&request, offset),
+            );
         }
         let (masked, notes) = export(&traffic.file(), "pcap", &[]);
         assert!(notes.contains("masked all records of 1 compressed batch"), "{notes}");

@@ -73,6 +73,7 @@ fn a_value_with_a_credential_in_another_form_is_masked_whole() {
         "jdbc:db2://db:50000/orders:password=***",
         "idp/keys?token=***",
         "{\"password\":\"***==\"}",
+        "{\"password\":\"***\"}",
         "secret key=***",
         "password: ***, mode=x",
         "${LOGIN:svc:***@db}",

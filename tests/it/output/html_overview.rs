@@ -123,8 +123,10 @@ fn a_page_keeps_the_cited_rows_of_its_first_findings_and_stays_bounded() {
     let all =
         elements(&traffic.run(&["export", "--format", "html", "--messages", &n_exchanges]).stdout);
     let links = all.windows(2).filter(|pair| has_class(&pair[0], "evidence")).map(|pair| &pair[1]);
-    let links = Vec::from_iter(links);
-    assert_eq!(links.len(), 2 * n_offline);
+    let mut links = Vec::from_iter(links);
+    // The last finding is the note that a partition without a leader has no error code.
+    assert_eq!(links.len(), 2 * n_offline + 10);
+    links.truncate(2 * n_offline);
     // The second link of each finding is into the large response.
     for (idx, link) in links.into_iter().enumerate().skip(1).step_by(2) {
         assert!(link.text.ends_with("LeaderId"), "{}", link.text);

@@ -23,7 +23,10 @@ fn decoded(hex: &str, args: &[&str]) -> Json {
 /// Decodes an ApiVersions 3 response whose tagged fields are `tag`. Tag 1 is FinalizedFeaturesEpoch
 /// (int64).
 fn with_tag(tag: &str) -> Json {
-    decoded(&format!("0000 01 00000000 {tag}"), &["--as", "ApiVersionsResponse:3"])
+    decoded(
+        &format!("0000 02 0012 0000 0003 00 00000000 {tag}"),
+        &["--as", "ApiVersionsResponse:3"],
+    )
 }
 
 #[test]

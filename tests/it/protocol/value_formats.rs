@@ -15,6 +15,7 @@ use crate::support::{
     batch_builder::{Batch, CODECS, Header, message},
     capture_builder::{Traffic, lines},
     program::kafscope,
+    sound_answers::acknowledgement,
     vectors::unhex,
 };
 
@@ -59,7 +60,7 @@ fn produce(topics: &[&str], records: &[u8]) -> Traffic {
     let topics: Vec<Json> = topics.iter().map(topic).collect();
     let request = json!({"Acks": 1, "TopicData": topics});
     let mut traffic = Traffic::new();
-    traffic.exchange(1, "shop", ("Produce", 9), &request, &json!({}));
+    traffic.exchange(1, "shop", ("Produce", 9), &request, &acknowledgement(&request, 0));
     traffic
 }
 

@@ -9,7 +9,10 @@ use kafscope::internals::{
 };
 use serde_json::Value as Json;
 
-use crate::support::program::{Run, kafscope};
+use crate::support::{
+    program::{Run, kafscope},
+    sound_answers::completed,
+};
 
 /// A capture of connections to one server, each from its own client address.
 pub(crate) struct Traffic {
@@ -88,7 +91,7 @@ impl Traffic {
     pub(crate) fn answer(&mut self, pending: &PendingRequest, values: &Json) {
         let catalogue = Catalogue::current();
         let plan = catalogue.api_plan(pending.api, Direction::Response, pending.version);
-        let values = body(plan.unwrap(), values).unwrap();
+        let values = body(plan.unwrap(), &completed(pending.api, values)).unwrap();
         let id = pending.correlation_id;
         let frame = response_frame(catalogue, pending.api, pending.version, id, &values);
         self.send(pending.connection, Direction::Response, &frame);

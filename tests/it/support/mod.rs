@@ -24,6 +24,7 @@ pub(crate) mod raised;
 pub(crate) mod random;
 pub(crate) mod recording;
 pub(crate) mod records;
+pub(crate) mod sound_answers;
 pub(crate) mod sweep;
 pub(crate) mod timed_capture;
 pub(crate) mod tls_fixtures;

@@ -7,7 +7,7 @@ use kafscope::internals::{
 };
 use serde_json::{Value as Json, json};
 
-use crate::support::{capture_builder::lines, program::kafscope};
+use crate::support::{capture_builder::lines, program::kafscope, sound_answers::completed};
 
 pub(crate) const CLIENT: usize = 0;
 
@@ -118,9 +118,11 @@ impl Network {
         self.packet(socket, 1 - first, "F.", &[]);
     }
 
-    /// A request with default values, and its response.
+    /// A request with default values or for all topics, and its response.
     pub(crate) fn frames(&mut self, api: (&str, i16), response: &Json) -> [Vec<u8>; 2] {
-        self.encode(api, &json!({}), response)
+        let request =
+            if api.0 == "Metadata" && api.1 > 0 { json!({"Topics": null}) } else { json!({}) };
+        self.encode(api, &request, response)
     }
 
     pub(crate) fn encode(
@@ -132,7 +134,7 @@ impl Network {
         let (catalogue, api) = (Catalogue::current(), ApiKey::parse(api).unwrap());
         let plan = |direction| catalogue.api_plan(api, direction, version).unwrap();
         let request = body(plan(Direction::Request), request).unwrap();
-        let response = body(plan(Direction::Response), response).unwrap();
+        let response = body(plan(Direction::Response), &completed(api, response)).unwrap();
         self.correlation_id += 1;
         let id = self.correlation_id;
         [

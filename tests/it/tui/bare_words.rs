@@ -10,6 +10,7 @@ use crate::support::{
     program::kafscope,
     pty::Terminal,
     random::Random,
+    sound_answers::acknowledgement,
     sweep::property,
     tui_shop::{fetch, orders, produce, shop},
     tui_tree::Tui,
@@ -135,7 +136,13 @@ fn namesakes() -> (Traffic, [&'static str; 4]) {
         let partition = json!({"Index": index, "Records": batch});
         let topics = json!([{"Name": topic, "PartitionData": [partition]}]);
         let request = json!({"TransactionalId": id, "Acks": -1, "TopicData": topics});
-        traffic.exchange(connection, client, ("Produce", 7), &request, &json!({}));
+        traffic.exchange(
+            connection,
+            client,
+            ("Produce", 7),
+            &request,
+            &acknowledgement(&request, 0),
+        );
     };
     (0..3).for_each(|index| write(1, "app", None, "orders", index));
     write(2, "orders-1", None, "audit", 0);

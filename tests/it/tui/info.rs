@@ -9,6 +9,7 @@ use serde_json::json;
 
 use crate::support::{
     capture_builder::Traffic,
+    sound_answers::acknowledgement,
     timed_capture,
     tui_shop::{hex, orders},
     tui_tree::Tui,
@@ -30,7 +31,8 @@ fn mixed() -> Traffic {
     let mut traffic = Traffic::new();
     let data =
         json!([{"Name": "orders", "PartitionData": [{"Records": hex(&orders(0, 0..2).bytes())}]}]);
-    traffic.exchange(1, "app", ("Produce", 9), &json!({"Acks": 1, "TopicData": data}), &json!({}));
+    let request = json!({"Acks": 1, "TopicData": data});
+    traffic.exchange(1, "app", ("Produce", 9), &request, &acknowledgement(&request, 0));
     for is_commit in [true, false] {
         let request = json!({"TransactionalId": "tx", "Committed": is_commit});
         traffic.exchange(1, "app", ("EndTxn", 3), &request, &json!({}));

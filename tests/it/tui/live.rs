@@ -125,7 +125,10 @@ fn exactly_the_writes_deliveries_and_changed_offsets_are_listed() {
                         let partition = random.below(committed.len());
                         let offset = committed[partition].unwrap_or(0) + random.below(3) as i64 / 2;
                         let request = commit_request(partition, offset);
-                        traffic.exchange(2, "reader", ("OffsetCommit", 8), &request, &json!({}));
+                        let partitions = json!([{"PartitionIndex": partition}]);
+                        let response =
+                            json!({"Topics": [{"Name": "orders", "Partitions": partitions}]});
+                        traffic.exchange(2, "reader", ("OffsetCommit", 8), &request, &response);
                         n_listed +=
                             usize::from(committed[partition].replace(offset) != Some(offset));
                         total += 1;
@@ -150,7 +153,13 @@ fn the_findings_stay_on_the_worst_until_a_row_is_chosen() {
         }
     };
     let mut traffic = Traffic::new();
-    traffic.exchange(2, "app", ("JoinGroup", 7), &json!({}), &json!({"ErrorCode": 79}));
+    traffic.exchange(
+        2,
+        "app",
+        ("JoinGroup", 7),
+        &json!({}),
+        &json!({"ErrorCode": 79, "MemberId": "m"}),
+    );
     let mut terminal = LiveTerminal::start("", 120, 40);
     terminal.feed(&traffic).wait_for("no known incident");
     terminal.send("3");

@@ -500,7 +500,7 @@ fn footer_shows_truncated_lines_and_pending_keys() {
     let mut session = Session::on(SessionSource::new(capture(), Catalogue::current()), 80, 24);
     session.press("P j");
     let screen = session.screen(80, 24);
-    assert!(screen.contains("response to a request that expects …"), "{screen}");
+    assert!(screen.contains("response to a request that expects…"), "{screen}");
     assert!(screen.contains("request that expects none"), "{screen}");
     session.press("<esc> ]");
     let screen = session.screen(80, 24);

@@ -207,7 +207,8 @@ fn a_cell_gives_up_details_before_names_and_names_before_results() {
     traffic.exchange(1, "app", ("Metadata", 9), &json!({"Topics": [{"Name": topic}]}), &unknown);
     let partitions = [0, 1].map(|index| json!({"Partition": index}));
     let topics = ["audit", "orders"].map(|name| json!({"Topic": name, "Partitions": partitions}));
-    traffic.exchange(1, "app", ("Fetch", 12), &json!({"Topics": topics}), &json!({}));
+    let fetch = json!({"SessionId": 7, "SessionEpoch": 1, "Topics": topics});
+    traffic.exchange(1, "app", ("Fetch", 12), &fetch, &json!({"SessionId": 7}));
     let mut tui = Tui::open(&traffic, 80, 24);
     tui.press("z");
     for width in (80..=200).step_by(3) {

@@ -247,7 +247,7 @@ fn the_second_step_hides_handshakes_unless_they_fail() {
     let mut traffic = Traffic::new();
     let mechanism = json!({"Mechanism": "PLAIN"});
     traffic.exchange(1, "app", ("ApiVersions", 3), &json!({}), &json!({}));
-    traffic.exchange(1, "app", ("SaslHandshake", 1), &mechanism, &json!({}));
+    traffic.exchange(1, "app", ("SaslHandshake", 1), &mechanism, &json!({"Mechanisms": ["PLAIN"]}));
     traffic.exchange(1, "app", ("SaslAuthenticate", 1), &json!({}), &json!({}));
     traffic.exchange(2, "web", ("SaslHandshake", 1), &mechanism, &json!({"ErrorCode": 33}));
     let mut tui = Tui::open(&traffic, 120, 40);
@@ -306,7 +306,11 @@ fn first_steps_with_kafka_are_routine_and_not_flagged() {
 
 fn a_missing_topic_is_routine_only_if_it_is_new_and_soon_created(n_rounds: usize) {
     let lookup = |traffic: &mut Traffic, code| {
-        let response = json!({"Topics": [{"Name": "orders", "ErrorCode": code}]});
+        let partitions = if code == 0 { json!([{"LeaderId": 1}]) } else { json!([]) };
+        let response = json!({
+            "Brokers": [{"NodeId": 1, "Host": "10.0.1.1", "Port": 9092}],
+            "Topics": [{"Name": "orders", "ErrorCode": code, "Partitions": partitions}],
+        });
         traffic.exchange(
             1,
             "app",

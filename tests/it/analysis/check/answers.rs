@@ -10,6 +10,7 @@ use crate::support::{
     planted_secrets::{export, framed},
     program::kafscope,
     recording::{findings_of, recordings},
+    tui_tree::Tui,
 };
 
 const METADATA: (&str, i16) = ("Metadata", 8);
@@ -80,8 +81,20 @@ fn a_broken_rule_is_reported_once_and_shown_at_its_field() {
     );
     let redacted = export(&traffic.file(), "html", &["--redact"]).0;
     assert!(String::from_utf8(redacted).unwrap().contains("but Brokers has only 1"));
-    assert_eq!(traffic.json(&["list", "--filter", "problems > 0"]).len(), 3);
+    assert_eq!(traffic.json(&["list", "--filter", "problems.size() > 0"]).len(), 3);
     assert_eq!(traffic.run(&["check", "--fail-on", "warning"]).status, 1);
+}
+
+#[test]
+fn the_tui_goes_to_the_field() {
+    let mut traffic = Traffic::new();
+    for leader in [1, 1, 0] {
+        traffic.exchange(1, "shop", METADATA, &asking_for("orders"), &metadata("orders", leader));
+    }
+    for keys in ["e", "] p"] {
+        let screen = Tui::open(&traffic, 160, 50).press(keys).text();
+        assert!(screen.contains("LeaderId is 0, but Brokers has only 1"), "{screen}");
+    }
 }
 
 #[test]
@@ -121,6 +134,11 @@ fn the_library_judges_a_response_by_itself_and_repair_changes_nothing() {
         [kafscope::Severity::Warning]
     );
     assert_eq!(kafscope(&["decode", "--fail-on", "warning"], &text).status, 1);
+    let body = hex(&response[8..]);
+    assert_eq!(
+        kafscope(&["decode", "--as", "MetadataResponse:8", "--fail-on", "warning"], body).status,
+        1
+    );
     let repaired = kafscope(&["decode", "--repair"], &text).stdout;
     assert_eq!(repaired.replace([' ', '\n'], ""), text.replace('\n', ""));
 }
@@ -171,7 +189,7 @@ fn descending_offsets_are_cited_at_the_faulty_batch() {
 #[test]
 fn sync_group_takes_the_protocol_type_from_join_group() {
     let without_version = "0000000100066f72646572730000000100000000ffffffff";
-    for (protocol_type, is_reported) in [("consumer", true), ("sr", false)] {
+    for (protocol_type, is_reported) in [("consumer", true), ("sr", false), ("connect", false)] {
         let join = json!({ "GroupId": "billing", "ProtocolType": protocol_type, "Protocols": [{ "Name": "p" }] });
         let joined =
             json!({ "GenerationId": 1, "ProtocolName": "p", "Leader": "a", "MemberId": "b" });

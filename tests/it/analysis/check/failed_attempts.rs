@@ -23,7 +23,7 @@ fn serve_tls(net: &mut Network, host: u8, broker: u8) {
 
 fn serve_plaintext(net: &mut Network, host: u8, broker: u8) {
     let mut socket = net.connect_from(host, broker, TLS_PORT);
-    net.exchange(&mut socket, METADATA, &metadata(&[broker.into()], 1));
+    net.exchange(&mut socket, METADATA, &metadata(&[broker.into()], broker.into()));
 }
 
 /// `n` attempts at broker 1, which are refused or have a single SYN.

@@ -298,7 +298,7 @@ fn a_job_that_receives_records_or_closes_its_session_has_not_timed_out() {
     let records = json!([{"records": [{}]}]);
     let found = json!({"Responses": [{"Topic": "orders", "Partitions": [{"Records": records}]}]});
     for (request, response, is_job) in [
-        (json!({}), found, true),
+        (json!({"Topics": [{"Topic": "orders", "Partitions": [{}]}]}), found, true),
         (json!({"SessionId": 7, "SessionEpoch": -1}), json!({}), true),
         (json!({"SessionId": 0, "SessionEpoch": -1}), json!({}), false),
         (json!({"SessionId": 7, "SessionEpoch": 0}), json!({}), false),

@@ -71,7 +71,7 @@ impl Transfer {
         net.wait(round_trip_ms);
         net.packet(&mut socket, CLIENT, ".", &[]);
         let mut large = metadata(&[1], 1);
-        let topics = (0..3_000).map(|n| json!({"Name": format!("{n:0>240}")}));
+        let topics = (0..3_000).map(|n| json!({"Name": format!("{n:0>240}"), "ErrorCode": 5}));
         large["Topics"] = topics.collect();
         let response = net.ask(&mut socket, METADATA, &large);
         let segments = Vec::from_iter(response.chunks(segment_len).map(<[u8]>::to_vec));

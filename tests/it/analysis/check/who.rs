@@ -74,7 +74,9 @@ fn applications_that_only_share_a_default_id_stay_apart() {
 #[test]
 fn churn_says_what_much_metadata_costs() {
     let mut response = metadata(&[1], 1);
-    let unused = (0..500).map(|n| json!({"Name": format!("prod.unused.{n:050}")}));
+    let partitions = json!([{"LeaderId": 1}]);
+    let unused =
+        (0..500).map(|n| json!({"Name": format!("prod.unused.{n:024}"), "Partitions": partitions}));
     response["Topics"].as_array_mut().unwrap().extend(unused);
     let mut net = churn(&[1, 2], &response, |_| "orders");
     let finding = net.only("connection-churn");

@@ -104,7 +104,7 @@ impl<'a> Probe<'a> {
                 tui.paste(&String::from_iter(frames));
             }
         }
-        let shows_response = tui.text().contains("Response");
+        let shows_response = tui.text().contains("Response v");
         if shows_response != (*direction == Direction::Response) {
             tui.press("r");
         }
