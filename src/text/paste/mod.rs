@@ -7,50 +7,27 @@
 //! Malformed messages are not errors: their trees carry the problems. The text of notes and errors
 //! may quote the input, so escape it before display.
 
-mod content;
-mod doubt;
-mod dump_capture;
+mod captured;
+mod decoding;
 mod earlier;
 mod error;
 pub(crate) mod flags;
-mod frame;
 mod gaps;
-mod headings;
 mod identify;
-mod interpret;
 mod item;
-mod item_verdict;
-mod join;
-mod leftovers;
 mod log_numbers;
-mod messages;
 mod metadata_log;
 mod options;
-mod packets;
-mod pairing;
 mod parse;
-mod parts;
-mod prepare;
-mod prompts;
-mod proposals;
-mod rank;
+mod reading;
 mod records;
-mod salvage;
-mod secret_text;
 mod signatures;
-mod skipped_text;
 mod standalone;
-mod stated_request;
-mod structure;
 pub(crate) mod structure_spec;
-mod surroundings;
-mod tables;
 #[cfg(test)]
 mod tests;
-mod trailing_text;
-mod trial;
 
-pub(crate) use dump_capture::DumpCapture;
+pub(crate) use captured::dump_capture::DumpCapture;
 pub(crate) use earlier::EarlierRequest;
 pub(crate) use error::PasteError;
 pub(crate) use identify::verdict::Verdict;
@@ -58,8 +35,8 @@ pub(crate) use item::{ItemKind, NoteKind, PasteItem, PasteNote, PasteVisitor};
 pub(crate) use log_numbers::ExplainedNumber;
 pub(crate) use options::{Controls, DecodeMode, PasteOptions};
 pub(crate) use parse::Paste;
-pub(crate) use prompts::parses_as;
-pub(crate) use rank::RankedInterpretation;
+pub(crate) use reading::prompts::parses_as;
+pub(crate) use reading::rank::RankedInterpretation;
 pub(crate) use records::{DecodedItem, PastedRecords, has_records, is_batches};
 
 use crate::message::tree::TreeBudget;

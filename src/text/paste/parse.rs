@@ -3,20 +3,24 @@
 use std::{cell::LazyCell, iter, ptr};
 
 use super::{
+    decoding::{
+        pairing::mask_quotes_of_later_request,
+        parts::PartDecoder,
+        secret_text::{SecretCollector, SecretText},
+    },
     earlier::EarlierRequest,
     error::PasteError,
     identify::label::label_stated_types,
-    interpret::{Interpretations, interpret, parse_bytes, raw_bytes},
     item::{PasteItem, PasteNote, PasteVisitor},
     options::{PasteOptions, Purpose},
-    pairing::mask_quotes_of_later_request,
-    parts::PartDecoder,
-    prompts::settle_prompts,
-    rank::{ParsedBytes, RankedInterpretation},
-    secret_text::{SecretCollector, SecretText},
-    skipped_text::doubt_skipped_text,
-    surroundings::read_by_lines,
-    trial::{Fit, try_pairing},
+    reading::{
+        interpret::{Interpretations, interpret, parse_bytes, raw_bytes},
+        prompts::settle_prompts,
+        rank::{ParsedBytes, RankedInterpretation},
+        skipped_text::doubt_skipped_text,
+        surroundings::read_by_lines,
+        trial::{Fit, try_pairing},
+    },
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::Gap;

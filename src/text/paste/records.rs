@@ -4,7 +4,7 @@
 use std::io;
 
 use super::{
-    dump_capture::DumpCapture,
+    captured::dump_capture::DumpCapture,
     metadata_log::{METADATA_NOTE, is_metadata_log},
 };
 use crate::message::tree::{NodeId, Tree};

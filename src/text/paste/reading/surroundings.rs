@@ -4,12 +4,8 @@
 //! replaces whatever the ids, times and lists in the other lines added to the whole text.
 
 use super::{
-    error::PasteError,
-    identify::raw_evidence::int32,
     interpret::{Interpretations, interpret, parse_outcome},
     leftovers::{MAX_ID_BYTES, add_leftovers, is_conversation, line_list, line_range},
-    log_numbers,
-    options::PasteOptions,
     rank::{ParsedBytes, RankedInterpretation},
     trial::{Fit, Trial, try_parts},
 };
@@ -17,6 +13,9 @@ use crate::protocol::{decode::is_ambiguous_id, schema::Catalogue};
 use crate::source::log_segment::find_batches;
 use crate::text::hextext::{
     self, Family, Likeness, LineColumn, Lines, ParseWarning, Part, are_frames,
+};
+use crate::text::paste::{
+    error::PasteError, identify::raw_evidence::int32, log_numbers, options::PasteOptions,
 };
 
 /// Larger input is parsed only as a whole, because every excerpt is decoded on trial.
@@ -27,7 +26,7 @@ const MIN_ALIKE_LINES: usize = 2;
 
 /// Corrects `whole`, the result of parsing all of `input`, for the lines that are not bytes and for
 /// those that are bytes in another notation.
-pub(super) fn read_by_lines(
+pub(crate) fn read_by_lines(
     catalogue: &'static Catalogue,
     input: &[u8],
     options: PasteOptions,

@@ -5,26 +5,26 @@
 
 use std::collections::HashSet;
 
-use super::{
+use crate::protocol::wire::{BufferId, Span};
+use crate::text::hextext::LineColumn;
+use crate::text::paste::{
     error::PasteError,
     item::{PasteItem, PasteNote, PasteVisitor},
     options::Purpose,
 };
-use crate::protocol::wire::{BufferId, Span};
-use crate::text::hextext::LineColumn;
 
 #[derive(Debug, Default)]
-pub(super) struct SecretText {
+pub(crate) struct SecretText {
     places: HashSet<LineColumn>,
 }
 
 impl SecretText {
-    pub(super) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.places.is_empty()
     }
 
     /// Masks the bytes of `item` that come from these places.
-    pub(super) fn mask(&self, item: &mut PasteItem) {
+    pub(crate) fn mask(&self, item: &mut PasteItem) {
         if self.is_empty() {
             return;
         }
@@ -39,7 +39,7 @@ impl SecretText {
 }
 
 /// Adds the secrets of the items that it visits to `text`.
-pub(super) struct SecretCollector<'a> {
+pub(crate) struct SecretCollector<'a> {
     pub text: &'a mut SecretText,
     pub topic: Option<&'a str>,
     pub purpose: Purpose,

@@ -5,14 +5,6 @@ use std::cmp::Reverse;
 
 use super::{
     doubt::TextDoubt,
-    error::PasteError,
-    frame::FrameDecoder,
-    identify::raw_evidence::is_size_prefixed,
-    item::{ItemKind, NoteKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
-    messages::AROUND_BATCHES,
-    options::{DecodeMode, PasteOptions, Purpose},
-    parts::PartDecoder,
-    stated_request::decode_stated_requests,
     trial::{Fit, item_fit},
 };
 use crate::message::annotate::{decode_message, decode_plan};
@@ -21,6 +13,16 @@ use crate::protocol::decode::{DecodeAs, log, split_messages};
 use crate::protocol::event::Severity;
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{Family, LineColumn, ParseWarning, Part, are_frames};
+use crate::text::paste::{
+    decoding::{
+        frame::FrameDecoder, messages::AROUND_BATCHES, parts::PartDecoder,
+        stated_request::decode_stated_requests,
+    },
+    error::PasteError,
+    identify::raw_evidence::is_size_prefixed,
+    item::{ItemKind, NoteKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    options::{DecodeMode, PasteOptions, Purpose},
+};
 
 /// The bytes obtained by parsing the input in one notation.
 #[derive(Debug)]
@@ -33,7 +35,7 @@ pub(crate) struct ParsedBytes {
     pub is_table: bool,
     /// Why the text matches the notation, as a short phrase.
     pub evidence: String,
-    pub(super) parts: Vec<Part>,
+    pub(crate) parts: Vec<Part>,
     pub warnings: Vec<ParseWarning>,
     /// Whether a warning names lines whose bytes are in no part.
     pub has_skipped_bytes: bool,
@@ -88,7 +90,7 @@ impl RankedInterpretation {
 }
 
 /// Sorts `candidates` by fit, best first.
-pub(super) fn rank(
+pub(crate) fn rank(
     catalogue: &'static Catalogue,
     mode: DecodeMode,
     candidates: Vec<ParsedBytes>,

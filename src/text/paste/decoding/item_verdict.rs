@@ -1,6 +1,8 @@
 //! Records in a decoded item how its type was identified, and how sure that is.
 
-use super::{
+use crate::message::tree::TypeGuess;
+use crate::protocol::decode::Confidence;
+use crate::text::paste::{
     identify::{
         Identity,
         frame_type::FrameType,
@@ -8,8 +10,6 @@ use super::{
     },
     item::{PasteItem, PasteVisitor},
 };
-use crate::message::tree::TypeGuess;
-use crate::protocol::decode::Confidence;
 
 /// Gives `item` the verdict on its type, and returns the notes that explain it.
 pub(super) fn add_verdict(

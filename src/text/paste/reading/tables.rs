@@ -7,12 +7,12 @@ use std::{
 };
 
 use super::{
-    options::PasteOptions,
     rank::ParsedBytes,
     trial::{Fit, Trial, is_valid, try_parts, with_right_size},
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{Family, Gap, LineColumn, Part};
+use crate::text::paste::options::PasteOptions;
 
 /// The digits of a port or a length, read as hex.
 const MAX_NUMBER_BYTES: usize = 2;

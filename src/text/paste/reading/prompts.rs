@@ -7,18 +7,16 @@ use std::collections::HashSet;
 
 use super::{
     doubt::TextDoubt,
-    error::PasteError,
     interpret::Interpretations,
-    log_numbers::VOCABULARY,
-    options::PasteOptions,
     rank::ParsedBytes,
     trial::{Fit, Trial, is_valid, try_parts, with_right_size},
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{self, Family, LineColumn, ParseOutcome, Part, WithoutPrompts};
+use crate::text::paste::{error::PasteError, log_numbers::VOCABULARY, options::PasteOptions};
 
 /// Interprets `input` with `read`, both with and without its prompts, and returns the better result.
-pub(super) fn settle_prompts(
+pub(crate) fn settle_prompts(
     catalogue: &'static Catalogue,
     input: &[u8],
     options: PasteOptions,

@@ -2,13 +2,15 @@
 //! iolist or the rows of a table. A part that matches its size prefix is never extended.
 
 use super::{
-    identify::{evidence::CONVINCING, label::named_direction, raw_evidence::is_frame},
-    options::PasteOptions,
     rank::ParsedBytes,
     trial::{Fit, Trial, try_parts},
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{Gap, Note, ParseWarning, Part};
+use crate::text::paste::{
+    identify::{evidence::CONVINCING, label::named_direction, raw_evidence::is_frame},
+    options::PasteOptions,
+};
 
 /// Limits on the work for one paste. A message is rarely written in more pieces.
 const MAX_PARTS: usize = 512;

@@ -1,7 +1,18 @@
 //! Decodes one frame as a given type.
 
-use super::{
-    content::decode_content,
+use super::content::decode_content;
+use crate::message::annotate::{
+    apply_diagnosis, decode_message_given, prefix_premises, strict_plan,
+};
+use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree, TreeBudget, TypeGuess};
+use crate::protocol::decode::{
+    DecodeAs, Doubt, Framing, Premises, Repair, StructurePrefix, Subject, as_guesses, diagnose,
+    sasl_token,
+};
+use crate::protocol::event::{Code, Context, FieldRef, Problem, Role, Severity};
+use crate::protocol::schema::{Catalogue, Plan};
+use crate::protocol::wire::{BufferId, Span};
+use crate::text::paste::{
     identify::{
         MAX_DIAGNOSED,
         confidence::rivals,
@@ -14,17 +25,6 @@ use super::{
     options::Controls,
     standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
 };
-use crate::message::annotate::{
-    apply_diagnosis, decode_message_given, prefix_premises, strict_plan,
-};
-use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree, TreeBudget, TypeGuess};
-use crate::protocol::decode::{
-    DecodeAs, Doubt, Framing, Premises, Repair, StructurePrefix, Subject, as_guesses, diagnose,
-    sasl_token,
-};
-use crate::protocol::event::{Code, Context, FieldRef, Problem, Role, Severity};
-use crate::protocol::schema::{Catalogue, Plan};
-use crate::protocol::wire::{BufferId, Span};
 
 /// The closest types of unrecognised bytes that are searched for secrets.
 const MAX_SEARCHED_FOR_SECRETS: usize = 8;
@@ -36,7 +36,7 @@ const EMPTY_FRAME: &str = "empty frame";
 pub(super) type Message = (DecodeAs, Framing<'static>);
 
 #[derive(Clone, Copy)]
-pub(super) struct FrameDecoder {
+pub(crate) struct FrameDecoder {
     pub catalogue: &'static Catalogue,
     /// Whether the paste has characters that may or may not be bytes.
     pub is_text_doubtful: bool,
@@ -45,7 +45,7 @@ pub(super) struct FrameDecoder {
 }
 
 impl FrameDecoder {
-    pub(super) fn new(catalogue: &'static Catalogue) -> FrameDecoder {
+    pub(crate) fn new(catalogue: &'static Catalogue) -> FrameDecoder {
         FrameDecoder {
             catalogue,
             is_text_doubtful: false,

@@ -3,14 +3,6 @@
 
 use std::sync::Arc;
 
-use super::{
-    identify::{
-        frame_type::FrameType,
-        label::is_exact,
-        raw_evidence::{header_offset, int32, is_size_prefixed},
-    },
-    item::{ItemKind, PasteItem},
-};
 use crate::message::{
     annotate::decode_message,
     tree::{NodeId, Tree},
@@ -21,6 +13,14 @@ use crate::protocol::decode::{
 };
 use crate::protocol::event::{Code, FieldRef, Problem, Severity, Value};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::may_quote_secrets};
+use crate::text::paste::{
+    identify::{
+        frame_type::FrameType,
+        label::is_exact,
+        raw_evidence::{header_offset, int32, is_size_prefixed},
+    },
+    item::{ItemKind, PasteItem},
+};
 
 /// All requests of the paste, once every response has been matched. The response to a pipelined request
 /// follows those to earlier ones, which may not have been pasted.
@@ -111,7 +111,7 @@ pub(super) fn mask_quotes(requests: &Requests, idx: usize, item: &mut PasteItem)
 
 /// Like [`mask_quotes`], for a response that was pasted before its request. Calls `all_requests` only
 /// if there is text to search.
-pub(super) fn mask_quotes_of_later_request<'a>(
+pub(crate) fn mask_quotes_of_later_request<'a>(
     all_requests: impl FnOnce() -> &'a Requests,
     item: &mut PasteItem,
 ) {

@@ -1,7 +1,7 @@
 //! The reasons why pasted text may stand for other bytes than those that were read.
 
-use super::item::PasteNote;
 use crate::text::hextext::LineColumn;
+use crate::text::paste::item::PasteNote;
 
 /// Why the text may stand for other bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +33,7 @@ impl TextDoubt {
     }
 
     /// The note that points at the text. A rival notation has its own.
-    pub(super) fn note(self) -> Option<PasteNote> {
+    pub(crate) fn note(self) -> Option<PasteNote> {
         let text = match self {
             TextDoubt::Skipped(_) => "this text may be data too, but is not read as such",
             TextDoubt::CompletesString(_) => {

@@ -5,15 +5,13 @@
 
 use std::collections::HashSet;
 
-use super::{
-    doubt::TextDoubt, options::PasteOptions, rank::ParsedBytes, surroundings::MAX_INPUT_BYTES,
-    trial::try_parts,
-};
+use super::{doubt::TextDoubt, rank::ParsedBytes, surroundings::MAX_INPUT_BYTES, trial::try_parts};
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{LineColumn, Part, SkippedKind, SkippedText, are_frames, skipped_text};
+use crate::text::paste::options::PasteOptions;
 
 /// Adds a doubt for each part of `parsed` that may lack some of the bytes in `input`.
-pub(super) fn doubt_skipped_text(
+pub(crate) fn doubt_skipped_text(
     catalogue: &'static Catalogue,
     input: &[u8],
     options: PasteOptions,

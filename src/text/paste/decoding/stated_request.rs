@@ -1,12 +1,7 @@
 //! Decodes bytes as requests of an API and version that the caller stated, whatever their headers
 //! say. The size prefix, or both it and the header, may be absent.
 
-use super::{
-    frame::FrameDecoder,
-    identify::raw_evidence::header_offset,
-    item::{ItemKind, PasteItem, SourceMap},
-    options::Purpose,
-};
+use super::frame::FrameDecoder;
 use crate::message::annotate::decode_plan;
 use crate::message::tree::Builder;
 use crate::protocol::decode::{
@@ -15,6 +10,11 @@ use crate::protocol::decode::{
 use crate::protocol::event::{Code, FieldRef, Problem, Severity};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::protocol::wire::{BufferId, Span};
+use crate::text::paste::{
+    identify::raw_evidence::header_offset,
+    item::{ItemKind, PasteItem, SourceMap},
+    options::Purpose,
+};
 
 /// Length of the API key, version and correlation id that start every request header.
 const MIN_HEADER_BYTES: usize = 8;
@@ -23,7 +23,7 @@ const MIN_HEADER_BYTES: usize = 8;
 const MAX_DIAGNOSED: usize = 100;
 
 /// The requests in `bytes`. A header that names another API or version gets a warning.
-pub(super) fn decode_stated_requests(
+pub(crate) fn decode_stated_requests(
     decoder: FrameDecoder,
     (api, version): (ApiKey, i16),
     purpose: Purpose,

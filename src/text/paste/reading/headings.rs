@@ -5,17 +5,17 @@
 
 use std::ops::Range;
 
-use super::{
+use super::trial::{Fit, Trial, try_parts};
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::text::hextext::{Gap, Note, Part};
+use crate::text::paste::{
     gaps::slice,
     identify::{
         label::named_direction,
         raw_evidence::{MIN_MESSAGE_BYTES, int32, is_size_prefixed},
     },
     options::{DecodeMode, PasteOptions},
-    trial::{Fit, Trial, try_parts},
 };
-use crate::protocol::schema::{Catalogue, Direction};
-use crate::text::hextext::{Gap, Note, Part};
 
 /// Limits the work for one paste.
 const MAX_TRIALS: usize = 64;

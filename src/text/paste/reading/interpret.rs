@@ -1,15 +1,10 @@
 //! Converts input to bytes in every notation that matches, and ranks the results.
 
 use super::{
-    error::PasteError,
     headings::split_at_headings,
-    identify::self_evident::MAX_PROBE_BYTES,
     join::join_pieces,
-    log_numbers,
-    options::PasteOptions,
     prepare::{capture_format, prepare},
     rank::{ParsedBytes, RankedInterpretation, rank},
-    signatures,
     tables::settle_table,
     trailing_text::settle_trailing_text,
 };
@@ -17,16 +12,20 @@ use crate::protocol::payload::Token;
 use crate::protocol::records::decompressed;
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{self, LineColumn, ParseError, ParseOutcome, Part};
+use crate::text::paste::{
+    error::PasteError, identify::self_evident::MAX_PROBE_BYTES, log_numbers, options::PasteOptions,
+    signatures,
+};
 use crate::traffic::capture::{Format, broker_text_file};
 
 /// The interpretations of a paste, or of some of its lines.
-pub(super) struct Interpretations {
+pub(crate) struct Interpretations {
     pub best: RankedInterpretation,
     pub alternatives: Vec<RankedInterpretation>,
 }
 
 /// Prepares the parts of each candidate for decoding and ranks the candidates.
-pub(super) fn interpret(
+pub(crate) fn interpret(
     catalogue: &'static Catalogue,
     mut candidates: Vec<ParsedBytes>,
     options: PasteOptions,
@@ -59,7 +58,7 @@ fn ruler(parts: &[Part]) -> Option<LineColumn> {
 }
 
 /// Converts the input to bytes in every notation that matches, likeliest notation first.
-pub(super) fn parse_bytes(
+pub(crate) fn parse_bytes(
     catalogue: &'static Catalogue,
     input: &[u8],
 ) -> Result<Vec<ParsedBytes>, PasteError> {
@@ -130,7 +129,7 @@ fn is_textual(token: Token) -> bool {
     )
 }
 
-pub(super) fn raw_bytes(bytes: &[u8]) -> ParsedBytes {
+pub(crate) fn raw_bytes(bytes: &[u8]) -> ParsedBytes {
     let part = Part { bytes: bytes.to_vec(), ..Part::default() };
     ParsedBytes {
         notation: "raw bytes",

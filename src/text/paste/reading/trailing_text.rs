@@ -7,10 +7,6 @@
 
 use super::{
     doubt::TextDoubt,
-    error::PasteError,
-    item::{PasteItem, PasteNote, PasteVisitor},
-    options::{PasteOptions, Purpose},
-    parts::PartDecoder,
     rank::ParsedBytes,
     trial::{Fit, item_fit},
 };
@@ -19,6 +15,12 @@ use crate::protocol::event::{Role, Severity};
 use crate::protocol::schema::Catalogue;
 use crate::protocol::wire::BufferId;
 use crate::text::hextext::{Family, LineColumn, ParseWarning, Part};
+use crate::text::paste::{
+    decoding::parts::PartDecoder,
+    error::PasteError,
+    item::{PasteItem, PasteNote, PasteVisitor},
+    options::{PasteOptions, Purpose},
+};
 
 /// Merges each candidate that only adds trailing text to another one into that, part by part.
 pub(super) fn settle_trailing_text(

@@ -1,19 +1,8 @@
 //! Decodes the parts of one interpretation: splits them at gaps and dispatches on the mode.
 
 use super::{
-    content::decode_content,
-    earlier::EarlierRequest,
-    error::PasteError,
-    gaps::{remaining_after_gap, split_at, split_at_gaps},
-    identify::raw_evidence::first_credential,
-    item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
-    messages::MessageDecoder,
-    metadata_log::{METADATA_NOTE, is_metadata_log},
-    options::{Controls, DecodeMode, PasteOptions, Purpose},
-    pairing::LookAhead,
-    salvage::salvage_batches,
-    stated_request::decode_stated_requests,
-    structure::decode_structure,
+    content::decode_content, messages::MessageDecoder, pairing::LookAhead,
+    salvage::salvage_batches, stated_request::decode_stated_requests, structure::decode_structure,
 };
 use crate::message::tree::{NodeId, Secrecy, Tree};
 use crate::protocol::decode::{RequestHeader, Requests};
@@ -24,19 +13,28 @@ use crate::protocol::schema::{
 };
 use crate::source::log_segment::METADATA_TOPIC;
 use crate::text::hextext::Part;
+use crate::text::paste::{
+    earlier::EarlierRequest,
+    error::PasteError,
+    gaps::{remaining_after_gap, split_at, split_at_gaps},
+    identify::raw_evidence::first_credential,
+    item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    metadata_log::{METADATA_NOTE, is_metadata_log},
+    options::{Controls, DecodeMode, PasteOptions, Purpose},
+};
 
 /// Label of undecodable bytes after a gap. It appears as `name` in the JSON output.
 const AFTER_GAP: &str = "bytes behind a gap";
 
 /// Decodes parts in order, so that a response is matched with a request from an earlier part.
-pub(super) struct PartDecoder<'v, V> {
+pub(crate) struct PartDecoder<'v, V> {
     mode: DecodeMode,
     messages: MessageDecoder<'v>,
     visitor: WithOptions<'v, V>,
 }
 
 impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
-    pub(super) fn new(
+    pub(crate) fn new(
         catalogue: &'static Catalogue,
         options: PasteOptions,
         visitor: &'v mut V,
@@ -59,38 +57,38 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     }
 
     /// Also matches responses with the requests of earlier pastes.
-    pub(super) fn after(mut self, earlier: &[EarlierRequest]) -> Self {
+    pub(crate) fn after(mut self, earlier: &[EarlierRequest]) -> Self {
         earlier.iter().for_each(|request| self.messages.recall(request));
         self
     }
 
     /// Enables the warnings about responses that answer no request.
-    pub(super) fn with_look_ahead(mut self, look_ahead: LookAhead<'v>) -> Self {
+    pub(crate) fn with_look_ahead(mut self, look_ahead: LookAhead<'v>) -> Self {
         self.messages.look_ahead = Some(look_ahead);
         self
     }
 
     /// Applies `mask` to each item, before anything quotes it.
-    pub(super) fn with_mask(mut self, mask: &'v dyn Fn(&mut PasteItem)) -> Self {
+    pub(crate) fn with_mask(mut self, mask: &'v dyn Fn(&mut PasteItem)) -> Self {
         self.visitor.mask = mask;
         self
     }
 
     /// Makes every diagnosis a guess, if the text may stand for other bytes.
-    pub(super) fn with_doubt(mut self, is_doubtful: bool) -> Self {
+    pub(crate) fn with_doubt(mut self, is_doubtful: bool) -> Self {
         self.messages.frames.is_text_doubtful = is_doubtful;
         self
     }
 
-    pub(super) fn visitor(&mut self) -> &mut V {
+    pub(crate) fn visitor(&mut self) -> &mut V {
         self.visitor.inner
     }
 
-    pub(super) fn into_requests(self) -> Requests {
+    pub(crate) fn into_requests(self) -> Requests {
         self.messages.into_requests()
     }
 
-    pub(super) fn decode(&mut self, part: &Part) -> Result<(), V::Error> {
+    pub(crate) fn decode(&mut self, part: &Part) -> Result<(), V::Error> {
         // Bytes at the start of the next chunk that belong to a message interrupted by the gap.
         let mut remaining = None;
         let chunks = split_at_gaps(part);

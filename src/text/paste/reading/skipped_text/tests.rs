@@ -4,7 +4,7 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use proptest::prelude::*;
 
 use super::*;
-use crate::text::paste::interpret::parse_bytes;
+use crate::text::paste::reading::interpret::parse_bytes;
 
 const LOG_LINES: [&str; 8] = [
     "[2026-03-02 10:11:12,136] INFO [GroupCoordinator 10]: Stabilized group readers generation 12",

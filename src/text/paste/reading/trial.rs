@@ -2,20 +2,20 @@
 
 use std::cell::Cell;
 
-use super::{
-    earlier::EarlierRequest,
-    error::PasteError,
-    identify::evidence::CONVINCING,
-    item::{PasteItem, PasteNote, PasteVisitor},
-    options::{PasteOptions, Purpose},
-    parts::PartDecoder,
-};
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::decode::Requests;
 use crate::protocol::event::{Code, Severity};
 use crate::protocol::schema::Catalogue;
 use crate::protocol::wire::BufferId;
 use crate::text::hextext::Part;
+use crate::text::paste::{
+    decoding::parts::PartDecoder,
+    earlier::EarlierRequest,
+    error::PasteError,
+    identify::evidence::CONVINCING,
+    item::{PasteItem, PasteNote, PasteVisitor},
+    options::{PasteOptions, Purpose},
+};
 
 /// The score of an item that needed no ranking.
 const UNRANKED_SCORE: i32 = 2 * CONVINCING as i32;
@@ -130,7 +130,7 @@ pub(super) fn with_right_size(part: &Part) -> Part {
 }
 
 /// The requests in `parts`, after all responses have been matched with them.
-pub(super) fn try_pairing(
+pub(crate) fn try_pairing(
     catalogue: &'static Catalogue,
     options: PasteOptions,
     earlier: &[EarlierRequest],

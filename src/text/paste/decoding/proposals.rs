@@ -1,11 +1,11 @@
 //! Proposes frames whose type is given or still open, and says when a proposal needs no rival.
 
-use super::item::PasteItem;
 use crate::protocol::decode::{
     DecodeAs, Framing, Identification, IdentifiedMessage, split_messages,
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::Part;
+use crate::text::paste::item::PasteItem;
 
 /// Proposes all of `chunk` as one frame, whose type is still to be identified.
 pub(super) fn unsplit(chunk: &Part, framing: Framing<'static>) -> IdentifiedMessage {

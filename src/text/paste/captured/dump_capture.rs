@@ -62,7 +62,7 @@ impl DumpCapture {
 
     /// Wraps messages in packets. Each exchange gets a connection of its own, so that a wrong size
     /// prefix affects no other.
-    pub(super) fn of_messages<'a>(
+    pub(crate) fn of_messages<'a>(
         messages: impl Iterator<Item = (&'a Tree, &'a Decoded)>,
     ) -> io::Result<DumpCapture> {
         let (frames, headers): (Vec<_>, Vec<_>) =

@@ -10,17 +10,17 @@ use memchr::memmem;
 
 use super::{
     doubt::TextDoubt,
-    error::PasteError,
-    identify::raw_evidence::is_size_prefixed,
     interpret::{Interpretations, interpret, parse_outcome},
     join::join_pieces,
-    options::PasteOptions,
     rank::ParsedBytes,
     trailing_text::settle_trailing_text,
     trial::{Fit, try_parts},
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{LineColumn, Lines, ParseWarning, Part};
+use crate::text::paste::{
+    error::PasteError, identify::raw_evidence::is_size_prefixed, options::PasteOptions,
+};
 
 /// The length of a UUID. Unrecognised parts up to this length may be ids.
 pub(super) const MAX_ID_BYTES: usize = 16;

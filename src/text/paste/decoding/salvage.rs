@@ -1,7 +1,12 @@
 //! Decodes the record batches with a valid CRC inside bytes that are otherwise not understood, such
 //! as a paste that starts in the middle of a message.
 
-use super::{
+use crate::message::tree::TreeBudget;
+use crate::protocol::decode::{Coverage, Framing};
+use crate::protocol::event::{Code, Problem, Role, Severity};
+use crate::protocol::schema::ApiKey;
+use crate::source::log_segment::find_batches;
+use crate::text::paste::{
     identify::{
         evidence::{KNOWN_MISTAKE, Score},
         frame_type::{FrameType, Scored},
@@ -11,11 +16,6 @@ use super::{
     },
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
 };
-use crate::message::tree::TreeBudget;
-use crate::protocol::decode::{Coverage, Framing};
-use crate::protocol::event::{Code, Problem, Role, Severity};
-use crate::protocol::schema::ApiKey;
-use crate::source::log_segment::find_batches;
 
 /// Emits each run of batches in `bytes`, and the items that `undecoded` makes of the ranges around
 /// them. Emits nothing and returns false if there is no batch.

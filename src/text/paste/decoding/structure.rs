@@ -1,16 +1,15 @@
 //! Decodes bytes as a structure that the caller named.
 
-use super::{
-    content::content_item,
-    error::PasteError,
-    frame::FrameDecoder,
-    item::{ItemKind, PasteItem, SourceMap},
-    options::Purpose,
-};
+use super::{content::content_item, frame::FrameDecoder};
 use crate::message::annotate::strict_plan;
 use crate::protocol::decode::{Premises, StructurePrefix, Subject};
 use crate::protocol::payload::{ContentFormat, named_content};
 use crate::protocol::schema::{Catalogue, Kind, Plan};
+use crate::text::paste::{
+    error::PasteError,
+    item::{ItemKind, PasteItem, SourceMap},
+    options::Purpose,
+};
 
 /// Structures whose first field is their int16 version.
 const SELF_VERSIONED: [&str; 5] = [

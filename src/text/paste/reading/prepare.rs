@@ -1,8 +1,8 @@
 //! Prepares parsed parts for decoding, so that each starts at a possible message boundary.
 
-use super::packets::{PacketPayloads, extract_payloads};
 use crate::protocol::event::counted;
 use crate::text::hextext::{LineColumn, ParseWarning, Part};
+use crate::text::paste::captured::packets::{PacketPayloads, extract_payloads};
 use crate::traffic::capture::Format;
 
 /// Length of the shortest capture file header.

@@ -1,6 +1,11 @@
 //! Decodes bytes as the named content of a bytes field or a file.
 
-use super::{
+use crate::message::tree::Builder;
+use crate::protocol::decode::content;
+use crate::protocol::payload::{ContentFormat, named_content};
+use crate::protocol::records::Codec;
+use crate::source::log_segment::index::{IndexFile, IndexKind, to_tree};
+use crate::text::paste::{
     item::{ItemKind, PasteItem, SourceMap},
     signatures,
     standalone::{
@@ -8,11 +13,6 @@ use super::{
         records, registry_value,
     },
 };
-use crate::message::tree::Builder;
-use crate::protocol::decode::content;
-use crate::protocol::payload::{ContentFormat, named_content};
-use crate::protocol::records::Codec;
-use crate::source::log_segment::index::{IndexFile, IndexKind, to_tree};
 
 /// Decodes `bytes` as the named content of a bytes field or of an index file.
 pub(super) fn decode_content(name: &'static str, bytes: Vec<u8>, source: SourceMap) -> PasteItem {

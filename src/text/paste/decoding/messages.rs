@@ -3,8 +3,21 @@
 use std::sync::Arc;
 
 use super::{
-    earlier::EarlierRequest,
     frame::{FrameDecoder, diagnosis_limit_problem, undecoded},
+    item_verdict::add_verdict,
+    pairing::{self, LookAhead, is_malformed_newcomer, may_be_unmatched_response, response_ids},
+    proposals::{frames_of_type, is_certain, unsplit},
+    salvage::{is_outweighed_by_checksum, salvage_batches},
+};
+use crate::message::tree::{Awaited, NoRepair};
+use crate::protocol::decode::{
+    Contexts, DecodeAs, Endpoints, Framing, Identification, IdentifiedMessage, PasteCorrelator,
+    Premises, RequestHeader, RequestState, Requests, SeenRequest, split_messages,
+};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::text::hextext::Part;
+use crate::text::paste::{
+    earlier::EarlierRequest,
     identify::{
         Identifier, Identity, MAX_DIAGNOSED, MAX_GUESSED,
         frame_type::{FrameType, Scored},
@@ -16,23 +29,12 @@ use super::{
         verdict::{Verdict, is_suggested, paired_response, winner},
     },
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
-    item_verdict::add_verdict,
     options::{DecodeMode, Purpose},
-    pairing::{self, LookAhead, is_malformed_newcomer, may_be_unmatched_response, response_ids},
-    proposals::{frames_of_type, is_certain, unsplit},
-    salvage::{is_outweighed_by_checksum, salvage_batches},
     signatures::Printable,
 };
-use crate::message::tree::{Awaited, NoRepair};
-use crate::protocol::decode::{
-    Contexts, DecodeAs, Endpoints, Framing, Identification, IdentifiedMessage, PasteCorrelator,
-    Premises, RequestHeader, RequestState, Requests, SeenRequest, split_messages,
-};
-use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::text::hextext::Part;
 
 /// Labels of undecoded items. They appear as `name` in the JSON output.
-pub(super) const AROUND_BATCHES: &str = "bytes outside a batch";
+pub(crate) const AROUND_BATCHES: &str = "bytes outside a batch";
 const POSSIBLE_RESPONSE: &str = "possibly a response";
 const UNRECOGNISED: &str = "not recognised as Kafka";
 

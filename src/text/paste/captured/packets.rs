@@ -9,8 +9,8 @@ use std::collections::{HashMap, VecDeque};
 
 use memchr::memmem;
 
-use super::gaps::slice;
 use crate::text::hextext::{self, Gap, Part};
+use crate::text::paste::gaps::slice;
 use crate::traffic::capture::{FileOffset, LinkType, Packet};
 use crate::traffic::flow::Endpoint;
 use crate::traffic::net::SegmentParser;
