@@ -226,7 +226,8 @@ fn the_copy_of_a_malformed_record_has_no_error_that_its_mask_made() {
         let partitions = json!([{"Records": hex(&records.bytes())}]);
         let topics = json!([{"Topic": "__cluster_metadata", "Partitions": partitions}]);
         let mut traffic = connected();
-        traffic.exchange(1, "app", ("Fetch", 12), &json!({}), &json!({"Responses": topics}));
+        let request = json!({"Topics": [{"Topic": "__cluster_metadata", "Partitions": [{}]}]});
+        traffic.exchange(1, "app", ("Fetch", 12), &request, &json!({"Responses": topics}));
         let (copy, _) = export(&traffic.file(), "pcap", &[]);
         let shown = lines(&kafscope(&["show", "-", "2", "--response", "--json"], &copy));
         let codes =

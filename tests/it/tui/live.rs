@@ -116,9 +116,12 @@ fn exactly_the_writes_deliveries_and_changed_offsets_are_listed() {
                     }
                     (_, Some(pending)) => {
                         let has_records = random.below(3) == 0;
-                        let mut response = fetch_response(&orders(0, 0..1).bytes());
-                        response["Responses"][0]["Partitions"][0]["HighWatermark"] = json!(1);
-                        traffic.answer(&pending, &if has_records { response } else { json!({}) });
+                        let records =
+                            if has_records { orders(0, 0..1).bytes() } else { Vec::new() };
+                        let mut response = fetch_response(&records);
+                        response["Responses"][0]["Partitions"][0]["HighWatermark"] =
+                            json!(u8::from(has_records));
+                        traffic.answer(&pending, &response);
                         n_listed += usize::from(has_records);
                     }
                     (_, None) => {

@@ -148,7 +148,8 @@ fn a_hung_bootstrap_server_is_skipped_and_then_avoided() {
         client.write_all(&greeting).unwrap();
         let mut server = healthy.accept();
         assert_eq!(read_frame(&mut server), greeting);
-        pass(&mut server, &mut client, &response(API_VERSIONS, 1, &json!({})));
+        let versions = json!({"ApiKeys": [{"ApiKey": 18}]});
+        pass(&mut server, &mut client, &response(API_VERSIONS, 1, &versions));
     }
     let finding = only_finding(&mut proxy, 0);
     assert_eq!(finding["kind"], "skipped-broker");

@@ -9,7 +9,7 @@ use kafscope::internals::encode::{body, request_frame, response_frame};
 use kafscope::internals::schema::{ApiKey, Catalogue, Direction};
 use serde_json::{Value as Json, json};
 
-use crate::support::{program::Run, sound_answers::completed};
+use crate::support::program::Run;
 
 pub(super) type Api = (&'static str, i16);
 
@@ -22,7 +22,7 @@ pub(super) fn request((name, version): Api, id: i32, values: &Json) -> Vec<u8> {
 pub(super) fn response((name, version): Api, id: i32, values: &Json) -> Vec<u8> {
     let (catalogue, api) = (Catalogue::current(), ApiKey::parse(name).unwrap());
     let plan = catalogue.api_plan(api, Direction::Response, version).unwrap();
-    response_frame(catalogue, api, version, id, &body(plan, &completed(api, values)).unwrap())
+    response_frame(catalogue, api, version, id, &body(plan, values).unwrap())
 }
 
 pub(super) fn read_frame(from: &mut impl Read) -> Vec<u8> {
