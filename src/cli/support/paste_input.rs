@@ -204,6 +204,7 @@ impl PasteVisitor for NotePrinter<'_, '_> {
 }
 
 fn number_json(number: &ExplainedNumber) -> Json {
+    let encodings = number.encodings.iter().map(|(_, bytes)| hex(bytes).to_string());
     json!({
         "type": "number",
         "line": number.position.line,
@@ -211,6 +212,7 @@ fn number_json(number: &ExplainedNumber) -> Json {
         "role": number.role,
         "value": number.value,
         "bytes": hex(&number.bytes).to_string(),
+        "possible_bytes": Json::from_iter(encodings),
         "guess": number.protocol,
         "facts": number.facts,
     })

@@ -36,7 +36,7 @@ pub(super) fn apply<'a>(
     others.iter().for_each(|other| tree.keep_secrets_of(other));
     let trees = [tree.clone()].into_iter().chain(others).zip(summaries);
     tree.set_readings(
-        trees.map(|(tree, summary)| Reading::new(&summary, tree, None)).collect(),
+        trees.map(|(tree, summary)| Reading::new(summary, tree, None)).collect(),
         shared,
     );
     if has_many_faults || is_strict_plausible {

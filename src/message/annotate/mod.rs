@@ -149,11 +149,7 @@ pub(crate) fn strict_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u
 }
 
 /// What the diagnosis of a structure with a prefix starts from, if its `tree` is malformed.
-pub(crate) fn prefix_premises<'a>(
-    lead: StructurePrefix,
-    bytes: &[u8],
-    tree: &Tree,
-) -> Option<Premises<'a>> {
+fn prefix_premises<'a>(lead: StructurePrefix, bytes: &[u8], tree: &Tree) -> Option<Premises<'a>> {
     if lead == StructurePrefix::None || !tree.has_errors() {
         return None;
     }

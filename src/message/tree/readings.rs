@@ -12,9 +12,6 @@ use crate::protocol::schema::Plan;
 /// The most readings that a message has.
 pub(crate) const MAX_READINGS: usize = 4;
 
-/// The most words in the summary of a reading, which leaves room for its number on a line of 30.
-const MAX_SUMMARY_WORDS: usize = 27;
-
 /// One way to read a message.
 #[derive(Clone, Debug)]
 pub(crate) struct Reading {
@@ -65,12 +62,7 @@ impl TypeGuess {
 }
 
 impl Reading {
-    pub(crate) fn new(summary: &str, tree: Tree, ty: Option<ReadingType>) -> Reading {
-        let words = Vec::from_iter(summary.split(' '));
-        let summary = match words.split_at_checked(MAX_SUMMARY_WORDS) {
-            Some((kept, [_, ..])) => kept.join(" ") + "...",
-            _ => summary.to_owned(),
-        };
+    pub(crate) fn new(summary: String, tree: Tree, ty: Option<ReadingType>) -> Reading {
         Reading { summary, tree, ty, note: None }
     }
 

@@ -41,8 +41,8 @@ pub use identify::{
     FrameRange, Identification, IdentifiedMessage, PasteCorrelator, split_messages,
 };
 pub(crate) use message::{
-    Contexts, StoredEntry, control_value_format, has_context, other_field, request_given,
-    response_given, resume_entry, topic_log,
+    Contexts, StoredEntry, content_with_length, control_value_format, has_context, other_field,
+    request_given, response_given, resume_entry, topic_log,
 };
 pub use message::{
     Decoded, broker_rejects_records, content, count_records, count_records_in_pieces, log,

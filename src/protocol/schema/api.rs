@@ -108,10 +108,12 @@ pub(crate) enum ApiProperty {
 
 /// The header version for a request of `version`.
 ///
-/// 2 if the request is flexible, otherwise 1. ControlledShutdown v0 predates the client ID in
+/// Unless the definition states it, 2 if the request is flexible, otherwise 1. ControlledShutdown v0 predates the client ID in
 /// headers and uses 0 (see Kafka's `ApiMessageType.requestHeaderVersion`).
 pub fn request_header_version(request: &Definition, version: i16) -> i16 {
-    if request.api_key == Some(ApiKey::CONTROLLED_SHUTDOWN.0) && version == 0 {
+    if let Some(stated) = request.stated_header_version(version) {
+        stated
+    } else if request.api_key == Some(ApiKey::CONTROLLED_SHUTDOWN.0) && version == 0 {
         0
     } else if request.flexible.contains(version) {
         2
@@ -122,10 +124,14 @@ pub fn request_header_version(request: &Definition, version: i16) -> i16 {
 
 /// The header version for a response of `version`.
 ///
-/// 1 if the response is flexible, otherwise 0. ApiVersions responses always use 0, because a client
+/// Unless the definition states it, 1 if the response is flexible, otherwise 0. ApiVersions responses always use 0, because a client
 /// must parse one before it knows which versions the broker supports (KIP-511).
 pub fn response_header_version(response: &Definition, version: i16) -> i16 {
-    if response.api_key != Some(ApiKey::API_VERSIONS.0) && response.flexible.contains(version) {
+    if let Some(stated) = response.stated_header_version(version) {
+        stated
+    } else if response.api_key != Some(ApiKey::API_VERSIONS.0)
+        && response.flexible.contains(version)
+    {
         1
     } else {
         0

@@ -163,11 +163,21 @@ pub struct Definition {
     pub ever: Versions,
     /// Versions with compact lengths and tagged fields.
     pub flexible: Versions,
+    /// The header version for each range of versions, if the definition states them (`headerVersions`).
+    pub header_versions: Vec<(Versions, i16)>,
     pub fields: Vec<Field>,
     pub structs: Vec<StructDefinition>,
 }
 
 impl Definition {
+    /// The header version that the definition states for `version`.
+    pub(super) fn stated_header_version(&self, version: i16) -> Option<i16> {
+        self.header_versions
+            .iter()
+            .find(|(range, _)| range.contains(version))
+            .map(|&(_, header)| header)
+    }
+
     /// The fields of struct `name`, whether it is defined inline or under `commonStructs`.
     pub fn struct_fields(&self, name: &str) -> Option<&[Field]> {
         fn inline<'a>(fields: &'a [Field], name: &str) -> Option<&'a [Field]> {

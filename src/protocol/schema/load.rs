@@ -125,6 +125,7 @@ impl Loader<'_> {
             valid,
             ever,
             flexible: flexible.unwrap_or(Versions::NONE),
+            header_versions: self.header_versions(object)?,
             fields: self.fields(object, "")?,
             structs,
         };
@@ -133,6 +134,22 @@ impl Loader<'_> {
             self.check_structs(&definition, &common.fields, &common.name, &mut Vec::new())?;
         }
         Ok(definition)
+    }
+
+    fn header_versions(
+        &self,
+        object: &Map<String, Value>,
+    ) -> Result<Vec<(Versions, i16)>, LoadError> {
+        let Some(map) = object.get("headerVersions") else {
+            return Ok(Vec::new());
+        };
+        let entry = |(range, header): (&String, &Value)| {
+            Some((Versions::parse(range)?, scalar(header).parse().ok()?))
+        };
+        map.as_object().and_then(|map| map.iter().map(entry).collect()).ok_or_else(|| {
+            let rule = format!("\"headerVersions\" must map version ranges to versions, not {map}");
+            self.rule_error("definition", rule)
+        })
     }
 
     fn fields(&self, object: &Map<String, Value>, parent: &str) -> Result<Vec<Field>, LoadError> {

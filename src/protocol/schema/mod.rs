@@ -37,5 +37,7 @@ pub use plan::{
 pub(crate) use plan::{OtherField, OtherFieldKind, Quantity};
 pub use release::{ReleaseDefinition, load_release};
 pub(crate) use renames::Rename;
-pub(crate) use unknown_version::{MAX_VERSIONS_AHEAD, unknown_version_fallback};
+pub(crate) use unknown_version::{
+    MAX_VERSIONS_AHEAD, may_be_of_later_release, unknown_version_fallback,
+};
 pub use versions::Versions;

@@ -1,9 +1,14 @@
 //! What to expect of a request whose version has no definition.
 
-use super::{ApiKey, Catalogue, Direction, fallback_version};
+use super::{ApiKey, Catalogue, Definition, Direction, fallback_version};
 
 /// How far past the newest known version a request may be and still count as from a newer release.
 pub(crate) const MAX_VERSIONS_AHEAD: i16 = 3;
+
+/// Whether `version` is so little above the newest of `definition` that the next releases may have it.
+pub(crate) fn may_be_of_later_release(definition: &Definition, version: i16) -> bool {
+    matches!(version.checked_sub(definition.newest()), Some(1 | 2))
+}
 
 /// The version of a response with this `body`, if its request has a version that no broker supports.
 ///

@@ -16,6 +16,8 @@ macro_rules! table {
 }
 
 table! {
+    /// Also that of an error in it.
+    99 OWN_TEXT;
     /// Several consecutive offsets, or two and an ASCII column.
     98 CONFIRMED_DUMP;
     /// Outranks the parsers that see only its strings or rows.
@@ -64,6 +66,7 @@ table! {
     88 DECIMAL_ROWS;
     88 BRACKETED_DECIMALS;
     88 LABELLED_BASE64;
+    87 VIM_BUFFER;
     87 RIVALLED_COLUMN;
     86 HEX_WITH_ZEROS_IN_TEXT;
     86 BASE64_WITH_ZEROS;

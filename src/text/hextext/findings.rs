@@ -7,7 +7,7 @@ use std::net::SocketAddr;
 use std::ops::Range;
 
 use super::normalise::NormalisedText;
-use super::outcome::{Candidate, Family, Gap, Note, ParseError, ParseWarning, Part};
+use super::outcome::{Candidate, Family, Gap, Heading, Note, ParseError, ParseWarning, Part};
 
 /// A [`Part`] whose positions are not resolved yet.
 #[derive(Clone, Debug, Default)]
@@ -18,6 +18,7 @@ pub(crate) struct RawPart {
     /// `(index of the following byte, number of missing bytes, text offset)`.
     pub(crate) gaps: Vec<(usize, Option<u64>, usize)>,
     pub(crate) label: Option<Range<usize>>,
+    pub(crate) heading: Option<Heading>,
     /// Source and destination, if the bytes are from a conversation.
     pub(crate) way: Option<(SocketAddr, SocketAddr)>,
     /// Indexes of the bytes that follow a blank line.
@@ -200,6 +201,7 @@ impl RawCandidate {
                     .label
                     .map(|range| strip_delimiters(text.bytes(), &range))
                     .filter(|label| !label.is_empty()),
+                heading: part.heading,
                 way: part.way,
                 bytes: part.bytes,
                 places,

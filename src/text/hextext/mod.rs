@@ -23,6 +23,7 @@ mod line_style;
 mod literal;
 mod normalise;
 mod outcome;
+mod own_text;
 mod plain;
 mod preprocess;
 mod rank;
@@ -37,12 +38,11 @@ pub(crate) use conversation::{
     Chunk, Clock, Connection, Conversation, Side, Timestamp, join_payloads,
 };
 pub(crate) use excerpt::{Likeness, Lines};
-#[cfg(feature = "internals")]
-pub use outcome::Candidate;
 pub use outcome::{
-    Family, Gap, LineColumn, LogNumber, Note, NumberRole, ParseError, ParseOutcome, ParseWarning,
-    Part,
+    Candidate, Family, Gap, Heading, LineColumn, LogNumber, Note, NumberRole, ParseError,
+    ParseOutcome, ParseWarning, Part,
 };
+pub(crate) use own_text::{OwnText, read_own_text};
 pub(crate) use preprocess::prompts::WithoutPrompts;
 pub(crate) use size_prefix::are_frames;
 pub(crate) use skipped::{SkippedKind, SkippedText, skipped_text};
@@ -59,7 +59,7 @@ use literal::{assembler, erlang, escaped_string, list, quoted_hex, unquoted_esca
 use normalise::NormalisedText;
 use plain::{base64, fields, log_frames, table};
 use preprocess::nested_strings;
-use tools::{display_escapes, log_numbers, node_buffer, packet_summary, sed_list, tshark};
+use tools::{display_escapes, log_numbers, node_buffer, packet_summary, sed_list, tshark, vim};
 
 /// For callers that have no use for the numbers in log messages.
 const NO_VOCABULARY: Vocabulary = Vocabulary { api_key: |_| None, starts_protocol: |_| false };
@@ -127,6 +127,11 @@ pub(crate) fn is_text(input: &[u8]) -> bool {
 
 /// Parses normalised text, unwrapping up to `depth` levels of nested strings.
 fn parse_text(text: NormalisedText, depth: usize, vocabulary: Vocabulary) -> ParseOutcome {
+    if let Some(Ok(OwnText { candidate, .. })) = own_text::find(&text)
+        && !candidate.parts.is_empty()
+    {
+        return ParseOutcome::Bytes(vec![candidate]);
+    }
     let code = preprocess::blank_decoration(text.bytes());
     let mut found = Findings::default();
     tshark::find(&code, &mut found);
@@ -188,6 +193,7 @@ fn parse_text(text: NormalisedText, depth: usize, vocabulary: Vocabulary) -> Par
         }
     }
     unquoted_escapes::find_verbatim(&raw, &mut found);
+    vim::find(&text, &mut found);
     log_frames::find(&code, &mut found);
     if found.confidence() < PLAUSIBLE {
         packet_summary::find(text.bytes(), &mut found);

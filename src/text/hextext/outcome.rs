@@ -117,6 +117,8 @@ pub enum Family {
 pub struct Part {
     /// The text that precedes the bytes.
     pub label: Option<String>,
+    /// The type of the bytes, if they are a grid that kafscope printed with its tree.
+    pub heading: Option<Heading>,
     /// Source and destination address, if the bytes were extracted from packets.
     pub way: Option<(SocketAddr, SocketAddr)>,
     /// The bytes.
@@ -127,6 +129,21 @@ pub struct Part {
     pub holes: Vec<Gap>,
     /// Comments and annotations.
     pub notes: Vec<Note>,
+}
+
+/// What the first rows of a printed object tree say about its message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Heading {
+    /// The name of the first row, such as `MetadataResponse`.
+    pub name: String,
+    /// Whether only the start of the name fitted the terminal.
+    pub is_name_cut: bool,
+    /// `None` if the type has no version, or the terminal was too narrow for it.
+    pub version: Option<i16>,
+    /// Whether the row calls the type a guess.
+    pub is_guess: bool,
+    /// The names of its first two children, such as `Frame` and `ResponseHeader`. They may be cut.
+    pub first_rows: Vec<String>,
 }
 
 /// Bytes that the paste omits.
@@ -184,6 +201,8 @@ pub enum NumberRole {
     Size,
     /// The length of a string: 2 bytes, or 4 if it does not fit.
     StringLength,
+    /// The length of a string, of bytes or of a tagged field, whose encodings differ: 4 bytes at most.
+    FieldLength,
     /// How many elements an array has: 4 bytes.
     Count,
     /// An API key: 2 bytes.

@@ -63,6 +63,7 @@ pub(super) fn slice(part: &Part, range: Range<usize>) -> Part {
     };
     Part {
         label: part.label.clone(),
+        heading: part.heading.clone(),
         way: part.way,
         bytes: part.bytes.get(range.clone()).unwrap_or_default().to_vec(),
         places: part.places.get(range.clone()).unwrap_or_default().to_vec(),

@@ -1,6 +1,7 @@
 //! Explains the numbers that brokers and clients log after misparsing bytes, such as an invalid
 //! receive size. Every statement follows from the number's bytes alone.
 
+use crate::protocol::encode::Writer;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::text::hextext::{LineColumn, LogNumber, NumberRole, Vocabulary};
 use crate::traffic::kafka::Protocol;
@@ -53,6 +54,8 @@ pub(crate) struct ExplainedNumber {
     pub bytes: Vec<u8>,
     /// For a string length or element count, its compact encoding in flexible versions.
     pub compact: Option<Vec<u8>>,
+    /// Each way in which it may have been sent, if the log line leaves that open.
+    pub encodings: Vec<(&'static str, Vec<u8>)>,
     /// Another protocol that starts with these bytes.
     pub protocol: Option<&'static str>,
     pub facts: Vec<String>,
@@ -93,6 +96,7 @@ pub(super) fn explain(
             role: role_name(number.role),
             bytes: number.bytes.clone(),
             compact: compact_length(number),
+            encodings: possible_encodings(number),
             protocol: guess_protocol(&number.bytes),
             facts: facts.into_iter().flatten().collect(),
         });
@@ -119,10 +123,16 @@ fn value_fact(
     match number.role {
         NumberRole::ApiKey => Some(match api?.name() {
             Some(name) => format!("this is {name}"),
+            // The token is a zero, the user name, a zero and the password (RFC 4616).
+            None if matches!(number.bytes[..], [0, letter] if letter.is_ascii_alphabetic()) => {
+                "no API has this key; it may be the start of a raw SASL PLAIN token, sent where the \
+                 broker expected a request"
+                    .to_owned()
+            }
             None => "no API has this key".to_owned(),
         }),
         NumberRole::ApiVersion => version_fact(catalogue, api?, number.value),
-        NumberRole::Size | NumberRole::StringLength | NumberRole::Count => match number.value {
+        NumberRole::Size | NumberRole::StringLength | NumberRole::FieldLength | NumberRole::Count => match number.value {
             0.. => None,
             -1 => Some("a length of -1 means null".to_owned()),
             _ => Some("the only valid negative length is -1, which means null".to_owned()),
@@ -160,14 +170,26 @@ fn compact_length(number: &LogNumber) -> Option<Vec<u8>> {
     if !matches!(number.role, NumberRole::StringLength | NumberRole::Count) {
         return None;
     }
-    let mut rest = u32::try_from(number.value.checked_add(1)?).ok()?;
-    let mut bytes = Vec::new();
-    while rest >= 0x80 {
-        bytes.push(rest as u8 | 0x80);
-        rest >>= 7;
+    uvarint(number.value.checked_add(1)?)
+}
+
+fn possible_encodings(number: &LogNumber) -> Vec<(&'static str, Vec<u8>)> {
+    if number.role != NumberRole::FieldLength {
+        return Vec::new();
     }
-    bytes.push(rest as u8);
-    Some(bytes)
+    let encodings = [
+        ("an int16", i16::try_from(number.value).ok().map(|it| it.to_be_bytes().to_vec())),
+        ("an int32", Some(number.bytes.clone())),
+        ("a compact length", uvarint(number.value + 1)),
+        ("the varint size of a tagged field", uvarint(number.value)),
+    ];
+    encodings.into_iter().filter_map(|(name, bytes)| Some((name, bytes?))).collect()
+}
+
+fn uvarint(number: i64) -> Option<Vec<u8>> {
+    let mut writer = Writer::default();
+    writer.uvarint(u32::try_from(number).ok()?.into());
+    Some(writer.into_bytes())
 }
 
 /// An implausible size is often the first four bytes of another protocol.
@@ -181,6 +203,7 @@ fn role_name(role: NumberRole) -> &'static str {
     match role {
         NumberRole::Size => "size",
         NumberRole::StringLength => "string length",
+        NumberRole::FieldLength => "field length",
         NumberRole::Count => "number of elements",
         NumberRole::ApiKey => "API key",
         NumberRole::ApiVersion => "API version",

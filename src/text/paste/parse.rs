@@ -15,6 +15,7 @@ use super::{
     options::{PasteOptions, Purpose},
     reading::{
         interpret::{Interpretations, interpret, parse_bytes, raw_bytes},
+        own_text::interpret_own_text,
         prompts::settle_prompts,
         rank::{ParsedBytes, RankedInterpretation},
         skipped_text::doubt_skipped_text,
@@ -23,7 +24,7 @@ use super::{
     },
 };
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::Gap;
+use crate::text::hextext::{Gap, read_own_text};
 
 /// A parsed paste: every plausible interpretation of the input as bytes, best first.
 #[derive(Debug)]
@@ -42,6 +43,14 @@ impl Paste {
         input: &[u8],
         options: PasteOptions,
     ) -> Result<Paste, PasteError> {
+        if let Some(own) = read_own_text(input) {
+            let own = own.map_err(PasteError::Syntax)?;
+            return Ok(Paste::new(
+                catalogue,
+                options,
+                interpret_own_text(catalogue, input, options, own)?,
+            ));
+        }
         let found = settle_prompts(catalogue, input, options, |text| {
             let whole = parse_bytes(catalogue, text)
                 .and_then(|candidates| interpret(catalogue, candidates, options));

@@ -1,6 +1,7 @@
 //! Builds the trees of data that has no Kafka schema: compressed blocks, records without their batch,
 //! keys and values, and unrecognised bytes.
 
+use super::identify::raw_evidence::is_size_prefixed;
 use crate::message::tree::{Builder, NodeId, Tree};
 use crate::protocol::event::{Meaning, Node, Prefix, Role, Section, Shape, Stop, Value, Walker};
 use crate::protocol::payload::Token;
@@ -9,6 +10,10 @@ use crate::protocol::records::{
 };
 use crate::protocol::value_format::Sources;
 use crate::protocol::wire::{BufferId, Cursor};
+use crate::protocol::{
+    decode::VERSIONED,
+    payload::{ContentFormat, named_content},
+};
 
 /// Names for `--as`, which also appear as `name` in the JSON output.
 pub(crate) const COMPRESSED_BLOCK: &str = "CompressedBlock";
@@ -118,4 +123,13 @@ fn leaf(name: &'static str, ty: &'static str, role: Role, about: &'static str) -
 
 fn node(name: &'static str, shape: Shape, role: Role, section: Section) -> Node {
     Node { name, index: None, shape, role, meaning: Meaning::Plain, section, about: "" }
+}
+
+/// The format of the group protocol structure `name`, if `bytes` are its int32 length and all of it.
+pub(super) fn behind_length(name: &str, bytes: &[u8]) -> Option<ContentFormat> {
+    if !VERSIONED.contains(&name) || !is_size_prefixed(bytes) {
+        return None;
+    }
+    named_content(name, bytes.get(4..)?)
+        .filter(|format| matches!(format, ContentFormat::Structure(found) if found.is_complete()))
 }

@@ -31,8 +31,7 @@ fn matches_a_response_to_its_request() {
     assert!(response.is_decoded && response.verdict.is_none());
     let start = response.positions().unwrap()[0];
     assert_eq!((start.line, start.column), (2, 1));
-    let hint = decoded.notes.last().unwrap();
-    assert_eq!((hint.kind, hint.position), (NoteKind::Hint, Some(start)));
+    assert!(decoded.notes.is_empty(), "{:?}", decoded.notes);
 }
 
 #[test]

@@ -103,9 +103,9 @@ impl RequestHeader {
                 fit = HeaderFit::Invalid;
             }
         }
-        if header_version == 2 && rest.first() == Some(&0) {
+        if header_version >= 2 && rest.first() == Some(&0) {
             header.body_at += 1;
-        } else if header_version == 2 {
+        } else if header_version >= 2 {
             let mut cursor = Cursor::new(rest, BufferId::FRAME);
             match skip_tagged_fields(&mut cursor) {
                 Some(()) => header.body_at += cursor.at() as u32,
@@ -224,7 +224,7 @@ pub(super) fn is_successor(last: Option<i32>, correlation_id: i32) -> bool {
 pub(super) fn response_body(bytes: &[u8], header_version: i16) -> Option<Range<usize>> {
     let mut cursor = Cursor::new(bytes, BufferId::FRAME);
     cursor.i64().ok()?;
-    if header_version == 1 {
+    if header_version >= 1 {
         skip_tagged_fields(&mut cursor)?;
     }
     Some(cursor.at()..bytes.len())

@@ -507,7 +507,7 @@ fn a_request_of_a_newer_version_stays_a_request() {
         let size = 0x1a;
         let text = format!("{size:08x} 000c {version} 00000000 ffff 00 {body}");
         let run = kafscope(&["decode"], text);
-        (run.stdout.contains("Heartbeat has no version"), run.stderr)
+        (run.stdout.contains("error [unknown-version]"), run.stderr)
     };
     assert_eq!(decode("0005"), (true, String::new()));
     let (is_unknown, stderr) = decode("0029");

@@ -10,6 +10,7 @@ use kafscope::internals::{
     render::{Palette, Parts, message},
     tree::Tree,
 };
+use serde_json::Value as Json;
 
 pub(crate) struct Run {
     pub(crate) stdout: String,
@@ -37,6 +38,14 @@ pub(crate) fn kafscope(args: &[&str], input: impl AsRef<[u8]>) -> Run {
         stderr: String::from_utf8(output.stderr).unwrap(),
         status: output.status.code().expect("an exit status"),
     }
+}
+
+/// The JSON of the messages and structures that `decode` finds in `input`.
+pub(crate) fn decoded_items(args: &[&str], input: impl AsRef<[u8]>) -> Vec<Json> {
+    let run = kafscope(&[&["decode", "--json"], args].concat(), input);
+    assert_ne!(run.status, 2, "{}", run.stderr);
+    let lines = run.stdout.lines().map(|line| serde_json::from_str::<Json>(line).unwrap());
+    lines.filter(|line| line["type"] == "message").collect()
 }
 
 /// A message as the program prints it, with all parts and no truncation.

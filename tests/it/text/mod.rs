@@ -2,12 +2,16 @@
 
 mod annotated_hex;
 mod conversation_dumps;
+mod copied_bytes;
 mod cut_and_lone;
+mod gaps_in_lists;
 mod identification;
 mod identify_once;
+mod later_releases;
 mod line_endings;
 mod log_numbers;
 mod lone_responses;
+mod own_output;
 mod paste_agreement;
 mod paste_evidence;
 mod paste_pairing;
@@ -16,6 +20,7 @@ mod paste_surroundings;
 mod pasted_packets;
 mod prompts;
 mod proven_faults;
+mod sensible_fits;
 mod settled_types;
 mod stated_types;
 mod terminal_output;

@@ -7,15 +7,15 @@ use crate::text::paste::ExplainedNumber;
 
 /// The position, value, wire bytes and meaning of `number`, on one line.
 pub(crate) fn number_line(number: &ExplainedNumber) -> String {
-    let text: String = number.bytes.iter().map(|&byte| ascii(byte)).collect();
-    let mut line = format!(
-        "{} {} ({}) is {} \"{}\" on the wire",
-        number.position,
-        number.value,
-        number.role,
-        spaced_hex(&number.bytes),
-        escape_str(&text)
-    );
+    let mut line = format!("{} {} ({}) is ", number.position, number.value, number.role);
+    if number.encodings.is_empty() {
+        let text: String = number.bytes.iter().map(|&byte| ascii(byte)).collect();
+        line += &format!("{} \"{}\" on the wire", spaced_hex(&number.bytes), escape_str(&text));
+    } else {
+        let forms =
+            number.encodings.iter().map(|(name, bytes)| format!("{} as {name}", spaced_hex(bytes)));
+        line += &format!("one of these on the wire: {}", Vec::from_iter(forms).join(", "));
+    }
     if let Some(compact) = &number.compact {
         line += &format!(", {} as a compact length", spaced_hex(compact));
     }

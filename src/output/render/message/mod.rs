@@ -95,7 +95,8 @@ pub(crate) fn message_about(
     let (diagnosis, others): (Vec<_>, Vec<_>) =
         shown.into_iter().partition(|found| found.problem.code == Code::Diagnosis);
     let columns = fitted_width(truncation);
-    let readings = reading_lines(tree, "; --reading N shows it, and --strict the strict tree");
+    let advice = "; --reading N shows it, and --strict the strict tree";
+    let readings = readings::fitted_reading_lines(tree, advice, truncation);
     reflowed(out, truncation, |out| {
         if parts != Parts::Grid {
             object_tree::tree_about(out, tree, is_named, Wording::Counted, truncation, palette)?;

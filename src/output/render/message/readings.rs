@@ -1,8 +1,11 @@
 //! The lines that list the readings of a guess.
 
-use crate::analysis::model::escape_str;
+use crate::analysis::model::{Truncation, escape_str};
 use crate::message::tree::Tree;
 use crate::protocol::event::{Code, Role, Severity};
+
+/// The most words in the summary of a reading, which leaves room for its number on a line of 30.
+const MAX_SUMMARY_WORDS: usize = 27;
 
 /// One escaped line of the list.
 pub(crate) struct ReadingLine {
@@ -14,6 +17,15 @@ pub(crate) struct ReadingLine {
 /// The faults that all readings share, and then an entry for each reading and for the strict tree.
 /// `advice` ends the heading. A single reading gives only the faults that its tree lacks.
 pub(crate) fn reading_lines(tree: &Tree, advice: &str) -> Vec<ReadingLine> {
+    fitted_reading_lines(tree, advice, Truncation::Short)
+}
+
+/// Like [`reading_lines`]. With [`Truncation::Wide`], no summary is cut.
+pub(super) fn fitted_reading_lines(
+    tree: &Tree,
+    advice: &str,
+    truncation: Truncation,
+) -> Vec<ReadingLine> {
     let plain = |text: String| ReadingLine { text, is_selected: false };
     let shared = |lead: &'static str| {
         tree.shared_faults().iter().map(move |fault| plain(format!("{lead}{}", escape_str(fault))))
@@ -34,7 +46,12 @@ pub(crate) fn reading_lines(tree: &Tree, advice: &str) -> Vec<ReadingLine> {
     lines.push(plain(format!("possibly one of these{advice}")));
     for (idx, reading) in readings.iter().enumerate() {
         let remark = if reading.lacks_repair() { "[no repair] " } else { "" };
-        lines.push(entry(Some(idx), &format!("{remark}{}", escape_str(&reading.summary))));
+        let words = Vec::from_iter(reading.summary.split(' '));
+        let summary = match words.split_at_checked(MAX_SUMMARY_WORDS) {
+            Some((kept, [_, ..])) if truncation != Truncation::Wide => kept.join(" ") + "...",
+            _ => reading.summary.clone(),
+        };
+        lines.push(entry(Some(idx), &format!("{remark}{}", escape_str(&summary))));
     }
     if first.tree.has_recovery() {
         let problems = first.tree.problems().iter().map(|found| &found.problem);

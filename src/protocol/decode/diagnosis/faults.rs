@@ -100,7 +100,7 @@ fn cause(reading: &Parse<'_>, made: &Move, usage: &Flexibility) -> Cause {
         _ if matches!(made.deviation, Some(Deviation::WrongPrefix(_) | Deviation::NoPrefix)) => {
             here
         }
-        Family::LittleEndian => Cause::Everywhere(made.family, None),
+        Family::LittleEndian | Family::Inline => Cause::Everywhere(made.family, None),
         Family::Flexibility if slot.part == Part::Body => {
             usage.sentence(is_tags, slot.owner.flexible).map_or(here, Cause::Throughout)
         }

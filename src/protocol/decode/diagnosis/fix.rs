@@ -41,6 +41,8 @@ pub(crate) enum Doubt {
     GuessedType,
     /// The pasted text has characters that may or may not be bytes.
     DoubtfulText,
+    /// The version may be right, and newer than the definitions.
+    LaterRelease,
     /// The bytes are valid for another API, but may as well be a wrong body.
     OtherApi,
     /// It removes or overwrites bytes that may be a value.
@@ -101,6 +103,7 @@ impl fmt::Display for Doubt {
             Doubt::Unfinished => "the search reached its limit, so other readings may fit too",
             Doubt::GuessedType => "a repair needs the request, or the API and version",
             Doubt::DoubtfulText => "the text may stand for other bytes",
+            Doubt::LaterRelease => "the version may be from a later Kafka release",
             Doubt::OtherApi => "a repair would turn it into a message of another API",
             Doubt::RemovesData => "a repair would remove or overwrite what may be a value",
             Doubt::InventsValue => "a repair would have to make up the missing value",

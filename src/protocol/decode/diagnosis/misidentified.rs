@@ -10,7 +10,7 @@ use crate::protocol::decode::{
     limits, response_candidates,
     trial::{Ending, Fitness, Interpretation},
 };
-use crate::protocol::schema::{ApiKey, Definition, Direction, Kind, Plan};
+use crate::protocol::schema::{ApiKey, Definition, Direction, Kind, Plan, may_be_of_later_release};
 
 /// Maximum number of candidate responses to name.
 const MAX_NAMED: usize = 3;
@@ -57,6 +57,20 @@ impl Case<'_> {
         repairs.splice(at..at, others.chain(response.map(|it| it.doubted(Doubt::Ambiguous))));
         repairs.iter_mut().skip(1).for_each(|other| other.confidence = Confidence::Low);
         repairs
+    }
+
+    /// Makes `repairs` guesses if the version may be newer than the definitions. Any difference from
+    /// those may then be right.
+    pub(super) fn allowing_for_later_release(&self, repairs: Vec<Repair>) -> Vec<Repair> {
+        let definition = self.catalogue.api(self.api, self.direction);
+        if !definition.is_some_and(|it| may_be_of_later_release(it, self.version)) {
+            return repairs;
+        }
+        let lead = format!(
+            "version {} is from a later Kafka release, and nothing is wrong; or else",
+            self.version
+        );
+        repairs.into_iter().map(|it| it.introduced_by(&lead).doubted(Doubt::LaterRelease)).collect()
     }
 
     /// Whether a known message has fewer bytes than its size prefix says. Short bytes are valid in many

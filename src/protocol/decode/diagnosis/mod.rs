@@ -203,7 +203,7 @@ impl<'a> Case<'a> {
         let repairs = self.recall_or(|| self.search(budget));
         match self.with_other_types(repairs) {
             repairs if repairs.is_empty() => self.embedded_repairs(budget),
-            repairs => repairs,
+            repairs => self.allowing_for_later_release(repairs),
         }
     }
 

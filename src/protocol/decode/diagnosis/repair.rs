@@ -7,6 +7,9 @@ use crate::protocol::event::{Code, FieldRef, Problem, Severity};
 use crate::protocol::schema::ApiKey;
 use crate::protocol::wire::{BufferId, Span};
 
+/// Two readings that start with so many equal words look alike, so each gets its offset.
+const ALIKE_WORDS: usize = 3;
+
 /// The mistakes that would explain a malformed message, and the location of the first.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Repair {
@@ -107,6 +110,15 @@ impl Repair {
         self
     }
 
+    /// Starts the sentence, and that of the first fault, with `lead`.
+    pub(super) fn introduced_by(mut self, lead: &str) -> Repair {
+        let first = self.faults.first_mut().map(|fault| &mut fault.message);
+        for message in first.into_iter().chain([&mut self.message]) {
+            *message = format!("{lead} {message}");
+        }
+        self
+    }
+
     /// The same repair in a buffer that has `by` more bytes at its start.
     pub(super) fn shifted(mut self, by: usize) -> Repair {
         self.span.at += by;
@@ -145,26 +157,34 @@ pub(crate) fn differences(repairs: &[Repair]) -> (Vec<String>, Vec<String>) {
     let is_shared = |fault: &&Fault| n_sharing(fault) == repairs.len();
     let shared = repairs.iter().take(1).flat_map(|first| &first.faults).filter(is_shared);
     let shared = Vec::from_iter(shared.map(|fault| fault.message.clone()));
+    let start_alike = |a: &Fault, b: &Fault| {
+        a.brief.split(' ').take(ALIKE_WORDS).eq(b.brief.split(' ').take(ALIKE_WORDS))
+    };
+    let mut leads: Vec<&Fault> = Vec::new();
     let mut summaries: Vec<String> = Vec::new();
     for repair in repairs {
         let mut own = Vec::from_iter(repair.faults.iter().filter(|fault| !is_shared(fault)));
         // The end of a line may be cut, so what sets the reading apart comes first. The size prefix,
         // at offset 0, rarely does.
         own.sort_by_key(|fault| {
-            let leads_another = summaries.iter().any(|other| other.starts_with(&fault.brief));
+            let leads_another =
+                leads.iter().any(|lead| lead.span.at == fault.span.at && start_alike(lead, fault));
             (leads_another, fault.span.at == 0, n_sharing(fault))
         });
-        let Some((first, more)) = own.split_first() else {
+        let Some((&first, more)) = own.split_first() else {
             summaries.push(format!("nothing but that {}", shared.join(", and ")));
             continue;
         };
-        let is_worded_alike = |it: &Fault| it.brief == first.brief && !it.is_same(first);
-        let mut summary = if repairs.iter().flat_map(|it| &it.faults).any(is_worded_alike) {
+        let mut others = repairs.iter().flat_map(|it| &it.faults).filter(|it| !it.is_same(first));
+        let mut summary = if others.clone().any(|it| it.brief == first.brief) {
             format!("at 0x{:04x}, {}", first.span.at, first.message)
+        } else if others.any(|it| start_alike(it, first)) {
+            format!("at 0x{:04x}, {}", first.span.at, first.brief)
         } else {
             first.brief.clone()
         };
         more.iter().for_each(|fault| summary += &format!("; {}", fault.brief));
+        leads.push(first);
         summaries.push(summary);
     }
     (shared, summaries)

@@ -390,16 +390,49 @@ pub fn content<S: Sink>(
     bytes: &[u8],
     sink: &mut S,
 ) {
+    content_from(0, name, content_format, bytes, sink);
+}
+
+/// Like [`content`], for `bytes` that start with the int32 length of the field.
+pub(crate) fn content_with_length<S: Sink>(
+    name: &'static str,
+    content_format: ContentFormat,
+    bytes: &[u8],
+    sink: &mut S,
+) {
+    content_from(4, name, content_format, bytes, sink);
+}
+
+fn content_from<S: Sink>(
+    start: usize,
+    name: &'static str,
+    content_format: ContentFormat,
+    bytes: &[u8],
+    sink: &mut S,
+) {
     let mut cursor = Cursor::new(bytes, BufferId::FRAME);
     let mut walker = Walker::new(sink);
     let section = Section::Response;
     if name.starts_with("Sasl") {
         walker.mark_undecoded_secret();
     }
-    let found = identify(content_format, Context::default(), bytes);
+    let found =
+        identify(content_format, Context::default(), bytes.get(start..).unwrap_or_default());
     let ty = found.as_ref().map_or("bytes", IdentifiedContent::ty);
     let root = content_node(plain_node(name, section), ty, bytes.len());
     let _ = walker.compound(&root, &mut cursor, |walker, cursor| {
+        if start > 0
+            && let Ok(len) = cursor.i32()
+        {
+            walker.encoding(
+                "length",
+                "int32",
+                Role::Encoding,
+                section,
+                Value::Int32(len),
+                cursor.since(0),
+            );
+        }
         match found {
             Ok(found) => {
                 let _ = walker.nested(|walker| found.read(walker, section, cursor));

@@ -44,7 +44,7 @@ impl<S: Sink> Walker<'_, S> {
             self.field(field, &field.node, cursor)?;
         }
         if plan.flexible {
-            self.tagged_fields(Some(plan), cursor)?;
+            self.tagged_fields(plan, cursor)?;
         }
         Ok(())
     }

@@ -43,7 +43,7 @@ impl<S: Sink> Walker<'_, S> {
             read?;
         }
         if plan.flexible {
-            self.until_gap(cursor, |walker, front| walker.tagged_fields(Some(plan), front))
+            self.until_gap(cursor, |walker, front| walker.tagged_fields(plan, front))
         } else {
             Ok(())
         }

@@ -98,7 +98,7 @@ impl<S: Sink> Walker<'_, S> {
                 }
             }
             if decoded.header_version >= 2 {
-                walker.tagged_fields(None, cursor)?;
+                walker.header_tags(node.name, decoded.header_version, cursor)?;
             }
             Ok(())
         })
@@ -127,7 +127,7 @@ impl<S: Sink> Walker<'_, S> {
                 cursor,
             )?);
             if decoded.header_version >= 1 {
-                walker.tagged_fields(None, cursor)?;
+                walker.header_tags(node.name, decoded.header_version, cursor)?;
             }
             Ok(())
         })

@@ -18,6 +18,7 @@ mod structure;
 mod tagged;
 
 pub(crate) use contexts::{Contexts, has_context};
+pub(crate) use embedded::content_with_length;
 pub use embedded::{content, undecoded};
 pub(crate) use other_field::other_field;
 pub(crate) use records::{StoredEntry, control_value_format, resume_entry, topic_log};
@@ -32,8 +33,8 @@ use crate::protocol::event::{
     Code, Context, FieldRef, GroupType, Meaning, Node, Role, Section, Shape, Sink, Stop, Walker,
 };
 use crate::protocol::schema::{
-    ApiKey, Catalogue, Direction, Plan, fallback_version, request_header_version,
-    response_header_version, secrets::carries_secrets,
+    ApiKey, Catalogue, Direction, Plan, fallback_version, may_be_of_later_release,
+    request_header_version, response_header_version, secrets::carries_secrets,
 };
 use crate::protocol::wire::{BufferId, Cursor, Span};
 
@@ -304,6 +305,13 @@ impl<S: Sink> Walker<'_, S> {
             Some(name) => (
                 Code::UnknownVersion,
                 match Catalogue::current().api(decoded.api, decoded.direction) {
+                    Some(definition) if may_be_of_later_release(definition, decoded.version) => {
+                        format!(
+                            "{name} version {1} is unknown, and may be from a later Kafka release \
+                             (known versions: {0})",
+                            definition.ever, decoded.version
+                        )
+                    }
                     Some(definition) => {
                         format!(
                             "{name} has no version {1} (known versions: {0})",

@@ -26,13 +26,33 @@ const fn count_node(about: &'static str) -> Node {
 }
 
 impl<S: Sink> Walker<'_, S> {
-    /// Decodes the tagged fields at the end of the struct `owner`, or else of a header.
+    /// Decodes the tagged fields at the end of the struct `owner`.
     pub(super) fn tagged_fields(
         &mut self,
+        owner: &StructPlan,
+        cursor: &mut Cursor<'_>,
+    ) -> Result<(), Stop> {
+        self.tagged_list(&IN_STRUCT, Some(owner), cursor)
+    }
+
+    /// Decodes the tagged fields at the end of `version` of the header `name`.
+    pub(super) fn header_tags(
+        &mut self,
+        name: &str,
+        version: i16,
+        cursor: &mut Cursor<'_>,
+    ) -> Result<(), Stop> {
+        let has_tags = cursor.rest().first().is_some_and(|&count| count > 0);
+        let plan = if has_tags { Catalogue::current().plan(name, version) } else { None };
+        self.tagged_list(&IN_HEADER, plan.map(|plan| &plan.body), cursor)
+    }
+
+    fn tagged_list(
+        &mut self,
+        count_node: &'static Node,
         owner: Option<&StructPlan>,
         cursor: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
-        let count_node = if owner.is_some() { &IN_STRUCT } else { &IN_HEADER };
         let from = cursor.at();
         let count =
             cursor.uvarint().map_err(|fault| self.fault(fault, count_node, "uvarint", cursor))?;

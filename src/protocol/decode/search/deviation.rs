@@ -55,6 +55,8 @@ pub(in crate::protocol::decode) enum Family {
     /// Fields that only some versions have.
     Version,
     LittleEndian,
+    /// Tagged fields that are written like the others.
+    Inline,
     /// Fields of one type and quantity, with the same deviation.
     Alike,
     /// Lengths or tagged-field counts, with the same deviation.
@@ -120,7 +122,7 @@ pub(super) fn offers(slot: &Slot) -> Vec<Offer> {
                 .collect();
         }
         // A tagged field among the untagged ones.
-        SlotKind::Field(_) => return vec![Present.at(costs::RECODED_FIELD, Alone)],
+        SlotKind::Field(_) => return vec![Present.at(costs::RECODED_FIELD, Inline)],
         SlotKind::Element(_) | SlotKind::TagEnd(_) => vec![Miscount.at(UNUSUAL, Alone)],
         SlotKind::Tags if slot.is_expected => vec![
             Missing.at(COMMON, Flexibility),

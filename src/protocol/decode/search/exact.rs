@@ -91,7 +91,8 @@ impl Policy for OneMistake<'_> {
             _ if history.is_habit(deviation) => true,
             // These fit any zero, and are too rare to rival a plausible reading.
             _ if offer.family == Family::LittleEndian
-                || offer.price > costs::MAX_EXACT_PRICE && offer.family != Family::Version =>
+                || offer.price > costs::MAX_EXACT_PRICE
+                    && !matches!(offer.family, Family::Version | Family::Inline) =>
             {
                 false
             }

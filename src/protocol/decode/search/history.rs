@@ -215,7 +215,7 @@ impl<'a> History<'a> {
             match family {
                 _ if habit.family != family => false,
                 Family::Flexibility => earlier.part != Part::Header,
-                Family::Version | Family::LittleEndian => true,
+                Family::Version | Family::LittleEndian | Family::Inline => true,
                 Family::Prefixes => habit.deviation == deviation,
                 Family::Alike => {
                     habit.deviation == deviation

@@ -104,7 +104,7 @@ pub(crate) fn join_payloads(payloads: &[Part]) -> Vec<Part> {
             bytes: data.bytes,
             places: data.offsets.into_iter().map(place).collect(),
             holes: gaps.map(|(at, len, offset)| Gap { at, len, place: place(offset) }).collect(),
-            notes: Vec::new(),
+            ..Part::default()
         })
     };
     let mut messages = reassemble(&chunks);

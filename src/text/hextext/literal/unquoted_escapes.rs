@@ -26,7 +26,7 @@ type Values = Vec<Vec<Range<usize>>>;
 /// Returns the values. If every word of one starts with an escape, its spaces are separators.
 pub(super) fn find(scan: &Scan) -> Values {
     let code = &scan.code;
-    let mut values = with_spaces(code);
+    let mut values = with_spaces(scan);
     for value in &mut values {
         let spaced = value.iter().all(|range| {
             let words = slice(code, range.clone()).split(u8::is_ascii_whitespace);
@@ -45,7 +45,7 @@ pub(super) fn find(scan: &Scan) -> Values {
 pub(crate) fn find_verbatim(raw: &Scan, found: &mut Findings) {
     let code = &raw.code;
     let (mut parts, mut completed, mut comments) = (Vec::new(), Vec::new(), Vec::new());
-    for value in with_spaces(code) {
+    for value in with_spaces(raw) {
         let Some((part, end)) = verbatim_part(raw, &value) else { return };
         let (longer, comment) = with_following_words(raw, end, &part).unzip();
         completed.push(longer.unwrap_or_else(|| part.clone()));
@@ -125,6 +125,10 @@ fn with_following_words(
     part: &RawPart,
 ) -> Option<(RawPart, Range<usize>)> {
     let (code, mut longer) = (&raw.code, part.clone());
+    // Only a closing bracket ends a value inside a word.
+    if b"])}>".contains(&byte(code, from)) {
+        return None;
+    }
     let line_end = line_end(code, from);
     let line_end = line_end - usize::from(byte(code, line_end.saturating_sub(1)) == b'\r');
     unescape::append(raw, from..line_end, EscapeRules::Common, &mut longer).ok()?;
@@ -158,7 +162,8 @@ fn frames_len(bytes: &[u8], min_len: usize) -> Option<usize> {
     (len <= bytes.len()).then_some(len)
 }
 
-fn with_spaces(code: &[u8]) -> Values {
+fn with_spaces(scan: &Scan) -> Values {
+    let code = &scan.code;
     let mut values = Values::new();
     let mut at = 0;
     let mut last_line = None;
@@ -197,12 +202,33 @@ fn with_spaces(code: &[u8]) -> Values {
         }
         last_line = Some(end + 1);
     }
-    if is_doubled(code, &values) {
-        for value in &mut values {
+    let is_doubled = is_doubled(code, &values);
+    for value in &mut values {
+        let before = value.first().map_or(0, |first| byte(code, first.start.wrapping_sub(1)));
+        if is_doubled {
             *value = value.iter().flat_map(|range| undouble(code, range)).collect();
         }
+        drop_closing_bracket(scan, before, value);
     }
     values
+}
+
+/// Ends `value` before the bracket that closes `opening`, the character before it, unless its size
+/// prefix counts that bracket.
+fn drop_closing_bracket(scan: &Scan, opening: u8, value: &mut [Range<usize>]) -> Option<()> {
+    let [_, closing] =
+        [*b"[]", *b"()", *b"{}", *b"<>"].into_iter().find(|pair| pair[0] == opening)?;
+    let mut part = RawPart::default();
+    for range in value.iter() {
+        unescape::append(scan, range.clone(), EscapeRules::Common, &mut part).ok()?;
+    }
+    let last = value.last_mut()?;
+    let text = slice(&scan.code, last.clone());
+    let text = text.strip_suffix(b",").or_else(|| text.strip_suffix(b";")).unwrap_or(text);
+    if text.ends_with(&[closing]) && !size_prefix::are_frames(&part.bytes) {
+        last.end = last.start + text.len() - 1;
+    }
+    Some(())
 }
 
 /// Whether `body` is PostgreSQL's `bytea` hex format: one `\x` followed only by hex digits.

@@ -49,6 +49,18 @@ impl NormalisedText {
         &self.source
     }
 
+    /// The offset in [`source`](Self::source) of offset `at` in the normalised text.
+    pub(crate) fn source_offset(&self, at: usize) -> usize {
+        let mut earlier = self.anchors.iter().take(self.anchors.partition_point(|it| it.0 <= at));
+        earlier.next_back().map_or(at, |(clean, source)| source + (at - clean))
+    }
+
+    /// The inverse of [`source_offset`](Self::source_offset).
+    pub(crate) fn normalised_offset(&self, at: usize) -> usize {
+        let mut earlier = self.anchors.iter().take(self.anchors.partition_point(|it| it.1 <= at));
+        earlier.next_back().map_or(at, |(clean, source)| clean + (at - source))
+    }
+
     /// The replaced characters, in order.
     pub(crate) fn substitutions(&self) -> &[Substitution] {
         &self.substitutions

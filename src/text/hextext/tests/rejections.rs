@@ -119,7 +119,7 @@ fn finds_numbers_in_log_messages() {
         ),
         (
             "Error reading byte array of 1234567 byte(s): only 5 byte(s) available",
-            NumberRole::Size,
+            NumberRole::FieldLength,
             &[0, 0x12, 0xd6, 0x87],
         ),
         (

@@ -392,7 +392,7 @@ impl RunParser<'_> {
 }
 
 /// `^@`, `^?`, `M-^@`, `M-a`, `<86>`.
-fn caret(code: &[u8], at: usize) -> Option<(u8, usize)> {
+pub(super) fn caret(code: &[u8], at: usize) -> Option<(u8, usize)> {
     let control = |letter: u8| match letter {
         b'?' => Some(0x7f),
         b'@'..=b'_' => Some(letter - b'@'),

@@ -85,10 +85,11 @@ impl<'t> Label<'t> {
             Some(NumberRole::CorrelationId)
         } else if self.is(0, &SIZES) {
             Some(self.size_role())
-        } else if self.is(0, &["negativearraysizeexception", "messagesize"])
-            || self.is(1, &["byte"]) && self.is(0, &["array"])
-        {
+        } else if self.is(0, &["negativearraysizeexception", "messagesize"]) {
             Some(NumberRole::Size)
+        } else if self.is(1, &["byte"]) && self.is(0, &["array"]) {
+            // Kafka's `ByteBufferAccessor.readArray` reads the content of all those fields.
+            Some(NumberRole::FieldLength)
         } else {
             None
         }

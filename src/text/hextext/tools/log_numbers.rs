@@ -219,9 +219,10 @@ fn number(
 fn wire_bytes(value: i64, role: NumberRole) -> Option<Vec<u8>> {
     let bytes = match role {
         NumberRole::Limit => Vec::new(),
-        NumberRole::Size | NumberRole::CorrelationId | NumberRole::Count => {
-            i32::try_from(value).ok()?.to_be_bytes().to_vec()
-        }
+        NumberRole::Size
+        | NumberRole::FieldLength
+        | NumberRole::CorrelationId
+        | NumberRole::Count => i32::try_from(value).ok()?.to_be_bytes().to_vec(),
         // Larger values can only be lengths of compact strings.
         NumberRole::StringLength => match i16::try_from(value) {
             Ok(value) => value.to_be_bytes().to_vec(),

@@ -7,3 +7,4 @@ pub(super) mod node_buffer;
 pub(super) mod packet_summary;
 pub(super) mod sed_list;
 pub(super) mod tshark;
+pub(super) mod vim;

@@ -1,7 +1,7 @@
 //! Decodes bytes as the named content of a bytes field or a file.
 
-use crate::message::tree::Builder;
-use crate::protocol::decode::content;
+use crate::message::tree::{Builder, Tree};
+use crate::protocol::decode::{content, content_with_length};
 use crate::protocol::payload::{ContentFormat, named_content};
 use crate::protocol::records::Codec;
 use crate::source::log_segment::index::{IndexFile, IndexKind, to_tree};
@@ -9,8 +9,8 @@ use crate::text::paste::{
     item::{ItemKind, PasteItem, SourceMap},
     signatures,
     standalone::{
-        COMPRESSED_BLOCK, RECORD, RECORD_VALUE, REGISTRY_VALUE, compressed_block, record_value,
-        records, registry_value,
+        COMPRESSED_BLOCK, RECORD, RECORD_VALUE, REGISTRY_VALUE, behind_length, compressed_block,
+        record_value, records, registry_value,
     },
 };
 
@@ -26,13 +26,24 @@ pub(super) fn decode_content(name: &'static str, bytes: Vec<u8>, source: SourceM
         REGISTRY_VALUE => registry_value(&bytes),
         RECORD_VALUE => Some(record_value(&bytes)),
         _ => IndexKind::named(name)
-            .map(|kind| to_tree(&IndexFile::unnamed(kind, bytes.clone()), None)),
+            .map(|kind| to_tree(&IndexFile::unnamed(kind, bytes.clone()), None))
+            .or_else(|| tree_with_length(name, &bytes)),
     };
     if let Some(tree) = tree {
         return PasteItem::new(tree, ItemKind::Content(name), source);
     }
     let format = named_content(name, &bytes).unwrap_or(ContentFormat::Opaque);
     content_item(name, format, bytes, source)
+}
+
+fn tree_with_length(name: &'static str, bytes: &[u8]) -> Option<Tree> {
+    let format = behind_length(name, bytes)?;
+    Some(
+        Builder::build(bytes.to_vec(), |bytes, sink| {
+            content_with_length(name, format, bytes, sink)
+        })
+        .0,
+    )
 }
 
 pub(super) fn content_item(

@@ -1,13 +1,11 @@
 //! Decodes one frame as a given type.
 
 use super::content::decode_content;
-use crate::message::annotate::{
-    apply_diagnosis, decode_message_given, prefix_premises, strict_plan,
-};
+use crate::message::annotate::{apply_diagnosis, decode_message_given, strict_plan};
 use crate::message::tree::{self, Awaited, Builder, MAX_READINGS, Tree, TreeBudget, TypeGuess};
 use crate::protocol::decode::{
-    DecodeAs, Doubt, Framing, Premises, Repair, StructurePrefix, Subject, as_guesses, diagnose,
-    sasl_token,
+    Coverage, DecodeAs, Doubt, Framing, Premises, Repair, StructurePrefix, Subject, as_guesses,
+    diagnose, sasl_token,
 };
 use crate::protocol::event::{Code, Context, FieldRef, Problem, Role, Severity};
 use crate::protocol::schema::{Catalogue, Plan};
@@ -18,8 +16,9 @@ use crate::text::paste::{
         confidence::rivals,
         evidence::POSSIBLE,
         frame_type::{FrameType, Scored},
+        label::LABEL,
         raw_evidence::first_credential,
-        verdict::{describe, rival_hint},
+        verdict::{Verdict, describe, rival_hint},
     },
     item::{ItemKind, PasteItem, SourceMap},
     options::Controls,
@@ -40,6 +39,8 @@ pub(crate) struct FrameDecoder {
     pub catalogue: &'static Catalogue,
     /// Whether the paste has characters that may or may not be bytes.
     pub is_text_doubtful: bool,
+    /// Whether the text calls the type of these bytes a guess.
+    pub is_type_guessed: bool,
     pub budget: TreeBudget<'static>,
     pub controls: Controls,
 }
@@ -49,6 +50,7 @@ impl FrameDecoder {
         FrameDecoder {
             catalogue,
             is_text_doubtful: false,
+            is_type_guessed: false,
             budget: TreeBudget::USUAL,
             controls: Controls::Flags,
         }
@@ -63,10 +65,7 @@ impl FrameDecoder {
             FrameType::Response { api, version, framing, .. } => {
                 message((DecodeAs::Responses { api, version }, framing))
             }
-            FrameType::Structure(plan, lead) => {
-                let tree = strict_plan(plan, lead, bytes);
-                PasteItem::new(tree, ItemKind::Structure(plan), source.clone())
-            }
+            FrameType::Structure(plan, lead) => self.structure(plan, lead, bytes, source),
             FrameType::Content(name) => content(name),
             FrameType::Records => PasteItem::records(
                 bytes.to_vec(),
@@ -112,7 +111,32 @@ impl FrameDecoder {
     ) -> PasteItem {
         let (tree, header) =
             decode_message_given(self.catalogue, claim, framing, context, self.budget, bytes);
-        PasteItem::new(tree, ItemKind::Message(header), source.clone())
+        let item = PasteItem::new(tree, ItemKind::Message(header), source.clone());
+        self.marked(FrameType::of((claim, framing)), item)
+    }
+
+    pub(super) fn structure(
+        &self,
+        plan: &'static Plan,
+        lead: StructurePrefix,
+        bytes: &[u8],
+        source: &SourceMap,
+    ) -> PasteItem {
+        let item = PasteItem::new(
+            strict_plan(plan, lead, bytes),
+            ItemKind::Structure(plan),
+            source.clone(),
+        );
+        self.marked(FrameType::Structure(plan, lead), item)
+    }
+
+    /// Calls `ty`, the type of `item`, a guess if the text does.
+    fn marked(&self, ty: FrameType, mut item: PasteItem) -> PasteItem {
+        if self.is_type_guessed {
+            item.tree.set_type_guess(TypeGuess::WithoutRequest);
+            item.verdict = Some(Verdict::of_stated_guess(ty, item.tree.has_errors()));
+        }
+        item
     }
 
     /// Displays `bytes`, masked from the first that may be a secret.
@@ -158,6 +182,33 @@ impl FrameDecoder {
         apply_diagnosis(self.catalogue, subject, premises, repairs, tree);
     }
 
+    /// Decodes `item`, a malformed `message` that was read without a size prefix, with one if its
+    /// diagnosis finds one. Its errors are then those of the tree that is shown. Returns its framing.
+    pub(super) fn settle_framing(
+        &self,
+        (claim, framing): Message,
+        context: Context,
+        bytes: &[u8],
+        item: &mut PasteItem,
+    ) -> Framing<'static> {
+        if framing != Framing::Bare || !item.tree.needs_diagnosis() {
+            return framing;
+        }
+        let premises = Premises { is_api_confirmed: true, ..Premises::default() };
+        let repairs = diagnose(self.catalogue, Subject::Message(claim, framing), premises, bytes);
+        let fix = repairs.first().and_then(|best| best.fix.as_ref());
+        if !fix.is_some_and(|fix| fix.is_sized && fix.doubt != Some(Doubt::Implausible)) {
+            return framing;
+        }
+        let mut sized = self.message((claim, Framing::Sized), context, bytes, &item.source);
+        sized.tree.keep_secrets_of(&item.tree);
+        if let Some(guess) = item.tree.type_guess() {
+            sized.tree.set_type_guess(guess);
+        }
+        (item.tree, item.kind) = (sized.tree, sized.kind);
+        Framing::Sized
+    }
+
     /// Says how to decode the bytes as the response that `repair` takes them for.
     fn with_advice(&self, repair: Repair) -> Repair {
         match (repair.response_type, self.controls) {
@@ -169,16 +220,30 @@ impl FrameDecoder {
         }
     }
 
-    /// Diagnoses the `tree` of a malformed structure, if it has a prefix.
-    pub(super) fn diagnose_prefixed(
+    /// Diagnoses the `tree` of a malformed structure.
+    pub(super) fn diagnose_structure(
         &self,
         plan: &'static Plan,
         lead: StructurePrefix,
         bytes: &[u8],
         tree: &mut Tree,
     ) {
-        if let Some(premises) = prefix_premises(lead, bytes, tree) {
+        if let Some(premises) = Premises::with_prefix(lead, bytes) {
             self.diagnose(Subject::Structure(plan), premises, bytes, tree);
+        }
+    }
+
+    /// Diagnoses the `tree` of a malformed body, if the label of `best` names it. No size says whether
+    /// such a body is whole, so the faults of one that may be cut are guesses.
+    pub(super) fn diagnose_labelled(&self, best: &Scored, bytes: &[u8], tree: &mut Tree) {
+        if let FrameType::Structure(plan, lead @ StructurePrefix::None) = best.ty
+            && best.score.reasons.contains(&LABEL)
+            && tree.has_errors()
+        {
+            let may_be_cut = best.score.coverage == Coverage::Truncated;
+            let frames =
+                FrameDecoder { is_text_doubtful: self.is_text_doubtful || may_be_cut, ..*self };
+            frames.diagnose_structure(plan, lead, bytes, tree);
         }
     }
 
@@ -193,8 +258,10 @@ impl FrameDecoder {
         premises.is_api_confirmed |= tree.is_type_guessed();
         premises.is_direction_known |= tree.is_type_guessed();
         match (ty, ty.message()) {
-            (FrameType::Structure(plan, lead), _) => {
-                self.diagnose_prefixed(plan, lead, bytes, tree)
+            (FrameType::Structure(plan, lead), _)
+                if lead != StructurePrefix::None && tree.has_errors() =>
+            {
+                self.diagnose_structure(plan, lead, bytes, tree)
             }
             (_, Some((claim, framing))) => {
                 self.diagnose(Subject::Message(claim, framing), premises, bytes, tree)
@@ -220,7 +287,7 @@ impl FrameDecoder {
                 item.tree.problems().iter().flat_map(|it| item.tree.faults_of(&it.problem));
             faults.for_each(|fault| summary += &format!("; {}", fault.message));
             let ty = Some(item.reading_type()?);
-            Some(tree::Reading { note, ..tree::Reading::new(&summary, item.tree.clone(), ty) })
+            Some(tree::Reading { note, ..tree::Reading::new(summary, item.tree.clone(), ty) })
         };
         let others = rivals(ranking).filter_map(|scored| {
             let mut other = self.item(scored.ty, bytes, &item.source);

@@ -28,6 +28,7 @@ pub(super) fn add_verdict(
     } else if !verdict.recognised && visitor.wants_strings() {
         verdict.add_strings(&item.tree);
     }
+    identity.is_guess |= item.tree.is_type_guessed();
     if identity.is_guess {
         verdict.confidence = Confidence::Low.name();
         let has_request = matches!(ty, Some(FrameType::Response { is_paired: true, .. }));

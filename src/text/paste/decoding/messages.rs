@@ -26,7 +26,7 @@ use crate::text::paste::{
         settle::Surroundings,
         stated::StatedResponse,
         token_among_requests,
-        verdict::{Verdict, is_suggested, paired_response, winner},
+        verdict::{Verdict, is_suggested, winner},
     },
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
     options::{DecodeMode, Purpose},
@@ -75,24 +75,13 @@ struct Frame<'a> {
 }
 
 impl MessageDecoder<'_> {
-    pub(super) fn new(catalogue: &'static Catalogue, mode: DecodeMode) -> Self {
-        let (claim, api) = match mode {
-            DecodeMode::Messages(claim) => (Some(claim), None),
-            DecodeMode::Api(api) => (None, Some(api)),
-            _ => (None, None),
-        };
-        let stated = match claim {
-            Some(DecodeAs::Responses { api, version }) => {
-                Some(StatedResponse { api, version: Some(version) })
-            }
-            _ => api.map(|api| StatedResponse { api, version: None }),
-        };
+    pub(super) fn new(catalogue: &'static Catalogue) -> Self {
         MessageDecoder {
             catalogue,
             frames: FrameDecoder::new(catalogue),
-            claim,
-            stated,
-            identifier: Identifier::new(api),
+            claim: None,
+            stated: None,
+            identifier: Identifier::default(),
             correlator: PasteCorrelator::new(catalogue),
             contexts: Contexts::default(),
             look_ahead: None,
@@ -100,6 +89,21 @@ impl MessageDecoder<'_> {
             previous_request: None,
             n_malformed: 0,
         }
+    }
+
+    /// Sets what is known of the type of the following frames.
+    pub(super) fn set_mode(&mut self, mode: DecodeMode) {
+        (self.claim, self.identifier.api) = match mode {
+            DecodeMode::Messages(claim) => (Some(claim), None),
+            DecodeMode::Api(api) => (None, Some(api)),
+            _ => (None, None),
+        };
+        self.stated = match self.claim {
+            Some(DecodeAs::Responses { api, version }) => {
+                Some(StatedResponse { api, version: Some(version) })
+            }
+            _ => self.identifier.api.map(|api| StatedResponse { api, version: None }),
+        };
     }
 
     /// Matches later responses with `earlier`, as if it had just been decoded.
@@ -130,7 +134,7 @@ impl MessageDecoder<'_> {
         self.correlator.set_endpoints(chunk.way);
         let proposals = match (self.propose_stated(chunk), self.claim) {
             (Some(whole), _) => vec![whole],
-            (None, Some(claim)) => frames_of_type(self.catalogue, claim, &chunk.bytes),
+            (None, Some(claim)) => frames_of_type(self.catalogue, claim, chunk),
             (None, None) => self.propose(chunk),
         };
         for proposal in proposals {
@@ -295,7 +299,8 @@ impl MessageDecoder<'_> {
         let proposed = (proposal.decode_as, proposal.framing);
         let mut item = self.frames.message(proposed, context, bytes, source);
         let mut ty = Some(FrameType::of(proposed));
-        let (mut identity, mut hints) = (Identity::default(), Vec::new());
+        let mut identity = Identity { is_guess: item.tree.is_type_guessed(), ranking: Vec::new() };
+        let mut hints = Vec::new();
         if proposal.identification == Identification::EmptyToken || self.claim.is_some() {
             let token = match proposal.identification {
                 Identification::EmptyToken => Some(FrameType::SaslToken(Framing::Sized)),
@@ -328,10 +333,20 @@ impl MessageDecoder<'_> {
                 return Ok(());
             }
             hints = add_verdict(&mut identity, &mut item, visitor);
-        } else if let DecodeAs::Responses { api, .. } = proposal.decode_as {
-            hints.push(paired_response(api));
         }
 
+        let may_diagnose = visitor.purpose() == Purpose::Display && !frame.ends_at_gap;
+        if let Some(FrameType::Request(framing)) = &mut ty
+            && may_diagnose
+            && self.n_malformed < MAX_DIAGNOSED
+        {
+            *framing = self.frames.settle_framing(
+                (DecodeAs::Requests, *framing),
+                context,
+                bytes,
+                &mut item,
+            );
+        }
         // A response with a wrong correlation id most likely answers the request before it.
         if let Some(idx) = frame.request.or(self.previous_request) {
             pairing::mask_quotes(&self.correlator.requests, idx, &mut item);
@@ -352,6 +367,9 @@ impl MessageDecoder<'_> {
             // A gap at the end of the frame already explains its errors.
             if let Some(ty) = ty.filter(|_| item.tree.needs_diagnosis() && !frame.ends_at_gap) {
                 self.diagnose(ty, (own_idx, answered), bytes, &mut item);
+                if let Some(best) = winner(&identity.ranking) {
+                    self.frames.diagnose_labelled(best, bytes, &mut item.tree);
+                }
             }
             if identity.is_guess {
                 let diagnoses = !frame.ends_at_gap && self.n_malformed <= MAX_GUESSED;

@@ -3,6 +3,7 @@
 
 mod content;
 pub(super) mod frame;
+mod heading;
 mod item_verdict;
 pub(super) mod messages;
 pub(super) mod pairing;

@@ -1,7 +1,7 @@
 //! Decodes the parts of one interpretation: splits them at gaps and dispatches on the mode.
 
 use super::{
-    content::decode_content, messages::MessageDecoder, pairing::LookAhead,
+    content::decode_content, heading::stated_mode, messages::MessageDecoder, pairing::LookAhead,
     salvage::salvage_batches, stated_request::decode_stated_requests, structure::decode_structure,
 };
 use crate::message::tree::{NodeId, Secrecy, Tree};
@@ -28,6 +28,9 @@ const AFTER_GAP: &str = "bytes behind a gap";
 
 /// Decodes parts in order, so that a response is matched with a request from an earlier part.
 pub(crate) struct PartDecoder<'v, V> {
+    /// What the caller has asked for.
+    given_mode: DecodeMode,
+    /// That, or else what the current part states.
     mode: DecodeMode,
     messages: MessageDecoder<'v>,
     visitor: WithOptions<'v, V>,
@@ -39,10 +42,11 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         options: PasteOptions,
         visitor: &'v mut V,
     ) -> Self {
-        let mut messages = MessageDecoder::new(catalogue, options.mode);
+        let mut messages = MessageDecoder::new(catalogue);
         messages.frames.budget = visitor.budget();
         messages.frames.controls = visitor.controls();
         PartDecoder {
+            given_mode: options.mode,
             mode: options.mode,
             messages,
             visitor: WithOptions {
@@ -89,6 +93,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     }
 
     pub(crate) fn decode(&mut self, part: &Part) -> Result<(), V::Error> {
+        self.choose_mode(part);
         // Bytes at the start of the next chunk that belong to a message interrupted by the gap.
         let mut remaining = None;
         let chunks = split_at_gaps(part);
@@ -98,9 +103,12 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             let is_login = self.messages.correlator.requests.is_authenticating(part.way);
             let is_secret = is_login || self.visitor.last_had_secrets;
             self.visitor.lacks_start = idx == 0 && self.lacks_start(part);
-            let must_resync = idx > 0 || is_login && self.visitor.lacks_start;
+            // A grid with its tree is one message, so no other starts within it.
+            let is_one_message = part.heading.is_some();
+            let must_resync = idx > 0 || (is_login || is_one_message) && self.visitor.lacks_start;
             let start = match (must_resync, self.mode) {
                 (false, _) => 0,
+                _ if is_one_message => chunk.bytes.len(),
                 (_, DecodeMode::Auto | DecodeMode::Api(_) | DecodeMode::Messages(_)) => remaining
                     .or_else(|| self.messages.correlator.find_resume_offset(&chunk.bytes))
                     .or_else(|| (!is_secret && self.messages.is_message(chunk)).then_some(0))
@@ -111,7 +119,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             let (skipped, rest) = split_at(chunk, start);
             if !skipped.bytes.is_empty() {
                 let is_masked = is_secret || !self.visitor.is_in_harmless_message;
-                self.report_skipped(skipped, remaining.is_some(), is_masked)?;
+                self.report_skipped(skipped, remaining.is_some() || is_one_message, is_masked)?;
             }
             if !must_resync || !rest.bytes.is_empty() {
                 self.decode_chunk(rest)?;
@@ -120,6 +128,18 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         }
         self.visitor.lacks_start = false;
         Ok(())
+    }
+
+    /// Takes the type that the tree of `part` states, unless the caller has named one.
+    fn choose_mode(&mut self, part: &Part) {
+        let (catalogue, requests) =
+            (self.messages.frames.catalogue, &self.messages.correlator.requests);
+        let is_open = matches!(self.given_mode, DecodeMode::Auto);
+        let stated = if is_open { stated_mode(catalogue, requests, part) } else { None };
+        self.mode = stated.unwrap_or(self.given_mode);
+        self.messages.set_mode(self.mode);
+        self.messages.frames.is_type_guessed =
+            is_open && part.heading.as_ref().is_some_and(|it| it.is_guess);
     }
 
     /// Whether `part` starts after a gap, and not with a request header, with or without a size.

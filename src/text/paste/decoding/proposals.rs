@@ -1,5 +1,6 @@
 //! Proposes frames whose type is given or still open, and says when a proposal needs no rival.
 
+use super::heading;
 use crate::protocol::decode::{
     DecodeAs, Framing, Identification, IdentifiedMessage, split_messages,
 };
@@ -27,13 +28,19 @@ pub(super) fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
     is_named && !item.tree.has_errors()
 }
 
-/// Splits `bytes` into frames of the type given by the caller.
+/// Splits `chunk` into frames of the type given by the caller. A grid with its tree is one frame.
 pub(super) fn frames_of_type(
     catalogue: &'static Catalogue,
     claim: DecodeAs,
-    bytes: &[u8],
+    chunk: &Part,
 ) -> Vec<IdentifiedMessage> {
-    split_messages(catalogue, claim, bytes)
+    if let Some(heading) = &chunk.heading {
+        return vec![IdentifiedMessage {
+            decode_as: claim,
+            ..unsplit(chunk, heading::framing(heading))
+        }];
+    }
+    split_messages(catalogue, claim, &chunk.bytes)
         .into_iter()
         .map(|piece| IdentifiedMessage {
             range: piece.range,

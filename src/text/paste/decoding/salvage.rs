@@ -90,5 +90,6 @@ pub(super) fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: 
         FrameType::RegistryValue { .. } => true,
         _ => false,
     };
-    is_weak && !tree.nodes().any(is_verified)
+    // An outline has no nodes for the checksums of its batches.
+    is_weak && !tree.nodes().any(is_verified) && tree.deferred_batches().next().is_none()
 }

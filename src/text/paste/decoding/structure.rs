@@ -1,14 +1,17 @@
 //! Decodes bytes as a structure that the caller named.
 
-use super::{content::content_item, frame::FrameDecoder};
-use crate::message::annotate::strict_plan;
-use crate::protocol::decode::{Premises, StructurePrefix, Subject};
+use super::{
+    content::{content_item, decode_content},
+    frame::FrameDecoder,
+};
+use crate::protocol::decode::StructurePrefix;
 use crate::protocol::payload::{ContentFormat, named_content};
 use crate::protocol::schema::{Catalogue, Kind, Plan};
 use crate::text::paste::{
     error::PasteError,
-    item::{ItemKind, PasteItem, SourceMap},
+    item::{PasteItem, SourceMap},
     options::Purpose,
+    standalone::behind_length,
 };
 
 /// Structures whose first field is their int16 version.
@@ -31,6 +34,9 @@ pub(super) fn decode_structure(
     bytes: &[u8],
     source: SourceMap,
 ) -> Result<PasteItem, PasteError> {
+    if lead != StructurePrefix::None && behind_length(plan.name, bytes).is_some() {
+        return Ok(decode_content(plan.name, bytes.to_vec(), source));
+    }
     // Clients omit fields and write unknown versions; the content decoder tolerates both.
     if lead != StructurePrefix::None
         && let Some(ContentFormat::Structure(found)) = named_content(plan.name, bytes)
@@ -47,19 +53,15 @@ pub(super) fn decode_structure(
         }
         _ => plan_from_prefix(catalogue, plan, bytes)?,
     };
-    let mut tree = strict_plan(plan, lead, bytes);
-    if purpose == Purpose::Display {
+    let mut item = frames.structure(plan, lead, bytes, &source);
+    let tree = &mut item.tree;
+    if purpose == Purpose::Display && !tree.is_type_guessed() {
         tree.judge_body(plan);
     }
     if purpose == Purpose::Display && tree.has_errors() {
-        match lead {
-            StructurePrefix::None => {
-                frames.diagnose(Subject::Structure(plan), Premises::default(), bytes, &mut tree)
-            }
-            _ => frames.diagnose_prefixed(plan, lead, bytes, &mut tree),
-        }
+        frames.diagnose_structure(plan, lead, bytes, tree);
     }
-    Ok(PasteItem::new(tree, ItemKind::Structure(plan), source))
+    Ok(item)
 }
 
 /// The plan for the version in the structure's first field, if it has such a field.

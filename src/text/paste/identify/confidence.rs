@@ -1,7 +1,7 @@
 //! Decides whether the type that a ranking has chosen is a fact or a guess.
 
 use super::{
-    evidence::{CONVINCING, CORRECT_SIZE, EXACT_MARGIN, PRECEDING_REQUEST, VALID_CHECKSUM},
+    evidence::{Basis, CONVINCING, CORRECT_SIZE, EXACT_MARGIN, PRECEDING_REQUEST, VALID_CHECKSUM},
     frame_type::{FrameType, Scored},
     label::LABEL,
     raw_evidence::{KNOWN_VERSION, SIGNATURE},
@@ -14,10 +14,10 @@ use crate::protocol::event::Role;
 /// The lead over every other type that a fact needs, which is odds of 64 to 1.
 const MIN_LEAD: f32 = 6.0;
 
-/// The other types that are about as likely as the winner or else closest to it, best first.
+/// The other types, and versions with other values, that are about as likely as the winner or else closest to it, best first.
 pub(crate) fn rivals(ranking: &[Scored]) -> impl Iterator<Item = &Scored> {
     let is_first_of_type = |&(idx, found): &(usize, &Scored)| {
-        ranking.iter().take(idx).all(|earlier| !earlier.ty.is_same_type(found.ty))
+        ranking.iter().take(idx).all(|earlier| !earlier.is_same_reading(found))
     };
     let is_close = |found: &Scored| {
         ranking.first().is_some_and(|best| {
@@ -43,6 +43,12 @@ pub(super) fn is_guess(ranking: &[Scored]) -> bool {
     };
     let is_supported = match ty {
         _ if is_suggested(best) => return true,
+        // A label or the caller may have named the API without its version.
+        _ if score.basis == Basis::Stated => {
+            return rivals(ranking).any(|it| {
+                it.score.basis == Basis::Stated && it.ty.is_same_type(*ty) && is_close(it)
+            });
+        }
         _ if score.is_settled() || score.reasons.contains(&PRECEDING_REQUEST) => return false,
         FrameType::Request(_) => {
             let is_named =

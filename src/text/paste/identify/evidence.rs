@@ -4,12 +4,14 @@
 //! data. Zeros count for nothing, because binary data of every kind is full of them.
 
 use std::cmp::Ordering;
+use std::hash::{DefaultHasher, Hash, Hasher};
 
 use crate::protocol::decode::Coverage;
 use crate::protocol::event::{
-    Code, Descend, Node, Prefix, Problem, Role, Section, Severity, Shape, Sink, Value,
+    Code, Descend, Meaning, Node, Prefix, Problem, Role, Section, Severity, Shape, Sink, Value,
 };
 use crate::protocol::explain::errors_of;
+use crate::protocol::rules::Violation;
 use crate::protocol::schema::ApiKey;
 use crate::protocol::wire::{BufferId, Span};
 
@@ -39,6 +41,12 @@ pub(crate) const KNOWN_MISTAKE: &str = "a known encoding mistake";
 /// Small numbers occur in all binary data. Beyond these totals they add only logarithmically.
 const MAX_NUMBER_BITS_EXACT: f32 = 40.0;
 const MAX_NUMBER_BITS_INEXACT: f32 = 12.0;
+
+/// What counts against a layout that leaves a foreign error code, an absurd time or a broken rule.
+const NONSENSE: f32 = 6.0;
+
+/// The broken rules that count. A faulty broker breaks several, and its type is still the right one.
+const MAX_BROKEN_RULES: usize = 2;
 
 /// Record batches that are examined. More would cost time and not change the ranking.
 const MAX_BATCHES: usize = 4;
@@ -71,6 +79,8 @@ pub(crate) struct Score {
     pub basis: Basis,
     /// The kinds of evidence in favour, as noun phrases.
     pub reasons: Vec<&'static str>,
+    /// A hash of the fields that are not zero or empty. It is equal for versions with the same values.
+    pub values: u64,
 }
 
 impl Score {
@@ -82,6 +92,7 @@ impl Score {
             has_error: false,
             basis: if bits >= CONVINCING { Basis::Values } else { Basis::Other },
             reasons: vec![reason],
+            values: 0,
         }
     }
 
@@ -109,6 +120,12 @@ impl Score {
         if bits > 0.0 && !self.reasons.contains(&reason) {
             self.reasons.push(reason);
         }
+    }
+
+    /// Counts the rules that a response would break against its type.
+    pub(crate) fn add_violations(&mut self, violations: &[Violation]) {
+        let n_rules = violations.chunk_by(|one, next| std::ptr::eq(one.rule, next.rule)).count();
+        self.bits -= NONSENSE * n_rules.min(MAX_BROKEN_RULES) as f32;
     }
 
     /// Adds the evidence of reading the first four of `bytes` as a size prefix.
@@ -144,6 +161,7 @@ pub(crate) struct Evidence<'a> {
     score: Score,
     number_bits: f32,
     n_batches: usize,
+    values: DefaultHasher,
     /// Whether a size prefix precedes the bytes.
     pub follows_size: bool,
     /// The coverage that the reported problems imply.
@@ -159,6 +177,7 @@ impl<'a> Evidence<'a> {
             score: Score { reasons: Vec::new(), ..Score::of(0.0, "") },
             number_bits: 0.0,
             n_batches: 0,
+            values: DefaultHasher::new(),
             follows_size: false,
             reported: Coverage::Exact,
         }
@@ -179,6 +198,7 @@ impl<'a> Evidence<'a> {
         self.score.add(number_bits, "plausible numbers");
         self.score.bits += bits;
         self.score.coverage = coverage;
+        self.score.values = self.values.finish();
         self.score
     }
 
@@ -206,6 +226,9 @@ impl<'a> Evidence<'a> {
     }
 
     fn number(&mut self, node: &Node, number: i64, len: usize) {
+        // The application chooses the timestamps of its records.
+        let is_time =
+            matches!(node.meaning, Meaning::Time(_)) && self.api.is_some() && self.n_batches == 0;
         match node.role {
             _ if number == 0 => {}
             Role::Checksum { computed } if computed == Some(number as u32) => {
@@ -218,6 +241,7 @@ impl<'a> Evidence<'a> {
             Role::ApiKey if (1..128).contains(&number) => self.score.add(2.0, "known API keys"),
             Role::Port if (1024..1 << 16).contains(&number) => self.score.add(10.0, "a port"),
             _ if TIMESTAMPS.contains(&number) => self.score.add(16.0, "a plausible timestamp"),
+            _ if is_time && number > 0 => self.score.bits -= NONSENSE,
             // Eight printable bytes are a string that this layout misreads.
             _ if number.to_be_bytes().iter().all(u8::is_ascii_graphic) => self.score.bits -= 8.0,
             _ if number == -1 => self.number_bits += len.min(4) as f32,
@@ -233,8 +257,14 @@ impl<'a> Evidence<'a> {
         if errors_of(api).any(|known| i64::from(known.0) == code) {
             self.score.add(3.0, "an error code of this API");
         } else if !matches!(code, -1 | 35) {
-            self.score.bits -= 6.0;
+            self.score.bits -= NONSENSE;
         }
+    }
+
+    /// Records that the field `node` has a value at offset `at`. Framings differ in their start, so it
+    /// counts from the end.
+    fn note_value(&mut self, node: &Node, at: usize) {
+        (node.name, self.bytes.len().saturating_sub(at)).hash(&mut self.values);
     }
 }
 
@@ -276,7 +306,10 @@ impl Sink for Evidence<'_> {
             }
             (_, Shape::Array { len: Some(len), .. }) => match len {
                 0 => {}
-                1..=1000 => self.number_bits += 3.0,
+                1..=1000 => {
+                    self.number_bits += 3.0;
+                    self.note_value(node, at);
+                }
                 _ => self.score.bits -= 6.0,
             },
             _ => {}
@@ -288,6 +321,17 @@ impl Sink for Evidence<'_> {
         // Correlation ids are arbitrary, and a request header is scored even if it is malformed.
         if span.at + span.len > self.end || node.section == Section::Header {
             return;
+        }
+        let is_set = match value {
+            Value::String(content, _) | Value::Bytes(content, _) => !content.is_empty(),
+            Value::Null(_) => false,
+            _ => self
+                .bytes
+                .get(span.at..span.end())
+                .is_some_and(|it| it.iter().any(|&byte| byte != 0)),
+        };
+        if is_set && !matches!(node.role, Role::Length { .. } | Role::Encoding) {
+            self.note_value(node, span.at);
         }
         match value {
             Value::String(text, prefix) => self.string(node, text, prefix, span),

@@ -1,7 +1,9 @@
 //! The things that pasted bytes can be read as, with their names and the flags that select them.
 
 use super::evidence::Score;
-use crate::protocol::decode::{CONTROL_KEY, DecodeAs, Framing, StructurePrefix, version_list};
+use crate::protocol::decode::{
+    CONTROL_KEY, Coverage, DecodeAs, Framing, StructurePrefix, version_list,
+};
 use crate::protocol::records::Codec;
 use crate::protocol::schema::{ApiKey, Kind, Plan};
 use crate::text::paste::standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE};
@@ -129,6 +131,18 @@ impl FrameType {
 pub(crate) struct Scored {
     pub ty: FrameType,
     pub score: Score,
+}
+
+impl Scored {
+    /// Whether both are one type, and not two versions that each fit exactly with their own values.
+    pub(crate) fn is_same_reading(&self, other: &Scored) -> bool {
+        let is_exact_version =
+            |it: &Scored| it.ty.version().is_some() && it.score.fit() == Coverage::Exact;
+        let differ = is_exact_version(self)
+            && is_exact_version(other)
+            && self.score.values != other.score.values;
+        self.ty.is_same_type(other.ty) && !differ
+    }
 }
 
 fn display_name(plan: &Plan) -> &'static str {

@@ -29,6 +29,9 @@ pub(crate) struct Label {
     pub response: Option<StatedResponse>,
     /// Whether the text is little more than the name of a response, such as `Fetch v4 response`.
     pub is_response_title: bool,
+    /// Whether the text is an identifier that starts with the name of a message, such as
+    /// `listGroupsResponseEmpty`.
+    is_variable: bool,
 }
 
 impl Label {
@@ -48,6 +51,8 @@ impl Label {
             });
         let is_response = direction == Some(Direction::Response);
         let is_response_title = is_response && is_whole_name && words.len() <= MAX_TITLE_WORDS;
+        let message = name.as_ref().zip(direction).map(|(name, it)| format!("{name}{}", it.name()));
+        let is_variable = message.is_some_and(|it| words.iter().any(|word| word.starts_with(&it)));
         let is_named = is_whole_name || name.is_some_and(|name| words.contains(&name));
         // A body has no correlation id.
         let is_body = text.contains("body") && !text.contains("header");
@@ -56,7 +61,7 @@ impl Label {
         } else {
             None
         };
-        Label { text, direction, api, version, response, is_response_title }
+        Label { text, direction, api, version, response, is_response_title, is_variable }
     }
 
     /// Whether `ty` is a response of the labelled API, and of the labelled version if any.
@@ -65,7 +70,8 @@ impl Label {
         self.direction != Some(Direction::Request) && stated.is_some_and(|it| it.includes(ty))
     }
 
-    /// Whether the text has the API, the direction and the version of this response or body.
+    /// Whether the text has the API, the direction and the version of this response or body. The name
+    /// of a variable needs no version.
     pub(crate) fn names(&self, ty: FrameType) -> bool {
         let (api, direction) = match ty {
             FrameType::Response { api, .. } => (Some(api), Direction::Response),
@@ -76,7 +82,8 @@ impl Label {
             },
             _ => return false,
         };
-        (self.api, self.direction, self.version) == (api, Some(direction), ty.version())
+        let has_version = self.version.map_or(self.is_variable, |it| Some(it) == ty.version());
+        (self.api, self.direction) == (api, Some(direction)) && has_version
     }
 
     /// Whether `bytes` are exactly the labelled message or its body, in the labelled version if any.
@@ -98,7 +105,7 @@ impl Label {
         version: i16,
     ) {
         if let Some((labelled, direction)) = self.direction.zip(direction) {
-            score.add(if labelled == direction { 6.0 } else { -6.0 }, LABEL);
+            score.add(if labelled == direction { 6.0 } else { -6.0 }, "the direction in the label");
         }
         if name.is_some_and(|name| mentions(&self.text, name)) {
             score.add(if self.version == Some(version) { 16.0 } else { 10.0 }, LABEL);

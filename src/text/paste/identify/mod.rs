@@ -4,6 +4,7 @@
 //! Invariant: decoding, pairing and the diagnosis take this answer as given.
 
 pub(super) mod confidence;
+mod content_evidence;
 pub(super) mod evidence;
 pub(super) mod frame_type;
 pub(super) mod label;
@@ -40,7 +41,6 @@ pub(super) const MAX_DIAGNOSED: usize = 1000;
 pub(super) const MAX_GUESSED: usize = 32;
 
 /// The types that a frame may have, best first.
-#[derive(Default)]
 pub(super) struct Identity {
     pub ranking: Vec<Scored>,
     pub is_guess: bool,
@@ -50,16 +50,12 @@ pub(super) struct Identity {
 #[derive(Default)]
 pub(super) struct Identifier {
     /// The API of responses, if the caller gave it without a version.
-    api: Option<ApiKey>,
+    pub api: Option<ApiKey>,
     n_ranked: usize,
     n_guessed: usize,
 }
 
 impl Identifier {
-    pub(super) fn new(api: Option<ApiKey>) -> Identifier {
-        Identifier { api, ..Identifier::default() }
-    }
-
     /// `has_secret` says whether any of the closest types in a ranking would mask a byte.
     pub(super) fn identify(
         &mut self,

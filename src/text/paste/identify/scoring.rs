@@ -4,6 +4,7 @@
 //! the framing and the surrounding paste, minus the cost of choosing among many layouts.
 
 use super::{
+    content_evidence::contents,
     evidence::{
         Basis, CONVINCING, EXACT_MARGIN, Evidence, KNOWN_MISTAKE, PRECEDING_REQUEST,
         READABLE_STRINGS, Score, is_text, small_number_bits,
@@ -19,11 +20,11 @@ use super::{
 };
 use crate::protocol::decode::{
     COMMON_APIS, Coverage, DecodeAs, Doubt, Framing, LayoutMatch, Premises, Repair,
-    StructurePrefix, Subject, VERSIONED, content, diagnose, exceeds_own_maximum, request, response,
-    structure, structure_plans,
+    StructurePrefix, Subject, diagnose, exceeds_own_maximum, request, response, structure,
+    structure_plans,
 };
 use crate::protocol::event::DynSink;
-use crate::protocol::payload::{ContentFormat, named_content};
+use crate::protocol::rules::{body_violations, violations};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Kind};
 
 /// Zeros appended to truncated bytes, so that the decoder accepts their array counts.
@@ -75,7 +76,7 @@ pub(super) fn rank_types(
     if surroundings.may_search && !bytes.iter().all(is_text) {
         ranking.responses();
         ranking.structures();
-        ranking.contents();
+        ranking.found.extend(contents(bytes));
     } else if let Some(stated) = surroundings.stated {
         for version in stated.versions(catalogue) {
             ranking.unpaired_response(stated.api, version);
@@ -162,6 +163,9 @@ impl Ranking<'_> {
                 (_, true) => score.bits -= guess_cost.min(20.0),
                 _ => score.bits -= guess_cost,
             }
+            if matched.coverage == Coverage::Exact {
+                score.add_violations(&violations((api, version), (Framing::Bare, content), None));
+            }
             // Few brokers still have the versions that Kafka 4.0 removed.
             let is_removed = catalogue
                 .api(api, Direction::Response)
@@ -209,6 +213,9 @@ impl Ranking<'_> {
                     structure(plan, lead, bytes, sink);
                 });
                 score.bits -= cost + self.guess_cost(0, matched, api);
+                if matched.coverage == Coverage::Exact {
+                    score.add_violations(&body_violations(plan, self.bytes));
+                }
                 // Neither its start nor its end confirms a partial body, so a rare one needs more.
                 let is_rare = api.is_some_and(|api| !COMMON_APIS.contains(&api));
                 if is_rare && matched.coverage != Coverage::Exact {
@@ -218,27 +225,6 @@ impl Ranking<'_> {
                 self.label.add_evidence(&mut score, direction, Some(name), plan.version);
                 self.push(FrameType::Structure(plan, lead), score);
             }
-        }
-    }
-
-    /// Scores metadata records, and group protocol structures that lack their last fields.
-    fn contents(&mut self) {
-        let framed = ["MetadataRecord", "RemoteLogMetadataRecord"];
-        for name in framed.into_iter().chain(VERSIONED) {
-            let Some(ContentFormat::Structure(found)) = named_content(name, self.bytes) else {
-                continue;
-            };
-            let bits = match found.lead {
-                StructurePrefix::Framed if self.bytes.first() == Some(&1) => 8.0,
-                _ if found.is_complete() => continue,
-                _ => -10.0,
-            };
-            let mut evidence = Evidence::new(self.bytes, self.bytes.len(), None);
-            let format = ContentFormat::Structure(found);
-            content(name, format, self.bytes, &mut DynSink(&mut evidence));
-            let mut score = evidence.finish(Coverage::Exact);
-            score.add(bits, "a known record type");
-            self.push(FrameType::Content(name), score);
         }
     }
 

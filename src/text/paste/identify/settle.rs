@@ -82,8 +82,17 @@ pub(crate) struct Facts<'a> {
 }
 
 impl Facts<'_> {
-    /// Whether `found` takes the size prefix or the header of a message for data.
+    /// Whether `found` takes the size prefix or the header of a message for data, or ends at a gap that
+    /// no size explains.
     pub(crate) fn rule_out(&self, found: &Scored) -> bool {
+        let is_unframed = matches!(
+            found.ty,
+            FrameType::Structure(..)
+                | FrameType::Response { framing: Framing::Bare, is_paired: false, .. }
+        );
+        if is_unframed && self.surroundings.ends_at_gap && found.score.coverage == Coverage::Exact {
+            return true;
+        }
         if let FrameType::Response { framing: Framing::Bare, is_paired: false, .. } = found.ty {
             return self.is_named(found.ty) && is_frame(self.bytes);
         }

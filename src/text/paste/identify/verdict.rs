@@ -3,8 +3,9 @@
 use serde::Serialize;
 
 use super::{
-    evidence::{Basis, KNOWN_MISTAKE, POSSIBLE, PRECEDING_REQUEST},
+    evidence::{Basis, CONVINCING, KNOWN_MISTAKE, POSSIBLE, PRECEDING_REQUEST, Score},
     frame_type::{FrameType, Scored},
+    label::LABEL,
     raw_evidence::{KNOWN_VERSION, int32},
 };
 use crate::message::tree::{NodeId, Tree};
@@ -85,7 +86,7 @@ impl Verdict {
         for scored in close {
             let mut seen = types.iter();
             let is_outclassed = winner.is_some_and(|winner| outclasses(winner, scored));
-            if !is_outclassed && !seen.any(|seen| seen.ty.is_same_type(scored.ty)) {
+            if !is_outclassed && !seen.any(|seen| seen.is_same_reading(scored)) {
                 types.push(scored);
             }
         }
@@ -101,6 +102,12 @@ impl Verdict {
             strings: Vec::new(),
             is_lone_response: ranking.first().is_some_and(is_suggested),
         }
+    }
+
+    /// The verdict on bytes for which the text gives `ty` as a guess.
+    pub(crate) fn of_stated_guess(ty: FrameType, has_error: bool) -> Verdict {
+        let score = Score { has_error, ..Score::of(CONVINCING, LABEL) };
+        Verdict { confidence: Confidence::Low.name(), ..Verdict::new(&[Scored { ty, score }]) }
     }
 
     /// Collects the readable text of `tree`.
@@ -138,7 +145,12 @@ impl Verdict {
             FrameType::Response { api, is_paired: true, .. }
                 if !chosen.evidence.contains(&PRECEDING_REQUEST) =>
             {
-                paired_response(api)
+                if self.alternatives.is_empty() && !tree.is_type_guessed() {
+                    return Vec::new();
+                }
+                format!(
+                    "decoded as the response to the earlier {api} request with the same correlation id"
+                )
             }
             _ if self.is_lone_response => format!(
                 "the type is a guess: decoded as {what}{}; paste its request before it to be sure",
@@ -278,14 +290,10 @@ pub(crate) fn is_suggested(found: &Scored) -> bool {
     matches!(found.ty, FrameType::Response { .. }) && found.score.reasons.contains(&KNOWN_MISTAKE)
 }
 
-pub(crate) fn paired_response(api: crate::protocol::schema::ApiKey) -> String {
-    format!("decoded as the response to the earlier {api} request with the same correlation id")
-}
-
 pub(crate) fn describe(scored: &Scored, ranking: &[Scored]) -> Alternative {
     let Scored { ty, score } = scored;
     let ties = ranking.iter().filter(|other| {
-        other.ty.is_same_type(*ty)
+        other.is_same_reading(scored)
             && other.score.is_settled() == score.is_settled()
             && score.bits - other.score.bits <= TIE
             && (score.fit() != Coverage::Exact || other.score.fit() == Coverage::Exact)

@@ -99,17 +99,7 @@ pub(super) fn parse_outcome(
             if let Some(format) = likeliest.and_then(|first| capture_format(&first.parts)) {
                 return Err(PasteError::CaptureDump { format });
             }
-            let parsed = candidates.into_iter().map(|candidate| ParsedBytes {
-                is_table: candidate.is_table,
-                notation: candidate.notation,
-                family: Some(candidate.family),
-                evidence: candidate.evidence,
-                parts: candidate.parts,
-                warnings: candidate.warnings,
-                has_skipped_bytes: false,
-                doubts: Vec::new(),
-            });
-            Ok(parsed.collect())
+            Ok(candidates.into_iter().map(ParsedBytes::from).collect())
         }
         ParseOutcome::Numbers(numbers) => {
             Err(PasteError::LogNumbers(log_numbers::explain(catalogue, &numbers)))

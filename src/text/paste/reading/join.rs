@@ -8,7 +8,11 @@ use super::{
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{Gap, Note, ParseWarning, Part};
 use crate::text::paste::{
-    identify::{evidence::CONVINCING, label::named_direction, raw_evidence::is_frame},
+    identify::{
+        evidence::CONVINCING,
+        label::{Label, named_direction},
+        raw_evidence::is_frame,
+    },
     options::PasteOptions,
 };
 
@@ -30,8 +34,9 @@ pub(super) fn join_pieces(
     parsed: &mut ParsedBytes,
 ) {
     let parts = &parsed.parts;
-    // Packets and conversations are reassembled already.
-    if !(2..=MAX_PARTS).contains(&parts.len()) || parts.iter().any(|part| part.way.is_some()) {
+    // Packets and conversations are reassembled already, and a grid with its tree is one message.
+    let is_whole = |part: &Part| part.way.is_some() || part.heading.is_some();
+    if !(2..=MAX_PARTS).contains(&parts.len()) || parts.iter().any(is_whole) {
         return;
     }
     // Sizes, API keys, versions and offsets all start with a zero.
@@ -78,6 +83,9 @@ impl Joiner {
             if self.n_trials == MAX_TRIALS {
                 break;
             }
+            if self.are_separate(parts.get(..n_pieces)?) {
+                continue;
+            }
             self.n_trials += 1;
             let whole = concatenate(parts.get(..n_pieces)?);
             let has_size = whole.bytes.starts_with(&[0, 0]);
@@ -100,6 +108,17 @@ impl Joiner {
             }
         }
         best.map(|(_, n_pieces)| n_pieces)
+    }
+
+    /// Whether the first of `pieces` and another are each exactly what their own label names.
+    fn are_separate(&self, pieces: &[Part]) -> bool {
+        let fits = |piece: &Part| {
+            piece
+                .label
+                .as_deref()
+                .is_some_and(|it| Label::new(it).fits(self.catalogue, &piece.bytes))
+        };
+        pieces.split_first().is_some_and(|(first, others)| fits(first) && others.iter().any(fits))
     }
 }
 

@@ -195,12 +195,13 @@ impl Search {
             if part.bytes.len() < MIN_MESSAGE_BYTES || part.bytes.is_sorted_by(|a, b| a < b) {
                 return false;
             }
-            let is_repeated =
-                known.iter().any(|other| memmem::find(&other.bytes, &part.bytes).is_some());
-            if is_repeated && *is_written_like_bytes {
+            let original =
+                known.iter().find(|other| memmem::find(&other.bytes, &part.bytes).is_some());
+            // The text around a grid is expected to quote it.
+            if *is_written_like_bytes && original.is_some_and(|it| it.heading.is_none()) {
                 self.skip(SkipReason::Repeated, line_range(part));
             }
-            !is_repeated
+            original.is_none()
         });
         if leftovers.is_empty() {
             return leftovers;

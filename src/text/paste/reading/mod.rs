@@ -6,6 +6,7 @@ mod headings;
 pub(super) mod interpret;
 mod join;
 mod leftovers;
+pub(super) mod own_text;
 mod prepare;
 pub(super) mod prompts;
 pub(super) mod rank;

@@ -12,7 +12,7 @@ use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{DecodeAs, log, split_messages};
 use crate::protocol::event::Severity;
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{Family, LineColumn, ParseWarning, Part, are_frames};
+use crate::text::hextext::{Candidate, Family, LineColumn, ParseWarning, Part, are_frames};
 use crate::text::paste::{
     decoding::{
         frame::FrameDecoder, messages::AROUND_BATCHES, parts::PartDecoder,
@@ -138,6 +138,21 @@ fn weigh_doubtful_pieces(ranked: &mut Vec<RankedInterpretation>) {
     }
 }
 
+impl From<Candidate> for ParsedBytes {
+    fn from(candidate: Candidate) -> ParsedBytes {
+        ParsedBytes {
+            is_table: candidate.is_table,
+            notation: candidate.notation,
+            family: Some(candidate.family),
+            evidence: candidate.evidence,
+            parts: candidate.parts,
+            warnings: candidate.warnings,
+            has_skipped_bytes: false,
+            doubts: Vec::new(),
+        }
+    }
+}
+
 impl ParsedBytes {
     pub(crate) fn is_doubtful(&self) -> bool {
         !self.doubts.is_empty()
@@ -198,7 +213,11 @@ impl PasteVisitor for WorstItem {
         if item.verdict.is_none() {
             return Ok(());
         }
-        let (fit, score) = item_fit(&item);
+        let (mut fit, score) = item_fit(&item);
+        // The errors of a batch leave its message sound, but these batches have no message.
+        if matches!(item.kind, ItemKind::Records) && item.tree.needs_diagnosis() {
+            fit = fit.min(Fit::Partly);
+        }
         let error = match fit {
             Fit::Nothing => "at byte 0: not recognised as Kafka".to_owned(),
             Fit::Partly => first_error(&item.tree)

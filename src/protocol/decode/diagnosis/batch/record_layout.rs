@@ -58,6 +58,8 @@ enum Encoding {
     ZigZag,
     /// A varint without zig-zag encoding.
     Plain,
+    /// The same, except that a null key is the constant `01`.
+    PlainButNullKey,
     /// An unsigned varint of n+1, as in flexible messages.
     Compact,
     ZigZagTwice,
@@ -224,6 +226,7 @@ fn deviations() -> Vec<Deviation> {
         let groups = [(VARINTS, "all varints of the records")].into_iter().chain(GROUPS);
         all.extend(groups.map(with(encoding)));
     }
+    all.push(with(Encoding::PlainButNullKey)((VARINTS, "all varints of the records")));
     all.push(with(Encoding::Fixed(2))((&[Attributes], "the attributes of the records")));
     let texts =
         GROUPS.into_iter().filter(|(fields, _)| fields.iter().all(Field::is_length_of_bytes));
@@ -283,6 +286,11 @@ impl Deviation {
         match self.encoding {
             Encoding::Plain if self.fields == VARINTS => {
                 "the records use plain varints, expected zig-zag (n is written as 2n)".to_owned()
+            }
+            Encoding::PlainButNullKey => {
+                "the records use plain varints, expected zig-zag (n is written as 2n); only their null \
+                 keys (01) are right"
+                    .to_owned()
             }
             Encoding::Plain => {
                 format!("{name} are plain varints, expected zig-zag (n is written as 2n)")
@@ -421,7 +429,10 @@ impl Layout {
         cursor: &mut Cursor<'_>,
     ) -> Option<(Range<usize>, i64)> {
         let (encoding, from) = (self.get(field), cursor.at());
-        let value = encoding.read(cursor, default)?;
+        let value = match encoding.read(cursor, default)? {
+            1 if (encoding, field) == (Encoding::PlainButNullKey, KeyLength) => -1,
+            value => value,
+        };
         let range = from..cursor.at();
         if !field.is_length_of_bytes() || value == -1 {
             return Some((range, value));
@@ -447,10 +458,12 @@ impl Encoding {
             Encoding::Fixed(4) => cursor.i32().ok().map(i64::from),
             Encoding::Fixed(_) => cursor.i64().ok(),
             // Without zig-zag encoding, -1 has all 32 or all 64 bits set.
-            Encoding::Plain => cursor.uvarlong().ok().map(|number| match number {
-                0xffff_ffff => -1,
-                number => number.cast_signed(),
-            }),
+            Encoding::Plain | Encoding::PlainButNullKey => {
+                cursor.uvarlong().ok().map(|number| match number {
+                    0xffff_ffff => -1,
+                    number => number.cast_signed(),
+                })
+            }
             Encoding::Compact => cursor.uvarint().ok().map(|number| i64::from(number) - 1),
             Encoding::ZigZagTwice => {
                 let once = cursor.varlong().ok().filter(|&once| once >= 0)?;

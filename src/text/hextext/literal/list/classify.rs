@@ -173,7 +173,7 @@ fn is_in_hex_row(list: &List, code: &[u8]) -> bool {
 }
 
 /// Whether the list directly follows the constructor of a byte array, and so is data however short.
-fn is_byte_literal(list: &List, code: &[u8]) -> bool {
+pub(super) fn is_byte_literal(list: &List, code: &[u8]) -> bool {
     let constructors: [&[u8]; 6] =
         [b"[]byte", b"[]uint8", b"byte[]", b"byteArrayOf", b"bytes(", b"bytearray("];
     let context = context(list, code).trim_ascii_end();

@@ -2,12 +2,13 @@
 //!
 //! Elements are numbers in any radix, characters or casts, separated by commas, semicolons or
 //! spaces. Hex numbers longer than two digits yield several bytes in printed order, and an ellipsis
-//! is a gap. An out-of-range number disqualifies the list, or is an error if nearly all other
+//! or a variable is a gap. An out-of-range number disqualifies the list, or is an error if nearly all other
 //! elements are bytes. Zero-padded bare digits (`00 12`) are left to the hex parsers.
 
 mod casts;
 mod classify;
 mod notes;
+mod variables;
 
 use std::ops::Range;
 
@@ -120,6 +121,9 @@ impl ListParser<'_> {
         let at = self.at;
         while self.scan.strings.get(self.string_idx).is_some_and(|s| s.end() <= at) {
             self.string_idx += 1;
+        }
+        if matches!(byte(self.code, at), b'.' | b'*' | b'$') && self.variable() {
+            return;
         }
         if self.list.elements > 0
             && let Some((end, len)) = ellipsis::at(self.code, at)
@@ -306,9 +310,19 @@ impl ListParser<'_> {
             self.at = end;
         } else if self.list.elements > 0 && number::assembler(self.code, self.at).is_some() {
             self.number();
-        } else {
+        } else if !self.variable() {
             self.stop(end);
         }
+    }
+
+    /// Skips an expression that stands for unknown bytes.
+    fn variable(&mut self) -> bool {
+        let Some(end) = variables::end(self.code, &self.list, self.element_end, self.at) else {
+            return false;
+        };
+        self.list.part.push_gap(None, self.at);
+        (self.at, self.element_end) = (end, end);
+        true
     }
 
     /// A string ends a list, a character is an element.
