@@ -1,7 +1,6 @@
 //! Builds the trees of data that has no Kafka schema: compressed blocks, records without their batch,
 //! keys and values, and unrecognised bytes.
 
-use super::identify::raw_evidence::is_size_prefixed;
 use crate::message::tree::{Builder, NodeId, Tree};
 use crate::protocol::event::{Meaning, Node, Prefix, Role, Section, Shape, Stop, Value, Walker};
 use crate::protocol::payload::Token;
@@ -127,9 +126,10 @@ fn node(name: &'static str, shape: Shape, role: Role, section: Section) -> Node 
 
 /// The format of the group protocol structure `name`, if `bytes` are its int32 length and all of it.
 pub(super) fn behind_length(name: &str, bytes: &[u8]) -> Option<ContentFormat> {
-    if !VERSIONED.contains(&name) || !is_size_prefixed(bytes) {
+    let (&len, content) = bytes.split_first_chunk()?;
+    if !VERSIONED.contains(&name) || u32::from_be_bytes(len) as usize != content.len() {
         return None;
     }
-    named_content(name, bytes.get(4..)?)
+    named_content(name, content)
         .filter(|format| matches!(format, ContentFormat::Structure(found) if found.is_complete()))
 }

@@ -120,3 +120,12 @@ fn a_logged_number_has_only_the_encodings_that_its_line_proves() {
         assert!(!explained(&format!("Our best guess of the apiKey is: {key}")).contains("SASL"));
     }
 }
+
+#[test]
+fn vim_shows_a_length_of_ten_as_a_line_break_and_a_word_stays_utf8() {
+    let topic = |paste: &str| decoded_items(&[], paste)[0].clone();
+    let broken = topic("^@^@^@^_^@^C^@^D^@^@^@é^@^Dtill^@^@^@^A^@\ninvoices-1^A\n");
+    assert_eq!(broken["value"]["Topics"][0]["Name"], "invoices-1");
+    let counted = topic("^@^@^@^]^@^C^@^D^@^@^@^F^@^Dtill^@^@^@^A^@^Hcafé-ord^A\n");
+    assert!(counted["problems"].to_string().contains("characters"), "{counted}");
+}

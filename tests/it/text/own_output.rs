@@ -221,3 +221,48 @@ fn a_damaged_row_is_an_error_with_its_place() {
     let run = kafscope(&["decode"], text);
     assert!(run.status == 2 && run.stderr.contains("`0g`"), "{}", run.stderr);
 }
+
+#[test]
+fn a_message_on_a_line_that_looks_like_ours_is_read() {
+    let (shown, answer) = (printed(&["decode", HEARTBEAT]), "0000000600000007001b");
+    let tree = printed(&["decode", HEARTBEAT, "--only", "tree"]);
+    for report in [
+        format!("{shown}\n{answer}\n        ^^^^\n"),
+        format!("{shown}\nerror [broker-1] cannot parse: {answer}\n"),
+        format!("{shown}\npossibly the reply is the problem:\n{answer}\n"),
+        format!("{shown}  {answer}\n"),
+        format!("{tree}{HEARTBEAT}\n{answer}\n"),
+        format!("Request\n+-- RequestHeader\n+-- Body\n{HEARTBEAT}\n{answer}\n"),
+    ] {
+        assert_eq!(messages(&report), messages(&format!("{HEARTBEAT}\n{answer}")), "{report}");
+    }
+}
+
+#[test]
+fn remarks_and_wrapped_lines_do_not_end_a_grid() {
+    let shown = printed(&["decode", HEARTBEAT]);
+    for (old, new) in
+        [("\n0010", "\n      ^^ this one\n0010"), ("|\n0010", "\nna|\n0010"), ("|g", "<-- g")]
+    {
+        assert!(shown.contains(old), "{shown}");
+        assert_eq!(messages(&shown.replace(old, new)), messages(HEARTBEAT), "{new}");
+    }
+}
+
+#[test]
+fn a_tree_gives_no_type_to_the_grid_of_another_message() {
+    let tree = printed(&["decode", HEARTBEAT, "--only", "tree"]);
+    let other = "samples/list-groups-response.hex";
+    let report = format!("{tree}\nbut I got\n\n{}", printed(&["decode", other, "--only", "grid"]));
+    assert_eq!(decoded_items(&[], report)[0]["api"], "ListGroups");
+}
+
+#[test]
+fn bytes_that_were_deleted_from_the_last_row_are_no_gap() {
+    let edited = printed(&["decode", HEARTBEAT]).replace("01 00 00  ", "01 00     ");
+    let run = kafscope(&["decode"], &edited);
+    assert!(
+        !run.stderr.contains("missing here") && run.stdout.contains("size prefix is 19"),
+        "{edited}"
+    );
+}

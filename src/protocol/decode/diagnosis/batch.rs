@@ -4,6 +4,7 @@
 
 mod compression;
 mod header_layout;
+mod integer_encoding;
 mod legacy;
 mod record_layout;
 

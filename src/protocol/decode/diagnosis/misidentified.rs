@@ -66,10 +66,7 @@ impl Case<'_> {
         if !definition.is_some_and(|it| may_be_of_later_release(it, self.version)) {
             return repairs;
         }
-        let lead = format!(
-            "version {} is from a later Kafka release, and nothing is wrong; or else",
-            self.version
-        );
+        let lead = format!("version {} is from a later Kafka release, or else", self.version);
         repairs.into_iter().map(|it| it.introduced_by(&lead).doubted(Doubt::LaterRelease)).collect()
     }
 

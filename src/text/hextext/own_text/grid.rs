@@ -12,6 +12,9 @@ use crate::text::hextext::{
 
 const BYTES_PER_ROW: u64 = 16;
 
+/// The most lines between two rows, such as a remark or what a mail has wrapped.
+const MAX_OTHER_LINES: usize = 3;
+
 const RULER_START: [&str; 4] = ["0", "1", "2", "3"];
 
 /// The bytes of a grid.
@@ -23,6 +26,8 @@ pub(super) struct Grid {
     size: u64,
     /// The offset of its last word.
     last_at: usize,
+    /// Whether its last row has no ASCII column, and so may be cut or wrapped.
+    is_row_open: bool,
 }
 
 /// The index of the first word of the ruler, if `line` ends with one. A narrow terminal wraps it.
@@ -80,23 +85,36 @@ impl Grid {
             },
         };
         let at = first.start();
-        let mut grid = Grid { at, part: RawPart::default(), size: 0, last_at: at };
-        let (mut n_lines, mut is_row_open) = (0, false);
+        let mut grid =
+            Grid { at, part: RawPart::default(), size: 0, last_at: at, is_row_open: false };
+        let (mut n_lines, mut n_other_lines) = (0, 0);
         for (idx, line) in lines.iter().enumerate().skip(n_rulers) {
             let words = Vec::from_iter(line.words().skip(n_prefix_words));
-            let cells = words.split(|(_, word)| word.starts_with(b"|")).next().unwrap_or_default();
+            let ends_cells = |(_, word): &Word<'_>| {
+                Cell::of(word).is_none() && !word.first().is_some_and(u8::is_ascii_alphanumeric)
+            };
+            let cells = words.split(ends_cells).next().unwrap_or_default();
             // Blank lines, and what a narrow terminal has wrapped of the ruler or the ASCII column.
-            if cells.iter().all(|(_, word)| word.len() == 1 && n_lines == 0) {
-                is_row_open = false;
+            if cells.iter().all(|(_, word)| word.len() == 1 && n_lines == 0)
+                && words.get(cells.len()).is_none_or(|(_, word)| word.starts_with(b"|"))
+            {
+                grid.is_row_open &= words.is_empty();
                 continue;
             }
-            let continues_row = is_row_open && grid.has_room_for(cells);
+            let continues_row = grid.is_row_open && idx == n_lines && grid.has_room_for(cells);
             match if continues_row { grid.push_cells(cells) } else { grid.push_row(cells) } {
-                Ok(true) => n_lines = idx + 1,
+                Ok(true) => (n_lines, n_other_lines) = (idx + 1, 0),
                 Err(error) if n_lines > 0 => return Err(error),
-                Ok(false) | Err(_) => break,
+                Ok(false) | Err(_) => {
+                    n_other_lines += 1;
+                    let is_past_end = line.is_legend() || may_start(line);
+                    if n_lines == 0 || is_past_end || n_other_lines > MAX_OTHER_LINES {
+                        break;
+                    }
+                    continue;
+                }
             }
-            is_row_open = cells.len() == words.len();
+            grid.is_row_open = cells.len() == words.len();
         }
         Ok((n_lines > 0).then_some((grid, n_lines)))
     }
@@ -106,10 +124,21 @@ impl Grid {
         self.size
     }
 
-    /// The bytes with the type that `tree` states. They end with a gap if the tree has more.
+    /// Whether it may have been printed below `tree`, and then cut or edited. A whole frame of another
+    /// size is another message.
+    pub(super) fn may_belong_to(&self, tree: &PrintedTree) -> bool {
+        let prefix = self.part.bytes.first_chunk().map(|&it| u64::from(u32::from_be_bytes(it)));
+        tree.size.is_none_or(|size| size == self.size)
+            || prefix.is_none_or(|it| it + 4 != self.size)
+    }
+
+    /// The bytes with the type that `tree` states. They end with a gap if the tree has more, unless a
+    /// short row shows that they end there.
     pub(super) fn into_part(mut self, tree: Option<PrintedTree>) -> RawPart {
         if let Some(tree) = tree {
-            self.skip_to(tree.size.unwrap_or(0), self.last_at);
+            if self.is_row_open || self.size.is_multiple_of(BYTES_PER_ROW) {
+                self.skip_to(tree.size.unwrap_or(0), self.last_at);
+            }
             self.part.heading = Some(tree.heading);
         }
         self.part
@@ -119,6 +148,7 @@ impl Grid {
     fn has_room_for(&self, words: &[Word<'_>]) -> bool {
         let n_in_row = self.size % BYTES_PER_ROW;
         n_in_row > 0
+            && !words.is_empty()
             && n_in_row + words.len() as u64 <= BYTES_PER_ROW
             && words.iter().all(|(_, word)| Cell::of(word).is_some())
     }

@@ -5,8 +5,8 @@ use crate::text::hextext::outcome::Heading;
 
 const JOINT: &str = "+--";
 
-/// The lines that the description of the first row may take in a narrow terminal.
-const MAX_WRAPPED_LINES: usize = 8;
+/// The lines that the description and the comments of a row may take in a narrow terminal.
+const MAX_WRAPPED_LINES: usize = 32;
 
 /// The start of an object tree.
 pub(super) struct PrintedTree {
@@ -23,7 +23,8 @@ impl PrintedTree {
     /// Returns `None` unless `lines` start with the first row of a tree.
     pub(super) fn read(lines: &[Line<'_>]) -> Option<PrintedTree> {
         let [root, rest @ ..] = lines else { return None };
-        let mut joints = rest.iter().take(MAX_WRAPPED_LINES).enumerate();
+        let is_in_tree = |line: &&Line<'_>| line.has_words(&["|"]) || line.has_words(&[JOINT]);
+        let mut joints = rest.iter().take(MAX_WRAPPED_LINES).take_while(is_in_tree).enumerate();
         let (n_wrapped, n_prefix_words) =
             joints.find_map(|(idx, line)| Some((idx, line.position(&[JOINT])?)))?;
         let own_words = |line: &Line<'_>| {
@@ -43,11 +44,14 @@ impl PrintedTree {
             _ => None,
         });
         let first_rows = Vec::from_iter(rows.take(2));
-        let words = own_words(root);
+        let mut words = own_words(root);
+        // A comment follows a semicolon.
+        words.truncate(words.iter().position(|word| word == ";").unwrap_or(words.len()));
         let size = size(&words);
-        let has_header = first_rows
-            .iter()
-            .any(|row| row.starts_with("RequestH") || row.starts_with("ResponseH"));
+        let has_header = first_rows.iter().map(|row| row.trim_end_matches(['.', '…'])).any(|row| {
+            let is_start_of = |name: &str| name.starts_with(row) && row.contains('H');
+            is_start_of("RequestHeader") || is_start_of("ResponseHeader")
+        });
         // Other tools draw their trees with the same characters.
         if size.is_none() && !has_header && words.get(1).is_none_or(|ty| ty != "struct") {
             return None;

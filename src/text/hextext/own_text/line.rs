@@ -4,6 +4,9 @@
 /// The digits of an offset in a grid or legend, at least.
 const MIN_OFFSET_DIGITS: usize = 4;
 
+/// The hex digits of the shortest message with a size prefix.
+const MIN_MESSAGE_DIGITS: usize = 16;
+
 /// A word and its offset in the text.
 pub(super) type Word<'t> = (usize, &'t [u8]);
 
@@ -66,6 +69,19 @@ impl<'t> Line<'t> {
         let number = words.nth(1).and_then(|word| word.strip_suffix(b":"));
         number.is_some_and(|digits| digits.iter().all(u8::is_ascii_digit))
             && words.nth(1).is_some_and(|word| word == b"bytes,")
+    }
+
+    /// Whether it has hex that starts like a message. kafscope prints that only in a row of a tree, or
+    /// after an offset.
+    pub(super) fn has_message(&self) -> bool {
+        let words = Vec::from_iter(self.words().map(|(_, word)| word));
+        let is_message = |run: &[&[u8]]| {
+            let has_offset = matches!(run, [first, [_, _], ..] if offset(first).is_some());
+            let digits = run.concat();
+            !has_offset && digits.starts_with(b"00") && digits.len() >= MIN_MESSAGE_DIGITS
+        };
+        !words.iter().any(|word| word.starts_with(b"[0x") || *word == b"+--")
+            && words.split(|word| !word.iter().all(u8::is_ascii_hexdigit)).any(is_message)
     }
 
     /// Whether it marks the faulty bytes of the line above.

@@ -14,7 +14,7 @@ use super::{
     confidence,
     findings::{RawCandidate, RawError, RawPart},
     normalise::NormalisedText,
-    outcome::{Candidate, Family, ParseError},
+    outcome::{Candidate, Family, LineColumn, ParseError},
 };
 use grid::Grid;
 use heading::PrintedTree;
@@ -33,6 +33,8 @@ pub(crate) struct OwnText {
     pub candidate: Candidate,
     /// The indexes of the lines that kafscope printed. The others may have further bytes.
     pub lines: Vec<Range<usize>>,
+    /// The first of the other lines that has a message.
+    pub other_message: Option<LineColumn>,
     /// The first message that is shown without its bytes.
     pub omission: Option<ParseError>,
 }
@@ -67,6 +69,7 @@ pub(super) fn find(text: &NormalisedText) -> Option<Result<OwnText, ParseError>>
     let printed = found.printed.into_iter().map(|it| number(it.start) - 1..number(it.end - 1));
     Some(Ok(OwnText {
         lines: printed.collect(),
+        other_message: found.other_message.map(|at| text.locator().position(at)),
         candidate: candidate.resolve(text),
         omission: omissions.into_iter().next().map(|error| error.resolve(text)),
     }))
@@ -83,6 +86,8 @@ struct Blocks {
     blocks: Vec<Block>,
     /// The indexes of the lines that kafscope printed.
     printed: Vec<Range<usize>>,
+    /// The offset of the first other line that has a message.
+    other_message: Option<usize>,
     /// Whether anything shows that the grids are not those of another tool.
     is_recognised: bool,
     /// Whether the next grid is that of a decompressed buffer.
@@ -93,10 +98,15 @@ impl Blocks {
     fn of(lines: &[Line<'_>]) -> Result<Blocks, RawError> {
         let mut found = Blocks::default();
         let mut idx = 0;
-        while let Some(rest @ [_, ..]) = lines.get(idx..) {
+        while let Some(rest @ [first, ..]) = lines.get(idx..) {
             let n_printed = found.read(rest)?;
-            if n_printed > 0 {
-                found.printed.push(idx..idx + n_printed);
+            let is_grid = n_printed > 0 && grid::may_start(first);
+            for (nth, line) in rest.iter().take(n_printed.max(1)).enumerate() {
+                if !is_grid && line.has_message() {
+                    found.other_message.get_or_insert(line.start());
+                } else if n_printed > 0 {
+                    found.printed.push(idx + nth..idx + nth + 1);
+                }
             }
             idx += n_printed.max(1);
         }
@@ -155,7 +165,10 @@ fn paragraph_len(lines: &[Line<'_>], n_prefix_words: usize) -> usize {
 fn legend_len(lines: &[Line<'_>]) -> usize {
     match lines {
         [first, rest @ ..] if first.is_legend() => {
-            1 + rest.iter().take_while(|line| line.start_column() > first.start_column()).count()
+            let continues = |line: &&Line<'_>| {
+                line.start_column() > first.start_column() && !line.has_message()
+            };
+            1 + rest.iter().take_while(continues).count()
         }
         _ => 0,
     }
@@ -182,13 +195,12 @@ fn messages(blocks: Vec<Block>) -> (Vec<RawPart>, Vec<RawError>) {
             }
             Block::Grid(grid) => grid,
         };
-        let is_own = |next: &Block| match next {
-            Block::Tree(tree) => tree.size.is_none_or(|size| size == grid.size()),
-            Block::Grid(_) => false,
-        };
-        let tree = above.take().or_else(|| match blocks.next_if(is_own)? {
-            Block::Tree(tree) => Some(tree),
-            Block::Grid(_) => None,
+        omissions.extend(above.take_if(|tree| !grid.may_belong_to(tree)).map(lone_tree));
+        let tree = above.take().or_else(|| {
+            blocks.next_if_map(|next| match next {
+                Block::Tree(tree) if tree.size.is_none_or(|size| size == grid.size()) => Ok(tree),
+                other => Err(other),
+            })
         });
         let at = grid.at;
         match grid.into_part(tree) {

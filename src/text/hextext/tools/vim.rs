@@ -20,14 +20,21 @@ use crate::text::hextext::{
 /// The base offset that precedes the size of a batch or message in a segment.
 const OFFSET_LEN: usize = 8;
 
-/// Adds the reading of all lines from the first `^@` to the last as one file.
+/// Adds the reading of all lines from the first `^@` as one file.
 pub(crate) fn find(text: &NormalisedText, found: &mut Findings) -> Option<()> {
     let code = text.bytes();
     let (first, last) = (memmem::find(code, b"^@")?, memmem::rfind(code, b"^@")?);
-    let part = read(text, line_start(code, first, first)..line_end(code, last))?;
+    let start = line_start(code, first, first);
+    // A final string of ten characters has a line break as the end of its length.
+    let end = line_end(code, last);
+    let ends = [end]
+        .into_iter()
+        .chain((end == last + 2 && end + 1 < code.len()).then(|| line_end(code, end + 1)));
+    let mut parts = ends.map_while(|end| read(text, start..end));
+    let part = parts.find(|part| are_frames(&part.bytes) || are_entries(&part.bytes))?;
     let is_new =
         found.candidates.iter().all(|other| other.parts.iter().all(|it| it.bytes != part.bytes));
-    if is_new && (are_frames(&part.bytes) || are_entries(&part.bytes)) {
+    if is_new && !may_be_utf8(&part.bytes) {
         found.add(RawCandidate {
             family: Family::Escaped,
             notation: "vim",
@@ -61,6 +68,15 @@ fn read(text: &NormalisedText, range: Range<usize>) -> Option<RawPart> {
         at += width;
     }
     Some(part)
+}
+
+/// Whether only the letters of words make `bytes` differ from the text as UTF-8. Their sizes then also
+/// match if the sender has counted characters.
+fn may_be_utf8(bytes: &[u8]) -> bool {
+    let is_letter = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_alphabetic);
+    let is_in_word = |at: usize| is_letter(at.wrapping_sub(1)) || is_letter(at + 1);
+    let mut bytes = bytes.iter().enumerate();
+    bytes.all(|(at, &byte)| byte != b'\n' && (byte.is_ascii() || byte >= 0xc0 && is_in_word(at)))
 }
 
 /// Whether `bytes` are whole entries of a segment.

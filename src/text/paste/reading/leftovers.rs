@@ -211,6 +211,8 @@ impl Search {
         parts.sort_by_key(first_place);
         let trials = try_parts(self.catalogue, self.options, &parts);
         let trials: BTreeMap<_, _> = parts.iter().map(first_place).zip(trials).collect();
+        // The lines around a payload have the headers of its packet.
+        let has_packets = is_conversation(&parts);
         let is_conversation = is_conversation(known);
         leftovers.retain(|Leftover { part, is_written_like_bytes, .. }| {
             let trial = trials.get(&first_place(part));
@@ -221,7 +223,7 @@ impl Search {
             let reason = match (is_recognised, is_written_like_bytes) {
                 (true, _) if is_conversation => SkipReason::OutsideConversation,
                 (true, _) => return true,
-                (false, true) if part.bytes.len() > MAX_ID_BYTES && !is_conversation => {
+                (false, true) if part.bytes.len() > MAX_ID_BYTES && !has_packets => {
                     return true;
                 }
                 (false, true) => SkipReason::Unrecognised,

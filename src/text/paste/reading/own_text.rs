@@ -25,6 +25,11 @@ pub(crate) fn interpret_own_text(
     {
         own.lines.into_iter().for_each(|printed| lines.remove(printed));
         add_leftovers(catalogue, options, lines, &mut paste);
+    } else if let Some(place) = own.other_message {
+        let text = "skipped the bytes outside kafscope's grids, because the paste is too large to mix \
+                    notations; decode them alone";
+        paste.best.parsed.warnings.push(ParseWarning { place, text: text.to_owned() });
+        paste.best.parsed.has_skipped_bytes = true;
     }
     let parsed = &mut paste.best.parsed;
     match own.omission {

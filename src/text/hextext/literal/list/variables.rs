@@ -17,15 +17,15 @@ const SPREADS: [&[u8]; 3] = [b"...", b"..", b"*"];
 pub(super) fn end(code: &[u8], list: &List, element_end: usize, at: usize) -> Option<usize> {
     let open = list.open?;
     let is_literal = || is_byte_literal(list, code);
+    let rest = slice(code, at..code.len().min(at + MAX_LEN));
     let is_element = if list.elements == 0 {
-        is_literal()
+        is_literal() || rest.starts_with(b"...")
     } else {
         slice(code, element_end..at).contains(&b',')
     };
     if !is_element {
         return None;
     }
-    let rest = slice(code, at..code.len().min(at + MAX_LEN));
     let name = SPREADS.iter().find_map(|mark| rest.strip_prefix(*mark));
     if !matches!(name.unwrap_or(rest), [b'a'..=b'z' | b'A'..=b'Z' | b'_', ..] | [b'$', b'g'..=b'z', ..])
     {
