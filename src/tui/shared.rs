@@ -15,7 +15,7 @@ use super::{
     layout::ScreenLayout,
     list::{ExchangeList, JumpList, JumpLocation},
     live::LiveState,
-    message::{MessagePanes, OpenMessage, field_column, has_notes},
+    message::{MessageId, MessagePanes, OpenMessage, field_column, has_notes},
     overlay::Overlay,
     pastes::Pastes,
     prompt::{Completer, Prompt, PromptKind},
@@ -52,6 +52,10 @@ pub(super) struct Shared {
     pub search: Search,
     pub layers: Layers,
     pub bookmarks: Bookmarks,
+    /// Whether a comment on a captured message was written since the bookmarks were last saved.
+    pub has_unstored_comments: bool,
+    /// The message whose first comment in this direction is selected once it has loaded.
+    pub wanted_comment: Option<(MessageId, Step)>,
     pub jumps: JumpList,
     pub trouble_seek: TroubleSeek,
     /// The message that the next one will be compared with.

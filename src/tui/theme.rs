@@ -123,6 +123,11 @@ impl Theme {
         }
     }
 
+    /// What a person has written on some bytes.
+    pub(super) fn comment(self) -> Style {
+        self.colour(218, 125, Color::LightGreen).add_modifier(Modifier::ITALIC)
+    }
+
     /// Separators and scrollbar tracks.
     pub(super) fn faint(self) -> Style {
         self.colour(239, 250, Color::DarkGray)
@@ -257,6 +262,16 @@ impl Theme {
         if is_second_shade { style.patch(self.colour(67, 31, Color::Reset)) } else { style }
     }
 
+    /// A byte with a comment, which otherwise has the style `own`. With few colours, every other field
+    /// is underlined too, so its colour or weight must tell.
+    pub(super) fn commented_byte(self, own: Style) -> Style {
+        let style = match self {
+            Theme::Dark | Theme::Light => own,
+            Theme::Sixteen | Theme::Plain => own.patch(self.comment()).add_modifier(Modifier::BOLD),
+        };
+        style.add_modifier(Modifier::UNDERLINED)
+    }
+
     /// A selected byte with a fault, which has the colour `text`.
     pub(super) fn selected_fault(self, text: Style) -> Style {
         Style::reset().patch(text).add_modifier(Modifier::REVERSED)
@@ -361,7 +376,7 @@ mod tests {
 
     fn text_styles(theme: Theme) -> Vec<Style> {
         let sections = crate::output::render::LEGEND.map(|section| theme.section(section));
-        [&sections[..], &[theme.dim(), theme.error(), theme.warning()]].concat()
+        [&sections[..], &[theme.dim(), theme.error(), theme.warning(), theme.comment()]].concat()
     }
 
     /// The contrast ratio of WCAG 2, in a terminal with the background `ground`.

@@ -69,3 +69,13 @@ fn version_2_bookmarks_survive_loading_and_saving() {
     bookmarks.write(saved.path()).unwrap();
     assert_eq!(fs::read(&saved).unwrap(), fs::read(released).unwrap());
 }
+
+#[test]
+fn comments_survive_loading_and_saving() {
+    let released = Path::new(FIXTURES).join("comments/topics.pcap.bookmarks");
+    let bookmarks = Bookmarks::read(&released).unwrap();
+    assert_eq!(bookmarks.all().collect::<Vec<_>>(), [6, 8]);
+    let saved = tempfile::NamedTempFile::new().unwrap();
+    bookmarks.write(saved.path()).unwrap();
+    assert_eq!(fs::read(&saved).unwrap(), fs::read(released).unwrap());
+}

@@ -35,6 +35,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("message/redact", "wire event schema records payload decode encode tree"),
     ("message/compare", "wire event schema value_format tree"),
     ("message/annotate", "wire event schema decode tree"),
+    ("message/edit", "wire event schema records encode explain decode tree"),
     ("traffic/capture", "platform files parallel wire"),
     ("traffic/net", "capture"),
     ("traffic/flow", "wire capture net"),
@@ -56,7 +57,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("output/render", "parallel protocol tree compare source text analysis"),
     ("output/site", "files parallel event schema decode explain encode rules tree compare model render"),
     ("api", "wire event schema value_format decode explain tree capture source text model query render"),
-    ("tui", "platform files parallel protocol tree compare annotate capture source text analysis render"),
+    ("tui", "platform files parallel protocol tree compare annotate edit capture source text analysis render"),
     ("cli", "proxy platform files parallel protocol message capture source text analysis output tui"),
 ];
 

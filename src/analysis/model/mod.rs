@@ -3,6 +3,7 @@
 //!
 //! Both `query` and `render` build on this layer, so a filter sees exactly what `--json` prints.
 
+mod data_text;
 mod detail_label;
 mod error_notes;
 mod escape;
@@ -19,6 +20,8 @@ mod range;
 mod record;
 mod time;
 
+pub use data_text::Truncation;
+pub(crate) use data_text::{MAX_VALUE_CHARS, MAX_WIDE_VALUE_BYTES, is_quoted};
 pub(crate) use detail_label::DetailLabel;
 pub(crate) use error_notes::{ErrorExplanation, MisreadRegion};
 pub use error_notes::{ErrorNote, error_notes};
@@ -39,10 +42,10 @@ pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_positio
 pub(crate) use json_item::ItemLine;
 pub(crate) use length_note::length_note_of;
 pub(crate) use node_text::{
-    MAX_VALUE_CHARS, MAX_WHOLE_STRING_BYTES, MAX_WIDE_VALUE_BYTES, fault_note, full_meaning,
-    is_quoted, named_value, scalar_text, stored_node_text, value_label,
+    MAX_WHOLE_STRING_BYTES, fault_note, full_meaning, named_value, row_comments, scalar_text,
+    stored_node_text, value_label,
 };
-pub use node_text::{NodeText, Truncation, Wording, node_text};
+pub use node_text::{NodeText, Wording, node_text};
 pub use range::range;
 pub(crate) use range::range_in;
 #[cfg(feature = "captures")]

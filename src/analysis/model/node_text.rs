@@ -3,9 +3,12 @@
 use std::{borrow::Cow, fmt::Write};
 
 use super::{
-    escape::{escape, escape_str},
+    data_text::{
+        MAX_HEX_BYTES, Truncation, bytes, complete_characters, ellipsize, is_quoted, string,
+    },
+    escape::{escape_str, escape_user_input},
     field_context::context_note,
-    hex::{hex, push_hex},
+    hex::hex,
     length_note::{COMPACT_SIZE_NOTE, length_note, length_note_of},
     range::range_in,
 };
@@ -13,19 +16,6 @@ use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::{Node, Prefix, Role, Shape, Value, counted};
 use crate::protocol::explain::{self, ClusterLookup, DescribedValue};
 use crate::protocol::payload::{guess, is_plain_text};
-use crate::protocol::value_format::interpret::as_text;
-
-/// How long values and field descriptions ("meanings") are truncated.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Truncation {
-    /// Truncate meanings to 78 characters, and values other than short strings to 64.
-    Short,
-    /// Truncate values, and fit lines to this width: a field's description fills the rest or is
-    /// dropped.
-    Fit(usize),
-    /// Do not truncate.
-    Wide,
-}
 
 /// Whether a tree shows a real message, or a sample that illustrates a message's layout.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,17 +43,11 @@ pub struct NodeText {
     pub meaning: String,
 }
 
-/// Limit on a value even with [`Truncation::Wide`]: a small batch can decompress to a value of a hundred
-/// megabytes, which is useless as one line.
-pub(crate) const MAX_WIDE_VALUE_BYTES: usize = 1 << 20;
-
 const MAX_MEANING_CHARS: usize = 78;
 /// Limit on a field's description with [`Truncation::Fit`]; longer lines are hard to read.
 const MAX_FITTED_MEANING_CHARS: usize = 160;
-pub(crate) const MAX_VALUE_CHARS: usize = 64;
 /// A string of up to this many bytes may be a name, and is never truncated.
 pub(crate) const MAX_WHOLE_STRING_BYTES: usize = 255;
-const MAX_HEX_BYTES: usize = 16;
 
 /// The display text of node `id`, or `None` if it does not exist.
 pub fn node_text(
@@ -74,7 +58,7 @@ pub fn node_text(
 ) -> Option<NodeText> {
     let text = stored_node_text(tree, id, wording, truncation)?;
     let Some(cut) = tree.cut_string(id) else {
-        return Some(text);
+        return Some(NodeText { meaning: with_comments(tree, id, text.meaning), ..text });
     };
     let mut value = text.value;
     if !tree.is_hidden(id) {
@@ -188,12 +172,30 @@ pub(crate) fn fault_note(tree: &Tree, id: NodeId) -> String {
     }
 }
 
-/// The untruncated description of node `id`.
+/// The untruncated description of node `id`, or its comments.
 pub(crate) fn full_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<String> {
-    match tree.cut_string(id) {
-        Some(cut) => Some(format!("the start of {}, which declares more bytes", cut.path)),
-        None => stored_meaning(tree, id, wording),
+    let meaning = match tree.cut_string(id) {
+        Some(cut) => format!("the start of {}, which declares more bytes", cut.path),
+        None => stored_meaning(tree, id, wording)?,
+    };
+    Some(with_comments(tree, id, meaning))
+}
+
+/// The escaped comments of node `id`, each after a semicolon; empty if it has none.
+pub(crate) fn row_comments(tree: &Tree, id: NodeId) -> String {
+    let texts = tree.comment_texts(id).map(|text| format!("; {}", escape_user_input(&text)));
+    Vec::from_iter(texts).join(" ")
+}
+
+/// Replaces `meaning` with the comments of node `id`, if it has any. They follow what is said of a
+/// fault, and of the root, which may state the version or a doubt.
+fn with_comments(tree: &Tree, id: NodeId, meaning: String) -> String {
+    if !tree.is_commented(id) {
+        return meaning;
     }
+    let is_kept = id == NodeId::ROOT || tree.fault(id).is_some() || tree.cut_string(id).is_some();
+    let comments = row_comments(tree, id);
+    if is_kept && !meaning.is_empty() { format!("{meaning} {comments}") } else { comments }
 }
 
 fn stored_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<String> {
@@ -338,79 +340,6 @@ fn checksum(stored: u32, computed: Option<u32>) -> String {
     }
 }
 
-fn string(text: &[u8], prefix: Prefix, truncation: Truncation) -> String {
-    let note = length_note(prefix, Some(text.len()));
-    match truncation {
-        Truncation::Short | Truncation::Fit(_) => {
-            // A character is at most 4 bytes, so the rest need not be escaped.
-            let start = text.get(..4 * MAX_VALUE_CHARS).unwrap_or(text);
-            format!("\"{}\"{note}", ellipsize(escape(start), MAX_VALUE_CHARS))
-        }
-        Truncation::Wide => match text.get(..MAX_WIDE_VALUE_BYTES) {
-            Some(start) if start.len() < text.len() => {
-                format!("\"{}\"...{note}", escape(complete_characters(start)))
-            }
-            _ => format!("\"{}\"{note}", escape(text)),
-        },
-    }
-}
-
-/// Drops an incomplete UTF-8 sequence from the end of `text`.
-fn complete_characters(text: &[u8]) -> &[u8] {
-    match std::str::from_utf8(text) {
-        Err(error) if error.error_len().is_none() => {
-            text.get(..error.valid_up_to()).unwrap_or(text)
-        }
-        _ => text,
-    }
-}
-
-fn bytes(bytes: &[u8], prefix: Prefix, truncation: Truncation) -> String {
-    if is_quoted(Value::Bytes(bytes, prefix)) {
-        return string(bytes, prefix, truncation);
-    }
-    let limit = match truncation {
-        Truncation::Short | Truncation::Fit(_) => MAX_HEX_BYTES,
-        Truncation::Wide => MAX_WIDE_VALUE_BYTES,
-    };
-    let shown = bytes.get(..limit).unwrap_or(bytes);
-    let mut text = String::with_capacity(2 * shown.len() + 32);
-    if bytes.is_empty() {
-        text.push_str("empty");
-    } else {
-        text.push_str("0x");
-        push_hex(&mut text, shown);
-    }
-    if shown.len() < bytes.len() {
-        text.push_str("...");
-    }
-    match prefix {
-        Prefix::None => {
-            let _ = write!(text, " ({})", counted(bytes.len(), "byte"));
-        }
-        _ => text.push_str(&length_note(prefix, Some(bytes.len()))),
-    }
-    text
-}
-
-/// Whether a value is shown as text in quotes.
-pub(crate) fn is_quoted(value: Value<'_>) -> bool {
-    match value {
-        Value::String(..) => true,
-        Value::Bytes(bytes, prefix) => prefix != Prefix::None && is_text(bytes),
-        _ => false,
-    }
-}
-
-/// Whether as much of `bytes` as any output shows is text.
-fn is_text(bytes: &[u8]) -> bool {
-    let bytes = match bytes.get(..MAX_WIDE_VALUE_BYTES) {
-        Some(start) => complete_characters(start),
-        None => bytes,
-    };
-    !bytes.is_empty() && as_text(bytes).is_some()
-}
-
 fn meaning(node: &Node, value: Option<Value<'_>>, wording: Wording) -> String {
     let about = || match described_value(node, value).filter(|_| wording == Wording::Counted) {
         Some(value) => explain::applicable_description(node.about, value),
@@ -484,14 +413,4 @@ fn note(derived: &str, about: &str) -> String {
         "" => derived.to_owned(),
         about => format!("{derived}; {about}"),
     }
-}
-
-/// Truncates to `limit` characters, ending in `...` if anything was removed.
-fn ellipsize(text: String, limit: usize) -> String {
-    if text.len() <= limit || text.chars().count() <= limit {
-        return text;
-    }
-    let mut short: String = text.chars().take(limit - 3).collect();
-    short.push_str("...");
-    short
 }

@@ -76,6 +76,8 @@ impl Builder {
                 cut_string: None,
                 secrecy: Secrecy::default(),
                 notes: Vec::new(),
+                comments: Arc::default(),
+                omissions: Default::default(),
                 own_cluster: Arc::default(),
                 capture_cluster: None,
                 assigned_offsets: Vec::new(),

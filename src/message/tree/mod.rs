@@ -8,6 +8,7 @@ mod assigned_offsets;
 mod budget;
 mod builder;
 mod causes;
+mod comments;
 mod cut_string;
 mod misread_text;
 mod notable;
@@ -25,6 +26,7 @@ mod violations;
 pub(crate) use assigned_offsets::AssignedOffset;
 pub use budget::TreeBudget;
 pub use builder::Builder;
+pub(crate) use comments::{Comment, Omission, Omissions, Place};
 pub(crate) use cut_string::CutString;
 pub(crate) use outline::{Batch, BatchTree, Renumbering};
 pub(crate) use readings::{MAX_READINGS, Reading, ReadingType, TypeGuess};
@@ -105,6 +107,9 @@ pub struct Tree {
     secrecy: Secrecy,
     /// Remarks on how the bytes were obtained or identified, which are not problems.
     notes: Vec<String>,
+    /// Sorted by their bytes, and at most one for each range.
+    comments: Arc<[Comment]>,
+    omissions: Omissions,
     /// Cluster metadata learned from this message.
     own_cluster: Arc<Cluster>,
     /// Cluster metadata learned from the whole capture.

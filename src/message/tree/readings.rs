@@ -150,6 +150,7 @@ impl Tree {
             tree.keep_secrets_of(self);
             tree.secrecy = self.secrecy;
             tree.notes = std::mem::take(&mut self.notes);
+            (tree.comments, tree.omissions) = (Arc::clone(&self.comments), self.omissions);
             let outdated = choice.readings.get(self.choice.idx).and_then(|it| it.note.as_ref());
             if let Some(note) = tree.notes.iter_mut().find(|note| Some(&**note) == outdated) {
                 *note = reading.note.clone().unwrap_or_default();

@@ -191,6 +191,7 @@ impl Tree {
         tree.problems.retain(|found| found.problem.code != Code::VersionFallback);
         tree.secrecy = self.secrecy;
         tree.notes = self.notes.clone();
+        tree.comments = Arc::clone(&self.comments);
         tree.capture_cluster = self.capture_cluster.clone();
         tree.repair = self.repair.clone();
         tree.diagnosis.confidence = self.diagnosis.confidence;

@@ -6,6 +6,7 @@
 use std::net::SocketAddr;
 use std::ops::Range;
 
+use super::comments;
 use super::normalise::NormalisedText;
 use super::outcome::{Candidate, Family, Gap, Heading, Note, ParseError, ParseWarning, Part};
 
@@ -174,12 +175,17 @@ impl RawCandidate {
     /// Converts text offsets to lines and columns.
     pub(crate) fn resolve(self, text: &NormalisedText) -> Candidate {
         let mut parts: Vec<Part> = Vec::with_capacity(self.parts.len());
-        let comments = assign_comments(&self.parts, &self.comments, text.bytes());
+        let notes = assign_comments(&self.parts, &self.comments, text.bytes());
+        let written = self
+            .parts
+            .iter()
+            .map(|it| comments::Written { bytes: &it.bytes, offsets: &it.offsets });
+        let comments = comments::of_parts(&Vec::from_iter(written), &self.comments, text.bytes());
         // Each kind of offset increases across all parts, so each gets its own locator.
         let mut byte_locator = text.locator();
         let mut gap_locator = text.locator();
         let mut note_locator = text.locator();
-        for (part, notes) in self.parts.into_iter().zip(comments) {
+        for ((part, notes), comments) in self.parts.into_iter().zip(notes).zip(comments) {
             let places = part.offsets.iter().map(|&at| byte_locator.position(at)).collect();
             let gaps = part
                 .gaps
@@ -207,6 +213,7 @@ impl RawCandidate {
                 places,
                 holes: gaps,
                 notes,
+                comments,
             });
         }
         let mut locator = text.locator();

@@ -13,6 +13,7 @@
 //! messages of a stream end. `conversation` also looks at
 //! request headers, to distinguish clients from brokers and Kafka from other data.
 
+mod comments;
 mod confidence;
 mod conversation;
 mod dump;
@@ -39,7 +40,7 @@ pub(crate) use conversation::{
 };
 pub(crate) use excerpt::{Likeness, Lines};
 pub use outcome::{
-    Candidate, Family, Gap, Heading, LineColumn, LogNumber, Note, NumberRole, ParseError,
+    Candidate, Comment, Family, Gap, Heading, LineColumn, LogNumber, Note, NumberRole, ParseError,
     ParseOutcome, ParseWarning, Part,
 };
 pub(crate) use own_text::{OwnText, read_own_text};
@@ -118,6 +119,11 @@ pub(crate) fn read_numbers(input: &[u8], vocabulary: Vocabulary) -> Vec<LogNumbe
     };
     let raw = scan::scan(text.bytes(), text.substitutions(), ScanMode::QuotesAsText);
     log_numbers::find(&text, &raw, &Endpoints::of(text.bytes()), vocabulary)
+}
+
+/// `input` as text, whatever its encoding and line ends.
+pub(crate) fn decoded_text(input: &[u8]) -> Option<String> {
+    Some(NormalisedText::new(input).ok()?.source().to_owned())
 }
 
 /// Whether `input` is in an encoding that [`read`] accepts as text.

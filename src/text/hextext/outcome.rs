@@ -1,10 +1,11 @@
 //! The result types of [`read`](super::read).
 //!
-//! [`Part::label`], [`Note::text`] and [`ParseError::found`] come from the paste and must be
+//! [`Part::label`], [`Note::text`], [`Comment::text`] and [`ParseError::found`] come from the paste and must be
 //! escaped before they are written to a terminal.
 
 use std::fmt;
 use std::net::SocketAddr;
+use std::ops::Range;
 
 /// The notation of a table's column, and of named fields.
 pub(super) const TABLE_NOTATION: &str = "hex fields";
@@ -127,8 +128,26 @@ pub struct Part {
     pub places: Vec<LineColumn>,
     /// The gaps where the paste omits bytes.
     pub holes: Vec<Gap>,
-    /// Comments and annotations.
+    /// Any text beside the bytes, which may be evidence of what they are.
     pub notes: Vec<Note>,
+    /// The texts that a person has written on the bytes, in their order.
+    pub comments: Vec<Comment>,
+}
+
+impl Part {
+    /// Appends the bytes of `other`, with their gaps, notes and comments.
+    pub(crate) fn append(&mut self, other: &Part) {
+        let shift = self.bytes.len();
+        self.holes.extend(other.holes.iter().map(|gap| Gap { at: gap.at + shift, ..*gap }));
+        let note = |it: &Note| Note { at: it.at + shift, end: it.end + shift, ..it.clone() };
+        self.notes.extend(other.notes.iter().map(note));
+        self.comments.extend(other.comments.iter().map(|Comment { bytes, text }| Comment {
+            bytes: bytes.start + shift..bytes.end + shift,
+            text: text.clone(),
+        }));
+        self.bytes.extend(&other.bytes);
+        self.places.extend(&other.places);
+    }
 }
 
 /// What the first rows of a printed object tree say about its message.
@@ -157,7 +176,16 @@ pub struct Gap {
     pub place: LineColumn,
 }
 
-/// A comment in the paste, attached to a range of bytes.
+/// What a person has written on some bytes of a part.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Comment {
+    /// Empty for a heading, and then at the next byte.
+    pub bytes: Range<usize>,
+    /// The whole text without its delimiters.
+    pub text: String,
+}
+
+/// Text on the line of some bytes, or above them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Note {
     /// Index of the first byte on the comment's line or, for a heading, of the next byte.

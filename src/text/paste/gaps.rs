@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::text::hextext::{Gap, Note, Part};
+use crate::text::hextext::{Comment, Gap, Note, Part};
 
 /// Splits `part` into chunks of contiguous bytes. Each gap stays at the end of the preceding chunk.
 pub(crate) fn split_at_gaps(part: &Part) -> Vec<Part> {
@@ -46,10 +46,11 @@ pub(crate) fn remaining_after_gap(chunk: &Part) -> Option<usize> {
 /// Splits `chunk` after its first `len` bytes.
 pub(crate) fn split_at(chunk: &Part, len: usize) -> (Part, Part) {
     let len = len.min(chunk.bytes.len());
-    let mut rest = slice(chunk, len..chunk.bytes.len());
+    let (mut start, mut rest) = (slice(chunk, 0..len), slice(chunk, len..chunk.bytes.len()));
+    start.holes = chunk.holes.iter().filter(|gap| gap.at == len).copied().collect();
     let holes = chunk.holes.iter().filter(|gap| gap.at > len);
     rest.holes = holes.map(|gap| Gap { at: gap.at - len, ..*gap }).collect();
-    (slice(chunk, 0..len), rest)
+    (start, rest)
 }
 
 /// The bytes of `part` in `range`, with their comments but without gaps.
@@ -69,5 +70,20 @@ pub(super) fn slice(part: &Part, range: Range<usize>) -> Part {
         places: part.places.get(range.clone()).unwrap_or_default().to_vec(),
         holes: Vec::new(),
         notes: notes.map(shift).collect(),
+        comments: comments_in(&part.comments, range, part.bytes.len()),
     }
+}
+
+/// Of the `comments` on `len` bytes, those that start in `range`, with offsets from its start. Those
+/// below the last byte go with that byte.
+pub(super) fn comments_in(comments: &[Comment], range: Range<usize>, len: usize) -> Vec<Comment> {
+    let first_from = |at| comments.partition_point(|it| it.bytes.start < at);
+    let end = if range.end >= len { comments.len() } else { first_from(range.end) };
+    let offset = |at: usize| at.clamp(range.start, range.end) - range.start;
+    let own = comments.get(first_from(range.start)..end).unwrap_or_default().iter();
+    own.map(|it| Comment {
+        bytes: offset(it.bytes.start)..offset(it.bytes.end),
+        text: it.text.clone(),
+    })
+    .collect()
 }

@@ -4,14 +4,15 @@ use std::sync::Arc;
 
 use super::{
     error::PasteError,
+    gaps::comments_in,
     identify::verdict::Verdict,
     options::{Controls, Purpose},
 };
 use crate::message::annotate::records_tree;
-use crate::message::tree::{Builder, ReadingType, Tree, TreeBudget};
+use crate::message::tree::{Builder, Comment, Omission, Place, ReadingType, Tree, TreeBudget};
 use crate::protocol::decode::{Decoded, undecoded};
 use crate::protocol::schema::Plan;
-use crate::text::hextext::LineColumn;
+use crate::text::hextext::{self, LineColumn, Part};
 
 /// Receives the items and notes of a paste as they are decoded.
 pub(crate) trait PasteVisitor {
@@ -189,21 +190,41 @@ impl PasteItem {
     }
 }
 
-/// Maps byte offsets to text positions. All items of one part share the same table.
+/// Maps byte offsets to text positions and comments. All items of one chunk share the same tables.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SourceMap {
     table: Arc<Vec<LineColumn>>,
+    comments: Arc<Vec<hextext::Comment>>,
+    /// The gap after the last byte.
+    gap: Option<Omission>,
     start: usize,
 }
 
 impl SourceMap {
-    pub(super) fn new(table: Vec<LineColumn>) -> SourceMap {
-        SourceMap { table: Arc::new(table), start: 0 }
+    /// Takes the positions and comments out of `chunk`, which has no gap within it.
+    pub(super) fn take_from(chunk: &mut Part) -> SourceMap {
+        SourceMap {
+            table: Arc::new(std::mem::take(&mut chunk.places)),
+            comments: Arc::new(std::mem::take(&mut chunk.comments)),
+            gap: chunk.holes.last().map(|gap| Omission { len: gap.len }),
+            start: 0,
+        }
     }
 
     /// The map for the bytes from `offset` onwards.
     pub(super) fn skip(&self, offset: usize) -> SourceMap {
-        SourceMap { table: Arc::clone(&self.table), start: self.start + offset }
+        SourceMap { start: self.start + offset, ..self.clone() }
+    }
+
+    /// The comments on the first `len` bytes.
+    pub(super) fn comments(&self, len: usize) -> impl Iterator<Item = Comment> + use<> {
+        let own = comments_in(&self.comments, self.start..self.start + len, self.table.len());
+        own.into_iter().map(|it| Comment::new(Place::in_frame(it.bytes), &it.text))
+    }
+
+    /// The gap after the first `len` bytes.
+    pub(super) fn gap_after(&self, len: usize) -> Option<Omission> {
+        if self.start + len >= self.table.len() { self.gap } else { None }
     }
 
     /// The position of the first byte.

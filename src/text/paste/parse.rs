@@ -11,10 +11,10 @@ use super::{
     earlier::EarlierRequest,
     error::PasteError,
     identify::label::label_stated_types,
-    item::{PasteItem, PasteNote, PasteVisitor},
-    options::{PasteOptions, Purpose},
+    item::{NoteKind, PasteItem, PasteNote, PasteVisitor},
+    options::{Controls, PasteOptions, Purpose},
     reading::{
-        interpret::{Interpretations, interpret, parse_bytes, raw_bytes},
+        interpret::{Interpretations, interpret, interpret_saved, parse_bytes, raw_bytes},
         own_text::interpret_own_text,
         prompts::settle_prompts,
         rank::{ParsedBytes, RankedInterpretation},
@@ -22,6 +22,7 @@ use super::{
         surroundings::read_by_lines,
         trial::{Fit, try_pairing},
     },
+    saved::read_saved,
 };
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{Gap, read_own_text};
@@ -43,6 +44,10 @@ impl Paste {
         input: &[u8],
         options: PasteOptions,
     ) -> Result<Paste, PasteError> {
+        if let Some(saved) = read_saved(input) {
+            let found = interpret_saved(catalogue, saved.map_err(PasteError::Syntax)?, options)?;
+            return Ok(Paste::new(catalogue, options, found));
+        }
         if let Some(own) = read_own_text(input) {
             let own = own.map_err(PasteError::Syntax)?;
             return Ok(Paste::new(
@@ -130,12 +135,23 @@ impl Paste {
                 mask_quotes_of_later_request(look_ahead, item);
             }
         };
+        let has_secret_comments = !self.options.show_secrets
+            && interpretation.parsed.has_comments()
+            && !(secret_text.is_empty()
+                && self.secret_text(iter::once(interpretation), topic.as_deref()).is_empty());
+        if has_secret_comments {
+            visitor.note(secret_comments_note(visitor.controls()));
+        }
         let mut decoder = PartDecoder::new(self.catalogue, self.options, visitor)
+            .with_secret_comments(has_secret_comments)
             .with_mask(&mask)
             .after(&self.earlier)
             .with_doubt(interpretation.parsed.is_doubtful())
             .with_look_ahead(&look_ahead);
-        parts.iter().try_for_each(|part| decoder.decode(part))
+        interpretation
+            .parsed
+            .saved_parts()
+            .try_for_each(|(part, saved)| decoder.decode_saved(part, saved))
     }
 
     /// The bytes of the parts of each alternative; `None` if secrets are hidden and it or a credible
@@ -183,9 +199,9 @@ impl Paste {
             let mut collector = SecretCollector { text: &mut text, topic, purpose };
             let mut decoder =
                 PartDecoder::new(self.catalogue, self.options, &mut collector).after(&self.earlier);
-            for part in &interpretation.parsed.parts {
+            for (part, saved) in interpretation.parsed.saved_parts() {
                 // A part that gives an error has no items.
-                let _ = decoder.decode(part);
+                let _ = decoder.decode_saved(part, saved);
             }
         }
         text
@@ -203,6 +219,15 @@ fn report_source_notes(parsed: &ParsedBytes, visitor: &mut impl PasteVisitor) {
     for gap in parsed.parts.iter().flat_map(|part| &part.holes) {
         visitor.note(gap_note(gap));
     }
+}
+
+fn secret_comments_note(controls: Controls) -> PasteNote {
+    let control = match controls {
+        Controls::Flags => "--show-secrets",
+        Controls::Keys => "s",
+    };
+    let text = format!("the comments may repeat a secret, so they show only with {control}");
+    PasteNote { kind: NoteKind::Source, position: None, text }
 }
 
 fn gap_note(gap: &Gap) -> PasteNote {

@@ -163,6 +163,7 @@ impl App {
             Action::Pasted => return self.show_pasted(),
             Action::Notes => return self.open_page(PageId::Notes),
             Action::Segments => self.open_selected_segments(),
+            Action::Comment => self.prompt_for_comment(),
             Action::Compare => self.compare_selection(),
             Action::WireDiagram => return self.open_selected_layout(Some(LayoutPage::WireDiagram)),
             Action::Schema => return self.open_selected_layout(Some(LayoutPage::Schema)),

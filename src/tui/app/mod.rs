@@ -4,6 +4,7 @@
 //! Logic that concerns one view belongs in that view, not here.
 
 mod back;
+mod commenting;
 mod draw;
 mod field_status;
 mod header;

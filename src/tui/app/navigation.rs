@@ -39,6 +39,7 @@ impl App {
             Response::Query(query) => return self.set_query(query),
             Response::Exchange(idx) => self.jump_to(idx),
             Response::Message(id) => self.list_message(id),
+            Response::Comment(id, step) => self.jump_to_comment(id, step),
             Response::Record(location) => self.open_record(location),
             Response::Records(filter) => self.show_records(Some(filter)),
             Response::Trace(id) => self.trace_record(id),

@@ -6,11 +6,13 @@ use super::App;
 use crate::tui::{
     Effect, Task,
     export::{
-        CaptureChoice, CaptureScope, ListedExchanges, MESSAGE_KEY, RowFormat, SaveOutcome,
-        is_capture_name, parse_flags, save_menu,
+        CaptureChoice, CaptureScope, ListedExchanges, MESSAGE_KEY, RowFormat, SECRET_ERROR,
+        SaveOutcome, has_saved_pastes, is_capture_name, is_pastes_name, parse_flags, save_menu,
     },
     overlay::Overlay,
+    pastes::{Pastes, PastesFile},
     prompt::PromptKind,
+    shared::NO_MESSAGE,
     source::tables::findings::ROUTINE,
     tab::Tab,
     views::{LinkedView, ListView, TableView, TextView},
@@ -114,7 +116,11 @@ impl App {
         let Some(message) = self.shared.panes.message() else {
             return self.notify("cannot save: no message is open");
         };
-        let name = self.numbered(format!("{}.txt", message.name().replace(' ', "-")));
+        let name = match self.listed_pastes().filter(|pastes| pastes.has_comments()) {
+            Some(Pastes { file: Some((file, _)), .. }) if has_saved_pastes(file) => file.clone(),
+            Some(_) => "pastes.hex".to_owned(),
+            None => self.numbered(format!("{}.txt", message.name().replace(' ', "-"))),
+        };
         self.shared.open_prompt_with_default(PromptKind::SaveAs, &name);
         if self.shared.has_packets() {
             self.annotate_prompt("↑ saves a capture or a redacted excerpt instead".to_owned());
@@ -179,6 +185,9 @@ impl App {
             let request = self.shared.saver.start_rows(rows, name, self.shared.panes.secrecy())?;
             return Ok(Effect::Run(Task::Save(request)));
         }
+        if choice.is_none() && is_pastes_name(name) {
+            return self.save_pastes(name);
+        }
         if choice.is_none() && !is_capture_name(name) {
             return Ok(Effect::Run(Task::Save(
                 self.shared.saver.start(self.shared.panes.message(), name)?,
@@ -187,6 +196,23 @@ impl App {
         self.shared.saver.ensure_idle()?;
         self.shared.saver.choose(choice.unwrap_or_default());
         self.save_capture(name)
+    }
+
+    /// Saves all pastes as commented hex or, if they are not on the screen, the open message.
+    fn save_pastes(&mut self, name: &str) -> Result<Effect, String> {
+        let (open, secrecy) = (self.shared.panes.message(), self.shared.panes.secrecy());
+        let file = match self.listed_pastes() {
+            Some(pastes) => pastes.to_file(open, secrecy)?,
+            None => {
+                PastesFile::of_message(open.ok_or(NO_MESSAGE)?.saved_form()?.ok_or(SECRET_ERROR)?)
+            }
+        };
+        Ok(Effect::Run(Task::Save(self.shared.saver.start_pastes(file, name, secrecy)?)))
+    }
+
+    /// The pasted messages, if the panes show one of them.
+    fn listed_pastes(&self) -> Option<&Pastes> {
+        if self.views.are_panes_borrowed() { None } else { self.views.list().pastes() }
     }
 
     /// Saves the packets that were chosen last.
@@ -253,7 +279,7 @@ impl App {
         Effect::None
     }
 
-    /// Quits, after asking for confirmation if any message has edits.
+    /// Quits, after asking for confirmation if any edit or written comment is stored nowhere.
     fn quit_unless_edited(&mut self) -> Effect {
         if !self.has_edits() {
             return Effect::Quit;
@@ -264,6 +290,8 @@ impl App {
 
     pub(super) fn has_edits(&self) -> bool {
         self.shared.panes.has_edits()
+            || self.shared.has_unstored_comments
+                && self.shared.bookmarks.all_comments().next().is_some()
             || self.shared.closed_pastes.has_edits()
             || self.shared.edited_layouts.has_edits()
             || self.views.iter().any(|view| view.has_edits())

@@ -141,6 +141,12 @@ impl App {
     }
 
     pub(super) fn on_hit(&mut self, hit: Result<Hit, Skipped>) -> Effect {
+        if let Some(comment) = self.nearer_comment(hit.as_ref().ok()) {
+            self.select_hit(&comment);
+            self.shared.search.finish_in_comment(comment);
+            self.shared.layout.leave_list_for(Pane::Tree);
+            return Effect::None;
+        }
         if self.shared.search.scope() == Scope::AfterRows
             && hit.as_ref().ok().is_none_or(|it| it.span == Hit::ROW)
         {
@@ -158,6 +164,14 @@ impl App {
         let Ok(hit) = hit else {
             return Effect::None;
         };
+        self.select_hit(&hit);
+        if hit.span != Hit::ROW || !matches!(self.shared.search.pattern(), Some(Pattern::Text(_))) {
+            self.shared.layout.leave_list_for(Pane::Tree);
+        }
+        Effect::None
+    }
+
+    fn select_hit(&mut self, hit: &Hit) {
         self.shared.search.confirm_pattern();
         self.views.return_panes(&mut self.shared);
         self.shared.panes.jump_on_open(Some(hit.span));
@@ -166,10 +180,6 @@ impl App {
         } else {
             self.jump_to_side((hit.idx, hit.side))
         }
-        if hit.span != Hit::ROW || !matches!(self.shared.search.pattern(), Some(Pattern::Text(_))) {
-            self.shared.layout.leave_list_for(Pane::Tree);
-        }
-        Effect::None
     }
 
     pub(super) fn on_pasted_hit(&mut self, hit: Result<PastedHit, Skipped>) -> Effect {

@@ -14,7 +14,7 @@ use crate::analysis::check::Kind;
 use crate::analysis::model::escape_user_input;
 use crate::protocol::event::{Severity, Text, counted};
 use crate::tui::{
-    Pane,
+    Pane, Side,
     keys::Action,
     message::root_cause,
     views::{Frame, RecordsView},
@@ -158,6 +158,16 @@ fn messages(app: &App) -> Vec<Part> {
     if let Some(note) = note.filter(|note| !note.is_empty() && !app.views.top().is::<RecordsView>())
     {
         parts.push((format!("note: {}", escape_user_input(note)), shared.theme.mark()));
+    }
+    if let Some(idx) = shared.list.selected_exchange().filter(|_| app.shows_exchanges())
+        && shared.layout.focus == Pane::Exchanges
+    {
+        let comments =
+            [Side::Request, Side::Response].map(|side| shared.bookmarks.comments((idx, side)));
+        let texts = comments.iter().flatten().filter_map(|it| it.text(shared.panes.secrecy()));
+        parts.extend(
+            texts.map(|text| (format!("; {}", escape_user_input(&text)), shared.theme.comment())),
+        );
     }
     if let Some(link) = app.views.evidence_below() {
         let headline = shared.traffic.names().fit(&link.list.headline, shared.layout.size.0.into());

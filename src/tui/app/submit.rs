@@ -75,7 +75,13 @@ impl App {
                 Ok(effect) => {
                     // Plain text that narrows a table is not a filter expression, so it stays out
                     // of the filter history.
-                    if prompt.kind != PromptKind::Filter || !self.filters_rows_by_text() {
+                    // Nor does a value belong in a file, since it may be a password.
+                    let is_private = match prompt.kind {
+                        PromptKind::Filter => self.filters_rows_by_text(),
+                        PromptKind::Command => matches!(parse_command(&line), Ok(Command::Set(_))),
+                        _ => false,
+                    };
+                    if !is_private {
                         self.shared.history.edit().push(prompt.kind, &line);
                     }
                     return effect;
@@ -130,6 +136,8 @@ impl App {
                 None => return Ok(Effect::None),
             },
             PromptKind::Note => Command::Bookmark(line.to_owned()),
+            PromptKind::Comment => return Ok(self.write_comment(&text)?),
+            PromptKind::Value => Command::Set(text),
             PromptKind::SaveAs => Command::Save(text),
             PromptKind::SavePayload => {
                 return Ok(Effect::Run(Task::Save(
@@ -185,6 +193,7 @@ impl App {
         line: &str,
     ) -> Result<Option<Effect>, String> {
         if !self.shared.list.has_batches()
+            || !self.views.lists_input() && matches!(parse_command(line), Ok(Command::Bookmarks))
             || !matches!(kind, PromptKind::Command | PromptKind::Filter)
         {
             return Ok(None);
@@ -285,6 +294,7 @@ impl App {
                 Some(excerpt) => Effect::Run(Task::Decode(excerpt)),
                 None => self.shared.redecode(),
             },
+            Command::Set(text) => self.set_value(&text)?,
             Command::Bookmark(note) => {
                 if let Some(idx) = self.shared.list.selected_exchange() {
                     self.shared.bookmarks.set(idx, note);
@@ -336,6 +346,19 @@ impl App {
         self.views.list().check_number(idx, &self.shared)?;
         let response = self.views.list_mut().select(idx, &mut self.shared);
         Ok(self.respond(response))
+    }
+
+    fn set_value(&mut self, text: &str) -> Result<Effect, String> {
+        let n_enclosing = self.shared.panes.message_mut().ok_or(NO_MESSAGE)?.set_value(text)?;
+        let undo = self.shared.keymap.name_of(Action::Undo);
+        self.notify(match n_enclosing {
+            0 => format!("set; {undo} undoes"),
+            1 => format!("set, with 1 length or checksum; {undo} undoes"),
+            _ => format!("set, with {n_enclosing} lengths or checksums; {undo} undoes"),
+        });
+        // Undo works only in the message.
+        self.shared.layout.leave_list_for(Pane::Tree);
+        Ok(self.shared.redecode())
     }
 
     fn go_to_offset(&mut self, at: usize) -> Result<Effect, String> {

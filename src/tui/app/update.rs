@@ -272,6 +272,7 @@ impl App {
         if let (Some(wanted), true) = (content.message, content.is_captured) {
             self.shared.panes.settle(wanted);
         }
+        self.show_stored_comments();
         let frame = self.frame();
         let shared = &mut self.shared;
         if !self.views.are_panes_borrowed() {

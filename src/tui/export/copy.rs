@@ -9,6 +9,7 @@ use crate::output::render::{
     CopyRefusal, Palette, Parts, check_copyable, field_value, message, write_json,
 };
 use crate::protocol::wire::{BufferId, Span};
+use crate::text::paste::saved::SavedPastes;
 use crate::tui::message::OpenMessage;
 
 /// A format that can be copied.
@@ -21,10 +22,12 @@ pub(crate) enum CopyFormat {
     Selection(Notation),
     Json,
     Annotated,
+    /// The form of saved pastes.
+    Commented,
 }
 
 /// The copy menu: shortcut and format.
-const COPY_MENU: [(char, CopyFormat); 16] = [
+const COPY_MENU: [(char, CopyFormat); 17] = [
     ('m', CopyFormat::Message(Notation::Hex)),
     ('v', CopyFormat::Value),
     ('p', CopyFormat::Path),
@@ -36,6 +39,7 @@ const COPY_MENU: [(char, CopyFormat); 16] = [
     ('y', CopyFormat::Message(Notation::Python)),
     ('n', CopyFormat::Json),
     ('t', CopyFormat::Annotated),
+    ('s', CopyFormat::Commented),
     ('C', CopyFormat::Selection(Notation::C)),
     ('G', CopyFormat::Selection(Notation::Go)),
     ('R', CopyFormat::Selection(Notation::Rust)),
@@ -61,6 +65,7 @@ fn label(message: &OpenMessage, format: CopyFormat) -> String {
         CopyFormat::Selection(notation) => format!("{selection} as {}", notation.name()),
         CopyFormat::Json => "message as JSON".to_owned(),
         CopyFormat::Annotated => "message as annotated text".to_owned(),
+        CopyFormat::Commented => "message as hex with comments".to_owned(),
     }
 }
 
@@ -94,7 +99,9 @@ pub(crate) fn confirmed(text: String, label: &str) -> Result<(String, String), S
 }
 
 fn text(message: &OpenMessage, format: CopyFormat) -> Result<String, &'static str> {
-    if message.tree.is_outline() && matches!(format, CopyFormat::Json | CopyFormat::Annotated) {
+    if message.tree.is_outline()
+        && matches!(format, CopyFormat::Json | CopyFormat::Annotated | CopyFormat::Commented)
+    {
         return Err("this message exceeds the terminal clipboard limit; save to a file instead");
     }
     match format {
@@ -107,6 +114,10 @@ fn text(message: &OpenMessage, format: CopyFormat) -> Result<String, &'static st
             let _ = write_annotated(&mut text, &message.tree);
             Ok(text)
         }
+        CopyFormat::Commented => {
+            let saved = message.saved_form()?.filter(|it| it.n_hidden_comments == 0);
+            Ok(SavedPastes(vec![saved.ok_or(SECRET_ERROR)?]).to_string())
+        }
         CopyFormat::Message(notation) => {
             literal(message, Span::new(BufferId::FRAME, 0, message.frame_len()), notation)
         }
@@ -116,9 +127,7 @@ fn text(message: &OpenMessage, format: CopyFormat) -> Result<String, &'static st
 
 fn literal(open: &OpenMessage, span: Span, notation: Notation) -> Result<String, &'static str> {
     // Only a tree that is up to date says which bytes are secret.
-    if !open.is_decoded() {
-        return Err("the edited message is still being decoded");
-    }
+    open.check_decoded()?;
     check_copyable(&open.tree, span).map_err(refusal_text)?;
     Ok(notation.format(&open.tree.masked(span)))
 }

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::save::expand_home;
+use super::file_names::expand_home;
 
 /// Maximum number of entries returned.
 const MAX_ENTRIES: usize = 10_000;

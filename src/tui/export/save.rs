@@ -1,18 +1,20 @@
-//! Saves packets as a capture, rows as CSV or JSON, a message as bytes, text or HTML, or a key or value.
+//! Saves packets as a capture, rows as CSV or JSON, a message as bytes, text or HTML, a key or value,
+//! or pastes as commented hex.
 //!
 //! A worker thread writes the file and can be cancelled. An existing file is replaced only after
 //! confirmation.
 
 use std::{
-    env, fmt,
+    fmt,
     io::{self, ErrorKind, Write},
-    path::{Path, PathBuf, is_separator},
+    path::Path,
     sync::Arc,
 };
 
 use super::{
     capture::{CaptureChoice, CaptureContent, ListedExchanges, is_capture_name},
     copy::{SECRET_ERROR, write_annotated},
+    file_names::{expand_home, has_saved_pastes, is_pastes_name},
     rows::{ListedRows, RowFormat, RowsContent},
 };
 use crate::analysis::model::Truncation;
@@ -24,13 +26,13 @@ use crate::output::render::{
     html::{self, page},
     reveals_secret,
 };
-use crate::platform::HOME_VARIABLE;
 use crate::protocol::decode::Decoded;
 use crate::source::log_segment::Recording;
 use crate::traffic::capture::InputFiles;
 use crate::tui::{
     Exchanges,
     message::{OpenMessage, head},
+    pastes::PastesFile,
 };
 
 /// Bytes written between two progress reports.
@@ -67,6 +69,7 @@ enum SaveContent {
     Capture(CaptureContent),
     Rows(RowsContent),
     Payload(Arc<[u8]>),
+    Pastes(PastesFile),
 }
 
 #[derive(Clone, Debug)]
@@ -154,6 +157,32 @@ impl Saver {
         Ok(self.track(request))
     }
 
+    /// Like [`Self::start`], for a file of pastes. It may replace the one that the work was resumed from,
+    /// unless that could lose what it leaves out.
+    pub(crate) fn start_pastes(
+        &mut self,
+        file: PastesFile,
+        name: &str,
+        secrecy: Secrecy,
+    ) -> Result<SaveRequest, String> {
+        self.ensure_idle()?;
+        let name = match (self.output_path(name), file.omitted()) {
+            (Ok(path), _) => path,
+            (Err(error), _) if !has_saved_pastes(&expand_home(name)) => return Err(error),
+            (Err(_), Some(omitted)) => {
+                return Err(format!("{name} would lose {omitted}; show secrets first"));
+            }
+            (Err(_), None) => expand_home(name),
+        };
+        (self.choice, self.quits_when_saved) = (None, false);
+        Ok(self.track(SaveRequest {
+            name,
+            existing: Existing::Keep,
+            content: SaveContent::Pastes(file),
+            secrecy,
+        }))
+    }
+
     /// Takes a copy of the selected key or value for [`Self::start_payload`].
     pub(crate) fn choose_payload(
         &mut self,
@@ -161,9 +190,7 @@ impl Saver {
         id: NodeId,
     ) -> Result<(), &'static str> {
         let (tree, span) = (&message.tree, message.tree.span(id));
-        if !message.is_decoded() {
-            return Err("the edited message is still being decoded");
-        }
+        message.check_decoded()?;
         if reveals_secret(tree, span) {
             return Err(SECRET_ERROR);
         }
@@ -257,6 +284,11 @@ impl Saver {
 
     fn succeed(&mut self, notice: String) -> SaveOutcome {
         let content = self.last_request.as_ref().map(|request| &request.content);
+        if let Some(SaveContent::Pastes(file)) = content {
+            file.set_saved();
+            let omitted = file.omitted().map(|omitted| format!(", without {omitted}"));
+            return SaveOutcome::Finished(notice + &omitted.unwrap_or_default());
+        }
         let Some(SaveContent::Capture(capture)) = content else {
             return SaveOutcome::Finished(notice);
         };
@@ -285,19 +317,12 @@ impl Saver {
     }
 }
 
-/// Expands a leading `~/`, as a shell would.
-pub(crate) fn expand_home(name: &str) -> String {
-    let home = env::var_os(HOME_VARIABLE).map(PathBuf::from);
-    let rest = name.strip_prefix('~');
-    match (rest.and_then(|it| it.strip_prefix(is_separator)), home) {
-        (Some(rest), Some(home)) => home.join(rest).display().to_string(),
-        _ => name.to_owned(),
-    }
-}
-
 /// Whether the file name has a supported extension.
 pub(crate) fn is_savable(name: &str) -> bool {
-    SaveFormat::of(name).is_some() || RowFormat::of(name).is_some() || is_capture_name(name)
+    SaveFormat::of(name).is_some()
+        || is_pastes_name(name)
+        || RowFormat::of(name).is_some()
+        || is_capture_name(name)
 }
 
 impl SaveFormat {
@@ -328,8 +353,8 @@ impl SaveRequest {
             Some(format) => format,
             None => {
                 return Err(
-                    "the file name must end in .bin, .txt or .html, in .csv or .json for the listed \
-                     rows, or in .pcap for all packets",
+                    "the file name must end in .bin, .txt or .html, in .hex for commented hex, in .csv \
+                     or .json for the listed rows, or in .pcap for all packets",
                 );
             }
         };
@@ -375,6 +400,9 @@ impl SaveRequest {
             SaveContent::Capture(capture) => capture.write(exchanges.session(), &mut out, stop),
             SaveContent::Rows(rows) => rows.write(exchanges, &mut out, stop),
             SaveContent::Payload(bytes) => out.write_all(bytes),
+            SaveContent::Pastes(file) => {
+                Write::write_fmt(&mut out, format_args!("{}", file.pastes))
+            }
         };
         if stop() {
             return Err(ErrorKind::Interrupted.into());
@@ -396,7 +424,7 @@ impl SaveContent {
         match self {
             SaveContent::Message(message) => Recording::detect(&message.bytes),
             SaveContent::Capture(_) => Some(Recording::Capture),
-            SaveContent::Rows(_) | SaveContent::Payload(_) => None,
+            SaveContent::Rows(_) | SaveContent::Payload(_) | SaveContent::Pastes(_) => None,
         }
     }
 }

@@ -143,8 +143,13 @@ pub(super) const GLOBAL: &[Section] = &[
                 Previous(Target::CorrelationId),
                 "previous exchange with this correlation id",
             ),
-            global("next-bookmark", &[Pair(']', 'b')], NextBookmark, "next bookmark"),
-            global("previous-bookmark", &[Pair('[', 'b')], PreviousBookmark, "previous bookmark"),
+            global("next-bookmark", &[Pair(']', 'b')], NextBookmark, "next bookmark or comment"),
+            global(
+                "previous-bookmark",
+                &[Pair('[', 'b')],
+                PreviousBookmark,
+                "previous bookmark or comment",
+            ),
         ],
     ),
     section(

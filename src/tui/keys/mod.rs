@@ -133,6 +133,9 @@ pub(crate) enum Action {
     RemovePaste,
     /// Starts or extends a range of bytes in the grid.
     Select(Arrow),
+    /// Writes, edits or removes the comment on the selection.
+    Comment,
+    SetValue,
 }
 
 /// The direction of an arrow key.

@@ -117,6 +117,14 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
                 DecodeAs,
                 "decode as another API, version or direction",
             ),
+            bind(
+                "comment",
+                &[Char(';')],
+                Message,
+                Comment,
+                "comment on the field or the selected bytes",
+            ),
+            bind("set-value", &[Char('$')], Message, SetValue, "set the value of the field"),
             bind("edit", &[Char('c')], Message, Edit, "edit bytes"),
             bind("repair", &[Char('!')], Everywhere, Repair, "repair the message as diagnosed"),
             bind(

@@ -1,4 +1,4 @@
-//! Bookmarked exchanges with their notes, and the file that stores them.
+//! Bookmarked exchanges with their notes, the comments on their bytes, and the file that stores both.
 //!
 //! The file is kept next to the capture so that the two can be moved together. It has one JSON
 //! object per line, which `docs/CONFIGURATION.md` describes.
@@ -12,11 +12,13 @@ use std::{
 use serde::{Deserialize, Serialize};
 
 use crate::files;
+use crate::message::tree::{Comment, Place, Secrecy};
 use crate::source::session::{BOOKMARKS_EXTENSION, Position};
-use crate::tui::Step;
+use crate::tui::{Side, Step};
 
-/// The format version of new lines. Lines of version 1 do not state theirs.
-const VERSION: u32 = 2;
+/// The format versions of new lines. Lines of version 1 do not state theirs.
+const BOOKMARK_VERSION: u32 = 2;
+const COMMENT_VERSION: u32 = 3;
 
 /// Enough for a million bookmarks.
 const MAX_FILE_BYTES: u64 = 256 << 20;
@@ -24,16 +26,40 @@ const MAX_FILE_BYTES: u64 = 256 << 20;
 /// The bookmarks of one capture.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Bookmarks {
-    /// By zero-based exchange index.
-    attached: BTreeMap<usize, Bookmark>,
+    /// By zero-based exchange index, and then by the bytes of a comment.
+    attached: BTreeMap<(usize, Option<Bytes>), Bookmark>,
     /// Those whose exchange has not been found, each with its last known index.
     detached: Vec<(usize, Bookmark)>,
 }
 
+/// A bookmark, or a comment if it has `bytes`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Bookmark {
     note: String,
     anchor: Anchor,
+    bytes: Option<Bytes>,
+    is_secret: bool,
+}
+
+/// The bytes of a comment within its exchange.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+struct Bytes {
+    direction: Side,
+    buffer: u32,
+    offset: usize,
+    size: usize,
+}
+
+impl Bookmark {
+    fn comment(&self) -> Option<(Side, Comment)> {
+        let Bytes { direction, buffer, offset, size } = self.bytes?;
+        let mut comment = Comment::new(
+            Place { buffer, at: offset, end: offset.saturating_add(size) },
+            &self.note,
+        );
+        comment.is_secret = self.is_secret;
+        Some((direction, comment))
+    }
 }
 
 /// What identifies the exchange of a bookmark.
@@ -55,30 +81,38 @@ struct Line {
     note: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     position: Option<Position>,
+    #[serde(flatten)]
+    bytes: Option<Bytes>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    secret: bool,
 }
 
 impl Line {
     fn new(idx: usize, bookmark: &Bookmark) -> Line {
-        let (version, position) = match bookmark.anchor {
+        let Bookmark { note, anchor, bytes, is_secret: secret } = bookmark.clone();
+        let current = if bytes.is_some() { COMMENT_VERSION } else { BOOKMARK_VERSION };
+        let (version, position) = match anchor {
             Anchor::FirstReleaseNumber => (None, None),
-            Anchor::Number => (Some(VERSION), None),
-            Anchor::Position(position) => (Some(VERSION), Some(position)),
+            Anchor::Number => (Some(current), None),
+            Anchor::Position(position) => (Some(current), Some(position)),
         };
-        Line { version, n: idx + 1, note: Some(bookmark.note.clone()), position }
+        Line { version, n: idx + 1, note: Some(note), position, bytes, secret }
     }
 
     /// The exchange index and bookmark in `text`, or what is wrong with it.
     fn parse(text: &str) -> Result<(usize, Bookmark), &'static str> {
         const INVALID: &str = "is not a valid bookmark";
         let line: Line = serde_json::from_str(text).map_err(|_| INVALID)?;
-        let anchor = match line.version {
-            None | Some(1) => Anchor::FirstReleaseNumber,
-            Some(VERSION) => line.position.map_or(Anchor::Number, Anchor::Position),
+        let current = line.position.map_or(Anchor::Number, Anchor::Position);
+        let (anchor, bytes) = match line.version {
+            None | Some(1) => (Anchor::FirstReleaseNumber, None),
+            Some(BOOKMARK_VERSION) => (current, None),
+            Some(COMMENT_VERSION) => (current, Some(line.bytes.ok_or("is not a valid comment")?)),
             Some(_) => return Err("has an unsupported format version"),
         };
         let note = line.note.unwrap_or_default();
         let idx = line.n.checked_sub(1).ok_or(INVALID)?;
-        Ok((idx, Bookmark { note, anchor }))
+        Ok((idx, Bookmark { note, anchor, bytes, is_secret: line.secret }))
     }
 }
 
@@ -110,7 +144,7 @@ impl Bookmarks {
                 io::Error::new(io::ErrorKind::InvalidData, message)
             })?;
             // Lines of different versions can have the same number and mean different exchanges.
-            let displaced = bookmarks.attached.insert(idx, bookmark);
+            let displaced = bookmarks.attached.insert((idx, bookmark.bytes), bookmark);
             bookmarks.detached.extend(displaced.map(|other| (idx, other)));
         }
         Ok(bookmarks)
@@ -132,7 +166,13 @@ impl Bookmarks {
             lines += &serde_json::to_string(&Line::new(idx, bookmark))?;
             lines.push('\n');
         }
-        files::write(file, files::Access::Usual, lines)
+        let mut comments = self.entries().filter_map(|(_, bookmark)| bookmark.comment());
+        let has_secret = comments.any(|(_, comment)| comment.whole_text(Secrecy::Hide).is_none());
+        files::write(
+            file,
+            if has_secret { files::Access::Private } else { files::Access::Usual },
+            lines,
+        )
     }
 
     /// Applies the changes from `base` to `self` to `stored`, which another window may have changed
@@ -149,36 +189,95 @@ impl Bookmarks {
     }
 
     fn entries(&self) -> impl Iterator<Item = (usize, &Bookmark)> {
-        let detached = self.detached.iter().map(|(idx, bookmark)| (idx, bookmark));
-        detached.chain(&self.attached).map(|(&idx, it)| (idx, it))
+        let detached = self.detached.iter().map(|(idx, bookmark)| (*idx, bookmark));
+        detached.chain(self.attached.iter().map(|(&(idx, _), it)| (idx, it)))
     }
 
     /// The note on an exchange; `None` if it is not bookmarked.
     pub fn note(&self, idx: usize) -> Option<&str> {
-        Some(&self.attached.get(&idx)?.note)
+        Some(&self.attached.get(&(idx, None))?.note)
     }
 
     /// Bookmarks an exchange, replacing any previous note.
     pub fn set(&mut self, idx: usize, note: String) {
-        let anchor = Anchor::Number;
-        self.attached.insert(idx, Bookmark { note, anchor });
+        let bookmark = Bookmark { note, anchor: Anchor::Number, bytes: None, is_secret: false };
+        self.attached.insert((idx, None), bookmark);
     }
 
     /// Removes a bookmark and returns whether it existed.
     pub fn remove(&mut self, idx: usize) -> bool {
-        self.attached.remove(&idx).is_some()
+        self.attached.remove(&(idx, None)).is_some()
     }
 
-    /// The bookmarked exchanges in ascending order.
+    /// The exchanges with a bookmark or a comment, in ascending order.
     pub fn all(&self) -> impl DoubleEndedIterator<Item = usize> + '_ {
-        self.attached.keys().copied()
+        let mut indexes = Vec::from_iter(self.attached.keys().map(|&(idx, _)| idx));
+        indexes.dedup();
+        indexes.into_iter()
     }
 
-    /// The nearest bookmark after or before exchange `idx`.
-    pub(crate) fn next_from(&self, idx: usize, step: Step) -> Option<usize> {
+    /// Whether an exchange has a bookmark or a comment.
+    pub(crate) fn is_marked(&self, idx: usize) -> bool {
+        self.of_exchange(idx).next().is_some()
+    }
+
+    fn of_exchange(&self, idx: usize) -> impl Iterator<Item = &Bookmark> {
+        self.attached.range((idx, None)..(idx + 1, None)).map(|(_, bookmark)| bookmark)
+    }
+
+    /// The comments of one message, in the order of their bytes.
+    pub(crate) fn comments(&self, (idx, side): (usize, Side)) -> Vec<Comment> {
+        let comments = self.of_exchange(idx).filter_map(Bookmark::comment);
+        Comment::arranged(
+            comments.filter(|(it, _)| *it == side).map(|(_, comment)| comment).collect(),
+        )
+    }
+
+    /// Every comment, with the exchange index and side of its message.
+    pub(crate) fn all_comments(&self) -> impl Iterator<Item = ((usize, Side), Comment)> {
+        let comments =
+            self.attached.iter().filter_map(|(&(idx, _), it)| Some((idx, it.comment()?)));
+        comments.map(|(idx, (side, comment))| ((idx, side), comment))
+    }
+
+    /// Replaces the comments of one message. Those that are unchanged keep their lines.
+    pub(crate) fn set_comments(&mut self, (idx, direction): (usize, Side), comments: Vec<Comment>) {
+        self.attached.retain(|&(other, _), bookmark| match bookmark.comment() {
+            Some((side, comment)) if (other, side) == (idx, direction) => {
+                comments.contains(&comment)
+            }
+            _ => true,
+        });
+        for comment in comments {
+            let Comment { place, is_secret, .. } = comment;
+            let bytes = Some(Bytes {
+                direction,
+                buffer: place.buffer,
+                offset: place.at,
+                size: place.len(),
+            });
+            let note = comment.raw_text().to_owned();
+            self.attached.entry((idx, bytes)).or_insert(Bookmark {
+                note,
+                anchor: Anchor::Number,
+                bytes,
+                is_secret,
+            });
+        }
+    }
+
+    /// The nearest other exchange with a bookmark, or message with a comment. An exchange precedes its
+    /// two sides.
+    pub(crate) fn next_from(
+        &self,
+        here: (usize, Option<Side>),
+        step: Step,
+    ) -> Option<(usize, Option<Side>)> {
+        let stops = self.attached.keys().map(|&(idx, bytes)| (idx, bytes.map(|it| it.direction)));
+        let mut stops = stops.filter(|&stop| stop != (here.0, None));
         match step {
-            Step::Forward => self.all().find(|&other| other > idx),
-            Step::Back => self.all().rev().find(|&other| other < idx),
+            Step::Forward => stops.find(|&stop| stop > here),
+            Step::Back => stops.rfind(|&stop| stop < here),
         }
     }
 
@@ -190,7 +289,7 @@ impl Bookmarks {
 
     /// Gives the bookmarks that have only a current number the position of that exchange index.
     pub(in crate::tui) fn anchor_new(&mut self, position_of: impl Fn(usize) -> Option<Position>) {
-        for (&idx, bookmark) in &mut self.attached {
+        for (&(idx, _), bookmark) in &mut self.attached {
             if bookmark.anchor == Anchor::Number {
                 bookmark.anchor = position_of(idx).map_or(Anchor::Number, Anchor::Position);
             }
@@ -199,8 +298,9 @@ impl Bookmarks {
 
     /// Hides the bookmarks whose number may be out of date until they are attached again.
     pub(in crate::tui) fn detach_all(&mut self) {
-        let is_anchored = |_: &usize, bookmark: &mut Bookmark| bookmark.anchor != Anchor::Number;
-        self.detached.extend(self.attached.extract_if(.., is_anchored));
+        let is_anchored = |_: &_, bookmark: &mut Bookmark| bookmark.anchor != Anchor::Number;
+        self.detached
+            .extend(self.attached.extract_if(.., is_anchored).map(|((idx, _), it)| (idx, it)));
     }
 
     pub(in crate::tui) fn n_detached(&self) -> usize {
@@ -234,13 +334,15 @@ impl Bookmarks {
     pub(in crate::tui) fn attach(&mut self, anchor: Anchor, idx: usize) {
         let found = self.detached.extract_if(.., |(_, bookmark)| bookmark.anchor == anchor);
         for (_, mut bookmark) in found {
-            if let Some(other) = self.attached.remove(&idx) {
+            let key = (idx, bookmark.bytes);
+            if let Some(other) = self.attached.remove(&key) {
+                bookmark.is_secret |= other.is_secret;
                 let mut notes = vec![other.note, bookmark.note];
                 notes.retain(|note| !note.is_empty());
                 notes.dedup();
                 bookmark.note = notes.join("; ");
             }
-            self.attached.insert(idx, bookmark);
+            self.attached.insert(key, bookmark);
         }
     }
 }

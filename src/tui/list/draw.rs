@@ -91,8 +91,7 @@ impl ListWidget<'_> {
         buffer: &mut Buffer,
     ) {
         let exchange = self.list.query.exchange_at(position);
-        let is_bookmarked =
-            exchange.is_some_and(|exchange| self.bookmarks.note(exchange).is_some());
+        let is_bookmarked = exchange.is_some_and(|exchange| self.bookmarks.is_marked(exchange));
         let idx = exchange.and_then(|idx| u32::try_from(idx).ok());
         if idx.is_some_and(|idx| self.matching_exchanges.binary_search(&idx).is_ok()) {
             buffer.set_style(line, ui.theme.matching_row());
@@ -185,11 +184,7 @@ impl ListWidget<'_> {
         if self.list.len() <= usize::from(rows.height) {
             return area;
         }
-        let query = &self.list.query;
-        let positions = self.bookmarks.all().filter_map(|idx| {
-            let position = query.position_of(idx);
-            (query.exchange_at(position) == Some(idx)).then_some(position)
-        });
+        let positions = self.bookmarks.all().filter_map(|idx| self.list.listed_position(idx));
         let mut bookmarks: Vec<usize> = positions.collect();
         bookmarks.sort_unstable();
         let scrolled = scrollbar::Scrolled {

@@ -132,6 +132,12 @@ impl ExchangeList {
         self.query.position_of(idx)
     }
 
+    /// The position of an exchange; `None` if the query hides it.
+    pub(super) fn listed_position(&self, idx: usize) -> Option<usize> {
+        let position = self.position_of(idx);
+        (self.query.exchange_at(position) == Some(idx)).then_some(position)
+    }
+
     /// Moves the selection and stops following.
     pub(super) fn move_selection(&mut self, by: isize) {
         (self.follows, self.discarded) = (false, None);
@@ -146,7 +152,7 @@ impl ExchangeList {
 
     /// Selects an exchange, clearing the query if that hides it. Returns whether it did.
     pub(super) fn reveal(&mut self, idx: usize) -> bool {
-        let is_hidden = self.query.exchange_at(self.position_of(idx)) != Some(idx);
+        let is_hidden = self.listed_position(idx).is_none();
         if is_hidden {
             self.query.clear();
         }

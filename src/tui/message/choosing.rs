@@ -35,8 +35,9 @@ impl OpenMessage {
     /// Makes the repair of the shown reading as one change, and returns the lines that describe it.
     /// One that is in doubt is only offered the first time.
     pub(crate) fn repair(&mut self, keymap: &Keymap) -> Result<Vec<String>, String> {
-        if !self.is_decoded() {
-            return Err("the edited message is still being decoded".to_owned());
+        self.check_decoded()?;
+        if self.follow_typed_bytes() {
+            return Ok(vec!["updated the lengths that enclose the edit".to_owned()]);
         }
         let tree = Arc::clone(&self.tree);
         let repaired = tree.repaired_as_chosen().map_err(|reason| reason.to_string())?;
@@ -50,7 +51,9 @@ impl OpenMessage {
         }
         let pairs = self.raw_frame().iter().zip(&repaired.bytes);
         let at = pairs.take_while(|(old, new)| old == new).count();
-        self.change(at, usize::MAX, repaired.bytes.get(at..).unwrap_or_default());
+        // The offsets of a step are those before it, so its last change is made first.
+        let changes = repaired.steps.iter().flat_map(|step| step.changes.iter().rev());
+        self.edit_buffer().make(changes.map(|(edit, _)| edit));
         self.move_to_change(at);
         Ok(repaired.report(tree.secrecy() == Secrecy::Hide))
     }

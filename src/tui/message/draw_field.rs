@@ -102,7 +102,8 @@ pub(super) fn draw(
     // The heading precedes the text, and a blank line follows it.
     let n_used = u16::try_from(1 + n_text + n_text.min(1)).unwrap_or(u16::MAX);
     let value = value.iter().map(|line| (line, style));
-    let meaning = meaning.iter().map(|line| (line, ui.theme.dim()));
+    let meaning_style = if tree.is_commented(id) { ui.theme.comment() } else { ui.theme.dim() };
+    let meaning = meaning.iter().map(|line| (line, meaning_style));
     for (y, (line, style)) in (1..).zip(value.chain(meaning)) {
         text_at(buffer, area, 0, y, line, style);
     }

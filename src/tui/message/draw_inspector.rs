@@ -1,4 +1,5 @@
-//! Draws the data inspector.
+//! Draws the data inspector. It reads a selected range from its first byte, and marks the types of
+//! exactly that width.
 
 use ratatui::{
     buffer::Buffer,
@@ -29,17 +30,23 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
         return;
     }
     Clear.render(area, buffer);
-    draw_title(ui.theme, false, &format!("at {}", message.offset_label()), area, buffer);
+    let range = message.range();
+    let at = range.map_or(message.byte, |range| range.at);
+    draw_title(ui.theme, false, &format!("at {}", message.offset_label(at)), area, buffer);
     text_at(buffer, area, 0, 0, "┌", ui.theme.faint());
     let width = usize::from(area.width);
     let swapped_x = width.saturating_sub(SWAPPED_WIDTH).clamp(MIN_SWAPPED_X, MAX_SWAPPED_X);
     add_to_title(buffer, area, swapped_x as u16 - 1, " swapped", ui.theme.title(false));
     // Stop at a hidden secret or at uncaptured bytes, so that no value includes them.
-    let bytes = message.grid_bytes(message.byte, MAX_BYTES).into_iter();
+    let bytes = message.grid_bytes(at, MAX_BYTES).into_iter();
     let shown = Vec::from_iter(bytes.map_while(GridByte::shown));
     for (y, entry) in (1..area.height).zip(inspect(&shown)) {
-        text_at(buffer, area, 0, y, "│", ui.theme.faint());
-        text_at(buffer, area, 1, y, entry.name, ui.theme.dim());
+        if range.is_some_and(|range| entry.width == Some(range.len)) {
+            text_at(buffer, area, 0, y, &format!("▸{}", entry.name), ui.theme.title(true));
+        } else {
+            text_at(buffer, area, 0, y, "│", ui.theme.faint());
+            text_at(buffer, area, 1, y, entry.name, ui.theme.dim());
+        }
         // A long value uses the blank space after its name and that of the other byte order.
         let x = width.saturating_sub(entry.value.width()).clamp(entry.name.len() + 2, VALUE_X);
         let value = cut_to_width(&entry.value, width.saturating_sub(x));

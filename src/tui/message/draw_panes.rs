@@ -10,7 +10,7 @@ use super::{
     open_message::OpenMessage,
     panes::MessagePanes,
     tree_lines::MAX_MEASURED_NODES,
-    tree_window::{TreeWindow, deserves_line, wants_spare_lines},
+    tree_window::{TreeWindow, deserves_line, n_comment_lines, wants_spare_lines},
 };
 use crate::analysis::model::Wording;
 use crate::tui::{Pane, Side, layout::Areas, widgets::DrawContext};
@@ -37,7 +37,10 @@ impl MessagePanes {
                 0
             };
             // Each fault may need a line for its remark.
-            message.max_rows + n_descriptions + message.n_first_faults
+            message.max_rows
+                + n_descriptions
+                + message.n_first_faults
+                + n_comment_lines(options, message, width)
         })
     }
 

@@ -8,7 +8,6 @@ use super::{
     panes::MessagePanes,
 };
 use crate::message::annotate::Interpretation;
-use crate::protocol::wire::BufferId;
 use crate::tui::{DecodedMessage, PasteRequest, keys::Action};
 
 impl MessagePanes {
@@ -20,11 +19,8 @@ impl MessagePanes {
     pub(crate) fn start_editing(&mut self) -> Option<&'static str> {
         let message = self.active.as_mut()?;
         message.leave_start_for_frame();
-        if message.buffer() != BufferId::FRAME {
-            return Some("decompressed data cannot be edited, only the message itself");
-        }
-        if message.has_holes() {
-            return Some("this message cannot be edited because some bytes were not captured");
+        if let Err(reason) = message.check_editable() {
+            return Some(reason);
         }
         self.edit_cursor = Some(EditCursor::START);
         (!message.tree.hidden().is_empty()).then_some("secrets stay hidden while you edit them")
@@ -84,9 +80,11 @@ impl MessagePanes {
         }
     }
 
-    /// Whether any open or captured message has edited bytes.
+    /// Whether any captured message has edited bytes, or an open paste is unsaved.
     pub(crate) fn has_edits(&self) -> bool {
         let other = self.other.as_ref().and_then(|(_, message)| message.as_ref());
-        self.active.iter().chain(other).any(OpenMessage::is_edited) || self.cache.has_edits()
+        let is_lost =
+            if self.active_id.is_some() { OpenMessage::is_edited } else { OpenMessage::is_unsaved };
+        self.active.iter().chain(other).any(is_lost) || self.cache.has_edits()
     }
 }

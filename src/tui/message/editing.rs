@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::{
     cache::MessageId,
-    edit_buffer::EditBuffer,
+    edit_buffer::{EditBuffer, SaveMark},
     faults::Faults,
     folding::{FoldMode, Folding},
     leaf_index::LeafIndex,
@@ -114,14 +114,40 @@ impl OpenMessage {
         self.change(self.byte, 1, &[]);
     }
 
-    pub(super) fn change(&mut self, at: usize, len: usize, bytes: &[u8]) {
-        self.keep_unedited();
-        let Some(frame) = self.tree.buffers().first() else {
-            return;
-        };
-        let edit = self.edit.get_or_insert_with(|| EditBuffer::new(frame.raw_bytes.clone()));
-        edit.replace(at, len, bytes);
+    fn change(&mut self, at: usize, len: usize, bytes: &[u8]) {
+        self.edit_buffer().type_over(at..at + len, bytes);
         self.byte = self.byte.min(self.frame_len().saturating_sub(1));
+    }
+
+    /// The edits, which start if there are none yet.
+    pub(super) fn edit_buffer(&mut self) -> &mut EditBuffer {
+        self.keep_unedited();
+        self.edit.get_or_insert_with(|| unedited_buffer(&self.tree))
+    }
+
+    /// Fails with the reason why the bytes at the cursor cannot be changed.
+    pub(super) fn check_editable(&self) -> Result<(), &'static str> {
+        if self.buffer() != BufferId::FRAME {
+            return Err("decompressed data cannot be edited, only the message itself");
+        }
+        if self.has_holes() {
+            return Err("this message cannot be edited because some bytes were not captured");
+        }
+        Ok(())
+    }
+
+    /// Fails while the tree is not that of the edited bytes.
+    pub(crate) fn check_decoded(&self) -> Result<(), &'static str> {
+        if self.is_decoded() { Ok(()) } else { Err("the edited message is still being decoded") }
+    }
+
+    /// Whether a pasted message has edits or written comments that no file has.
+    pub(crate) fn is_unsaved(&self) -> bool {
+        self.edit.as_ref().is_some_and(EditBuffer::is_unsaved)
+    }
+
+    pub(crate) fn save_mark(&self) -> Option<SaveMark> {
+        self.edit.as_ref().map(EditBuffer::save_mark)
     }
 
     /// Remembers the tree of the original bytes, which is shown again once every edit is undone.
@@ -169,9 +195,7 @@ impl OpenMessage {
         if edit.is_none() && interpretation == Interpretation::Captured {
             return None;
         }
-        let frame = self.tree.buffers().first()?;
-        let edit = edit.unwrap_or_else(|| EditBuffer::new(frame.raw_bytes.clone()));
-        Some((edit, interpretation))
+        Some((edit.unwrap_or_else(|| unedited_buffer(&self.tree)), interpretation))
     }
 
     /// Restores edits if they were made to this frame, and returns whether they were.
@@ -198,7 +222,10 @@ impl OpenMessage {
         let view_state = ViewState::of(self);
         let was_in_frame = self.buffer() == BufferId::FRAME;
         let (byte, was_at_start) = (self.byte, self.is_at_start);
+        let comments =
+            self.edit.as_ref().map_or_else(|| self.tree.comments().to_vec(), EditBuffer::comments);
         (self.tree, self.is_repair_offered) = (tree, false);
+        Arc::make_mut(&mut self.tree).set_comments(comments);
         if let Some(first) = &self.with_secrets {
             let first = if self.tree.is_recovered() { first } else { first.strict() };
             Arc::make_mut(&mut self.tree).keep_secrets_of(first);
@@ -216,7 +243,9 @@ impl OpenMessage {
         view_state.apply(self);
         if was_in_frame {
             self.open_address(Span::new(BufferId::FRAME, byte, byte));
-            if let Some(id) = self.leaves.at(&self.tree, BufferId::FRAME, byte) {
+            // A key or value that has been set stays selected, although its length is a row too.
+            let is_on_payload = self.is_payload(self.selected()) && self.span().at == byte;
+            if !is_on_payload && let Some(id) = self.leaves.at(&self.tree, BufferId::FRAME, byte) {
                 self.select(id);
             }
             self.byte = byte.min(self.frame_len().saturating_sub(1));
@@ -244,6 +273,11 @@ impl OpenMessage {
             None => self.kind().to_owned(),
         }
     }
+}
+
+fn unedited_buffer(tree: &Tree) -> EditBuffer {
+    let frame = tree.buffers().first().map(|frame| Arc::clone(&frame.raw_bytes));
+    EditBuffer::new(frame.unwrap_or_default(), tree.comments())
 }
 
 /// The renderers' metadata for `tree`, which was decoded with this interpretation.

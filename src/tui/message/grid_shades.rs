@@ -13,6 +13,7 @@ pub(super) struct Shades<'a> {
     selected: Span,
     /// The ordinal of the first selected field, which has the accent colour.
     first_ordinal: usize,
+    is_commented: Box<dyn Fn(usize) -> bool>,
 }
 
 impl<'a> Shades<'a> {
@@ -22,7 +23,8 @@ impl<'a> Shades<'a> {
         let selected = selected_span(message, ui.focus).unwrap_or_default();
         let first = message.leaves.owners(&message.tree, selected.buffer, selected.at, 1);
         let first_ordinal = first.first().map_or(0, |owner| owner.ordinal);
-        Shades { ui, message, selected, first_ordinal }
+        let is_commented = Box::new(message.tree.commented_bytes(message.buffer()));
+        Shades { ui, message, selected, first_ordinal, is_commented }
     }
 
     /// The style of byte `at`.
@@ -31,7 +33,8 @@ impl<'a> Shades<'a> {
             let cursor = Modifier::REVERSED | Modifier::UNDERLINED | Modifier::BOLD;
             return self.own(at, owner).add_modifier(cursor);
         }
-        self.marked(at, owner, self.is_selected(at))
+        let style = self.marked(at, owner, self.is_selected(at));
+        self.underlined(style, (self.is_commented)(at) && !self.is_faulty(at))
     }
 
     /// The style of the gap between byte `at` and the one to its left, whose owner is `previous`.
@@ -40,7 +43,8 @@ impl<'a> Shades<'a> {
         // The gap between two selected bytes is marked, so that the selection is one block.
         let is_joined = self.is_selected(at) && self.is_selected(at - 1);
         if previous == owner {
-            self.marked(at, owner, is_joined)
+            let is_commented = (self.is_commented)(at) && (self.is_commented)(at - 1);
+            self.underlined(self.marked(at, owner, is_joined), is_commented && !self.is_faulty(at))
         } else if is_joined {
             ui.theme.selected_byte(ui.theme.section(owner.section), self.has_second_shade(owner))
         } else if message.highlights.has_byte(message.buffer(), at) {
@@ -48,6 +52,10 @@ impl<'a> Shades<'a> {
         } else {
             Style::new()
         }
+    }
+
+    fn underlined(&self, style: Style, is_commented: bool) -> Style {
+        if is_commented { self.ui.theme.commented_byte(style) } else { style }
     }
 
     fn is_selected(&self, at: usize) -> bool {

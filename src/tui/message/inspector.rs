@@ -21,6 +21,8 @@ pub(super) struct InspectorRow {
     pub value: String,
     /// The little-endian value, or the bits of a single byte; empty if byte order does not apply.
     pub swapped: String,
+    /// The number of bytes that the value takes; `None` for text, which takes any.
+    pub width: Option<usize>,
 }
 
 /// Decodes the start of `bytes` as every type, most likely first.
@@ -35,6 +37,8 @@ pub(super) fn inspect(bytes: &[u8]) -> Vec<InspectorRow> {
             (raw.map(<$type>::from_be_bytes).map($show), raw.map(<$type>::from_le_bytes).map($show))
         }};
     }
+    let mut cursor = Cursor::new(bytes, BufferId::FRAME);
+    let varint_width = cursor.uvarlong().ok().map(|_| cursor.at());
     let uvarint = varint(bytes, |cursor| cursor.uvarlong().ok());
     let varint = varint(bytes, |cursor| cursor.varlong().ok());
     let uuid = bytes.first_chunk().map(|raw| Uuid::from_bytes(*raw));
@@ -42,28 +46,30 @@ pub(super) fn inspect(bytes: &[u8]) -> Vec<InspectorRow> {
     let seconds = bytes.first_chunk().map(|raw| u32::from_be_bytes(*raw));
     let s = seconds.map(|seconds| i64::from(seconds) * 1000);
     let read = [
-        ("byte", byte(bytes)),
-        ("int16", number!(i16)),
-        ("uint16", number!(u16)),
-        ("int32", number!(i32)),
-        ("uint32", number!(u32)),
-        ("int64", number!(i64)),
-        ("uint64", number!(u64)),
-        ("uvarint", (uvarint, None)),
-        ("varint", (varint, None)),
-        ("length+1", (compact(bytes), None)),
-        ("text", (text(bytes), None)),
-        ("uuid", (uuid.map(|uuid| uuid.to_string()), None)),
-        ("time ms", (ms.and_then(explain::time), None)),
-        ("time s", (s.and_then(explain::time), None)),
-        ("float64", number!(f64, float)),
-        ("float32", number!(f32, float)),
+        ("byte", Some(1), byte(bytes)),
+        ("int16", Some(2), number!(i16)),
+        ("uint16", Some(2), number!(u16)),
+        ("int32", Some(4), number!(i32)),
+        ("uint32", Some(4), number!(u32)),
+        ("int64", Some(8), number!(i64)),
+        ("uint64", Some(8), number!(u64)),
+        ("uvarint", varint_width, (uvarint, None)),
+        ("varint", varint_width, (varint, None)),
+        ("length+1", varint_width, (compact(bytes), None)),
+        ("text", None, (text(bytes), None)),
+        ("uuid", Some(16), (uuid.map(|uuid| uuid.to_string()), None)),
+        ("time ms", Some(8), (ms.and_then(explain::time), None)),
+        ("time s", Some(4), (s.and_then(explain::time), None)),
+        ("float64", Some(8), number!(f64, float)),
+        ("float32", Some(4), number!(f32, float)),
     ];
-    let row = |(name, (value, swapped)): (_, (Option<String>, Option<String>))| InspectorRow {
-        name,
-        value: value.unwrap_or_else(|| "-".to_owned()),
-        swapped: swapped.unwrap_or_default(),
-    };
+    let row =
+        |(name, width, (value, swapped)): (_, _, (Option<String>, Option<String>))| InspectorRow {
+            name,
+            width,
+            value: value.unwrap_or_else(|| "-".to_owned()),
+            swapped: swapped.unwrap_or_default(),
+        };
     read.into_iter().map(row).collect()
 }
 

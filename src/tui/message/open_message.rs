@@ -13,7 +13,7 @@ use super::{
 };
 use crate::analysis::model::Wording;
 use crate::message::annotate::Interpretation;
-use crate::message::tree::{NodeId, NodeProblem, Secrecy, Tree};
+use crate::message::tree::{NodeId, NodeProblem, Omissions, Secrecy, Tree};
 use crate::output::render::NeededWidths;
 use crate::output::render::provenance::Comment;
 use crate::protocol::decode::Decoded;
@@ -87,7 +87,9 @@ pub(crate) struct OpenMessage {
     origins: Vec<Origin>,
     files: Vec<String>,
     /// The pcapng comments on its packets, which only `v` shows.
-    pub comments: Vec<Comment>,
+    pub packet_comments: Vec<Comment>,
+    /// The gaps around a pasted message, which stay however it is edited.
+    pub(super) omissions: Omissions,
     /// The search pattern and its matches, once they are known.
     pub(super) matches: Option<(Pattern, Vec<Span>)>,
     pub highlights: Highlights,
@@ -116,6 +118,7 @@ impl OpenMessage {
             is_at_start: true,
             detected: detected_interpretation(tree.strict(), decoded.as_ref()),
             with_secrets: tree.strict().has_secrets().then(|| tree.clone()),
+            omissions: tree.omissions(),
             request: None,
             unedited: None,
             is_repair_offered: false,
@@ -138,7 +141,7 @@ impl OpenMessage {
             interpretation: Interpretation::Captured,
             origins,
             files,
-            comments,
+            packet_comments: comments,
             matches: None,
             highlights: Highlights::default(),
             label: None,
@@ -178,11 +181,11 @@ impl OpenMessage {
         }
     }
 
-    /// The cursor offset as `0x0012`, or as `1:0x0012` in a decompressed buffer.
-    pub(crate) fn offset_label(&self) -> String {
+    /// An offset in the grid as `0x0012`, or as `1:0x0012` in a decompressed buffer.
+    pub(crate) fn offset_label(&self, at: usize) -> String {
         match self.tree.buffer_number(self.buffer()) {
-            0 => format!("0x{:04x}", self.byte),
-            nth => format!("{nth}:0x{:04x}", self.byte),
+            0 => format!("0x{at:04x}"),
+            nth => format!("{nth}:0x{at:04x}"),
         }
     }
 

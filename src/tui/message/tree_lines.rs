@@ -107,9 +107,12 @@ impl<'m> TreeLines<'m> {
             };
             let joint = format!("{mark}-{} ", if is_folded { '▸' } else { '-' });
             lines.push(self.line(row, &joint, &styles, ui.names));
-            if self.window.is_described_below(row.id) {
-                lines.push(self.description_line(theme, row, &styles));
-            }
+            let description =
+                || self.window.is_described_below(row.id).then(|| vec![row.text.meaning.clone()]);
+            let below = self.window.comment_lines(row.id).or_else(description).unwrap_or_default();
+            lines.extend(
+                below.into_iter().map(|text| self.description_line(theme, row, text, &styles)),
+            );
         }
         lines
     }
@@ -130,17 +133,22 @@ impl<'m> TreeLines<'m> {
                 None => styles.branch,
                 Some(TreeColumn::Name) => styles.name,
                 Some(TreeColumn::Value) => styles.value,
-                Some(TreeColumn::Type | TreeColumn::Place | TreeColumn::Meaning) => {
-                    styles.secondary
-                }
+                Some(TreeColumn::Type | TreeColumn::Place) => styles.secondary,
+                Some(TreeColumn::Meaning) => styles.meaning,
             };
             Segment { x: cell.x, text: cell.text, style }
         });
         segments.collect()
     }
 
-    /// The description of `row`, indented like a child.
-    fn description_line(&self, theme: Theme, row: &Row, styles: &RowStyles) -> Vec<Segment> {
+    /// A line of the description of `row`, indented like a child.
+    fn description_line(
+        &self,
+        theme: Theme,
+        row: &Row,
+        text: String,
+        styles: &RowStyles,
+    ) -> Vec<Segment> {
         let message = self.window.message;
         let is_open = message.has_children(row.id) && message.is_unfolded(row.id);
         let mut guides = String::new();
@@ -150,8 +158,8 @@ impl<'m> TreeLines<'m> {
         }
         let description = Segment {
             x: guides.width(),
-            text: row.text.meaning.clone(),
-            style: styles.secondary.add_modifier(Modifier::ITALIC),
+            text,
+            style: styles.meaning.add_modifier(Modifier::ITALIC),
         };
         let guides = Segment { x: 0, text: guides, style: theme.dim() };
         vec![guides, description]
@@ -190,6 +198,7 @@ struct RowStyles {
     name: Style,
     value: Style,
     secondary: Style,
+    meaning: Style,
 }
 
 impl RowStyles {
@@ -215,7 +224,9 @@ impl RowStyles {
             branch = theme.warning();
             [name, value] = [name, value].map(|style| style.patch(theme.matching_row()));
         }
-        RowStyles { is_marked, branch, name, value, secondary }
+        let is_commented = tree.is_commented(id) && !message.is_faulty(id);
+        let meaning = if is_commented { theme.comment() } else { secondary };
+        RowStyles { is_marked, branch, name, value, secondary, meaning }
     }
 }
 

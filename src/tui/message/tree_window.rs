@@ -1,7 +1,7 @@
 //! Decides which node is on each line of a tree pane, for drawing, scrolling and clicks alike.
 //!
-//! A row takes another line if its description or the remark on its fault is below it. The work
-//! depends only on the height of the pane.
+//! A row takes another line if its description, its comment or the remark on its fault is below it. The
+//! work depends only on the height of the pane and the number of comments.
 
 use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
@@ -9,7 +9,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{open_message::OpenMessage, tree_options::TreeOptions};
 use crate::analysis::model::full_meaning;
 use crate::message::tree::NodeId;
-use crate::output::render::{TreeColumn, TreeFormat};
+use crate::output::render::{TreeColumn, TreeFormat, wrap_anywhere};
 use crate::protocol::event::Role;
 use crate::tui::{layout::TREE_HEADER_ROWS, widgets::scrollbar};
 
@@ -18,6 +18,13 @@ const MIN_DESCRIBED_HEIGHT: u16 = 3;
 
 /// A shorter pane has no lines to spare for the remarks on faults, which the notes repeat.
 const MIN_REMARK_HEIGHT: u16 = 14;
+
+/// More comments than this fill any pane.
+const MAX_COUNTED_COMMENTS: usize = 200;
+
+/// The cells that a level of the tree may take, and the fewest that are left to a wrapped comment.
+const LEVEL_WIDTH: usize = 4;
+const MIN_COMMENT_WIDTH: usize = 20;
 
 /// The visible part of a tree.
 #[derive(Clone, Copy)]
@@ -39,7 +46,8 @@ impl<'m> TreeWindow<'m> {
         let area = without_top(pane, TREE_HEADER_ROWS as u16);
         let describes_below = options.describes_below && area.height >= MIN_DESCRIBED_HEIGHT;
         let meaning_width = meaning_width(options, message, area.width);
-        let n_needed = message.rows().len() + message.n_first_faults;
+        let n_needed =
+            message.rows().len() + message.n_first_faults + n_wide_comments(message, meaning_width);
         let n_spare = usize::from(area.height).saturating_sub(n_needed);
         let n_spare = if wants_spare_lines(options, message, area.width) { n_spare } else { 0 };
         // The body is at the end, and matters more than the header.
@@ -155,15 +163,33 @@ impl<'m> TreeWindow<'m> {
     }
 
     fn height_of(self, id: NodeId) -> usize {
-        1 + usize::from(self.is_described_below(id))
+        1 + self
+            .comment_lines(id)
+            .map_or(usize::from(self.is_described_below(id)), |lines| lines.len())
     }
 
-    /// Whether node `id` has a second line. The remark on a fault gets one rather than being cut,
-    /// unless the note beside the value says it already.
+    /// The whole comments of node `id`, if descriptions are below their rows.
+    pub(super) fn comment_lines(self, id: NodeId) -> Option<Vec<String>> {
+        let tree = &self.message.tree;
+        if !self.describes_below || !tree.is_commented(id) {
+            return None;
+        }
+        let width = usize::from(self.area.width.saturating_sub(scrollbar::WIDTH));
+        let width = width.saturating_sub(LEVEL_WIDTH * (tree.depth(id) + 1)).max(MIN_COMMENT_WIDTH);
+        let mut lines = wrap_anywhere(&full_meaning(tree, id, self.message.wording())?, width);
+        lines.truncate(usize::from(self.area.height) - 1);
+        Some(lines)
+    }
+
+    /// Whether node `id` has a second line. A comment gets one rather than being cut, and so does the
+    /// remark on a fault, unless the note beside the value says it already.
     pub(super) fn is_described_below(self, id: NodeId) -> bool {
         let tree = &self.message.tree;
         let room = match tree.fault(id) {
             _ if self.describes_below => 0,
+            _ if self.area.height >= MIN_DESCRIBED_HEIGHT && tree.is_commented(id) => {
+                self.meaning_width
+            }
             Some(fault) if fault.note.is_empty() && self.area.height >= MIN_REMARK_HEIGHT => {
                 self.meaning_width
             }
@@ -180,6 +206,23 @@ fn meaning_width(options: &TreeOptions, message: &OpenMessage, pane_width: u16) 
     let width = pane_width.saturating_sub(scrollbar::WIDTH).into();
     let format = TreeFormat::fitted(&options.columns, width, message.needed_widths());
     format.cells(TreeColumn::Meaning).map_or(0, |cells| cells.len())
+}
+
+/// The number of comments that need a line of their own in a pane of this width.
+pub(super) fn n_comment_lines(
+    options: &TreeOptions,
+    message: &OpenMessage,
+    pane_width: u16,
+) -> usize {
+    if message.tree.comments().is_empty() {
+        return 0;
+    }
+    n_wide_comments(message, meaning_width(options, message, pane_width))
+}
+
+fn n_wide_comments(message: &OpenMessage, room: usize) -> usize {
+    let texts = message.tree.comments().iter().filter_map(|it| it.text(message.tree.secrecy()));
+    texts.take(MAX_COUNTED_COMMENTS).filter(|text| "; ".len() + text.width() > room).count()
 }
 
 /// Whether `message` is a paste or a layout whose descriptions have no column in this width.

@@ -1,7 +1,7 @@
 //! The text of the pop-up that shows one field in full.
 
 use super::row_details::displayed;
-use crate::analysis::model::{Truncation, Wording, escape_unquoted, node_text};
+use crate::analysis::model::{Truncation, Wording, escape_unquoted, node_text, stored_node_text};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{
     field_value, problem_label,
@@ -15,8 +15,15 @@ pub(super) fn describe(message: &OpenMessage) -> Option<(String, Vec<String>)> {
     let id = message.selected();
     let columns = node_text(&message.tree, id, Wording::Counted, Truncation::Wide)?;
     let mut paragraphs = Vec::new();
+    // A comment has taken the place of the description.
+    let description =
+        stored_node_text(&message.tree, id, Wording::Counted, Truncation::Wide)?.meaning;
+    let is_displaced = message.tree.is_commented(id) && !columns.meaning.contains(&description);
     if !columns.meaning.is_empty() {
         paragraphs.push(columns.meaning);
+    }
+    if is_displaced {
+        paragraphs.push(description);
     }
     paragraphs.extend(explanations(message, id));
     if let Some(value) = full_value(&message.tree, id).or(columns.value) {
@@ -41,7 +48,7 @@ pub(super) fn describe(message: &OpenMessage) -> Option<(String, Vec<String>)> {
 /// The pcapng comments that apply to the packet of the byte at the cursor.
 fn comments(message: &OpenMessage) -> impl Iterator<Item = String> {
     let packet = message.origin().map(|(origin, _)| origin.packet);
-    let comments = message.comments.iter().filter(move |comment| match comment.subject {
+    let comments = message.packet_comments.iter().filter(move |comment| match comment.subject {
         Subject::Packet(number) => packet == Some(number),
         Subject::Interface | Subject::Section => true,
     });

@@ -1,7 +1,9 @@
-//! The messages pasted during this run, with their edits. They outlast the view that lists
+//! The messages pasted during this run, with their edits and comments. They outlast the view that lists
 //! them.
 
+mod comments;
 mod draw;
+mod saving;
 mod search;
 
 use std::{collections::HashMap, ops::Range, sync::Arc};
@@ -21,6 +23,7 @@ use crate::text::paste::{DecodedItem, EarlierRequest};
 use search::MessageSnapshot;
 
 pub(super) use draw::PasteListWidget;
+pub(super) use saving::PastesFile;
 pub use search::{PastedHit, PastedSearch};
 
 /// The list of pasted messages.
@@ -126,9 +129,9 @@ impl Pastes {
         }
     }
 
-    /// Whether any closed message has edited bytes.
+    /// Whether any closed message has edits or written comments that no file has.
     pub(super) fn has_edits(&self) -> bool {
-        self.edits.values().any(|edit| edit.buffer.is_changed())
+        self.edits.values().any(|edit| edit.buffer.is_unsaved())
     }
 
     /// Appends messages, unless they are listed already, and returns the index of the first.
@@ -330,10 +333,13 @@ impl Pastes {
     }
 }
 
-/// Whether two trees decode the same bytes in the same way.
-fn is_same(a: &Tree, b: &Tree) -> bool {
-    let [a_frame, b_frame] = [a, b].map(|tree| tree.buffers().first().map(|it| &it.raw_bytes));
-    a.len() == b.len() && a_frame == b_frame && a.nodes().all(|id| a.node(id) == b.node(id))
+/// Whether the `new` tree decodes the same bytes in the same way as the `listed`, and adds no comment.
+fn is_same(listed: &Tree, new: &Tree) -> bool {
+    let frames = [listed, new].map(|tree| tree.buffers().first().map(|it| &it.raw_bytes));
+    listed.len() == new.len()
+        && frames[0] == frames[1]
+        && listed.nodes().all(|id| listed.node(id) == new.node(id))
+        && (new.comments().is_empty() || listed.comments() == new.comments())
 }
 
 /// Whether `tree` only displays its bytes, some of which may be masked.

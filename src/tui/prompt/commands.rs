@@ -49,6 +49,8 @@ pub(crate) enum Command {
     As(String),
     /// Saves the message or packets to the named file.
     Save(String),
+    /// Gives the selected field this value.
+    Set(String),
     Theme(Theme),
     Help,
     Quit,
@@ -61,8 +63,11 @@ pub(crate) enum Command {
 impl Command {
     /// Whether the command applies to any open message, wherever that is from.
     pub(crate) fn acts_on_message(&self) -> bool {
-        use Command::{ByteOffset, Offset, Path, Save, Search, Theme};
-        matches!(self, ByteOffset(_) | Offset(_) | Path(_) | Save(_) | Search(_) | Theme(_))
+        use Command::{ByteOffset, Offset, Path, Save, Search, Set, Theme};
+        matches!(
+            self,
+            ByteOffset(_) | Offset(_) | Path(_) | Save(_) | Search(_) | Set(_) | Theme(_)
+        )
     }
 
     /// Whether the result appears in the panes, so that any open view must close first.
@@ -108,7 +113,7 @@ pub(crate) const COMMANDS: &[CommandSpec] = &[
     entry("bookmark", "NOTE", "bookmark the exchange", |note| {
         Ok(Command::Bookmark(note.to_owned()))
     }),
-    entry("bookmarks", "", "show only bookmarked exchanges", |_| Ok(Command::Bookmarks)),
+    entry("bookmarks", "", "list the bookmarks and comments", |_| Ok(Command::Bookmarks)),
     entry(
         "columns",
         "NAME,NAME:WIDTH",
@@ -173,12 +178,19 @@ pub(crate) const COMMANDS: &[CommandSpec] = &[
         }
     }),
     entry("quit", "", "quit", |_| Ok(Command::Quit)),
-    entry("quit!", "", "quit and discard edits", |_| Ok(Command::ForceQuit)),
-    entry("save", "FILE", "save the message (.bin, .txt, .html) or packets (.pcap)", |text| {
+    entry("quit!", "", "quit and discard unsaved comments and edits", |_| Ok(Command::ForceQuit)),
+    entry("save", "FILE", "save the message (.bin, .txt, .html), pastes (.hex) or .pcap", |text| {
         Ok(Command::Save(text.to_owned()))
     }),
     entry("search", "PATTERN", "search for text, bytes or a field", |text| {
         Ok(Command::Search(text.to_owned()))
+    }),
+    entry("set", "VALUE", "set the value of the field; its lengths follow", |text| {
+        if text.is_empty() {
+            Err("expected a value; \"\" is the empty string".to_owned())
+        } else {
+            Ok(Command::Set(text.to_owned()))
+        }
     }),
     entry("sort", "COLUMN", "sort by a column; -COLUMN for descending", |text| {
         Ok(Command::Sort(text.to_owned()))

@@ -14,6 +14,10 @@ pub(crate) enum PromptKind {
     Start,
     /// The note for a bookmark.
     Note,
+    /// The comment on the selection.
+    Comment,
+    /// The new value of the selected field.
+    Value,
     /// The file to save to.
     SaveAs,
     /// The file to save a key or value to.
@@ -26,7 +30,7 @@ pub(crate) enum PromptKind {
     ConfirmOverwrite,
     /// Another interpretation of the message.
     DecodeAs,
-    /// Confirms quitting with edits.
+    /// Confirms quitting with unsaved comments or edits.
     ConfirmQuit,
     /// Confirms removing a pasted message that has edits.
     ConfirmRemove,
@@ -42,12 +46,18 @@ impl PromptKind {
             PromptKind::Command => ":",
             PromptKind::Start => "> ",
             PromptKind::Note => "note: ",
+            PromptKind::Comment => "comment: ",
+            PromptKind::Value => "value: ",
             PromptKind::SaveAs | PromptKind::SavePayload | PromptKind::SaveCapture => "save as: ",
             PromptKind::OfferSave => "save the captured traffic before quitting? (y/n) ",
             PromptKind::ConfirmOverwrite => "file exists; overwrite? (y/n) ",
             PromptKind::DecodeAs => "decode as: ",
-            PromptKind::ConfirmQuit => "edits will be lost; quit anyway? (y/n) ",
-            PromptKind::ConfirmRemove => "edits will be lost; remove anyway? (y/n) ",
+            PromptKind::ConfirmQuit => {
+                "unsaved comments or edits will be lost; quit anyway? (y/n) "
+            }
+            PromptKind::ConfirmRemove => {
+                "unsaved comments or edits will be lost; remove anyway? (y/n) "
+            }
         }
     }
 
@@ -65,8 +75,10 @@ impl PromptKind {
             PromptKind::Command => "a command or an exchange number; Tab completes, help lists all",
             PromptKind::Start => "hex, a path, or the name of an API or error",
             PromptKind::Note => "optional note for this bookmark",
+            PromptKind::Comment => "Enter keeps it, and an empty text removes it",
+            PromptKind::Value => "a number, text, \"quoted text\", 0x and hex digits, or null",
             PromptKind::SaveAs => {
-                ".bin for raw bytes, .txt for tree and grid, .html for a web page"
+                ".bin for bytes, .txt or .html for tree and grid, .hex for all pastes"
             }
             PromptKind::SaveCapture => "a .pcap or .pcapng file; Enter saves, Esc cancels",
             PromptKind::SavePayload => "any file name; Enter saves, Esc cancels",

@@ -102,7 +102,10 @@ impl<'s> BookmarkStore<'s> {
             return app.notify(format!("bookmarks are not saved: {file} could not be read"));
         };
         match app.bookmarks().merged(&self.saved, &stored).write(file) {
-            Ok(()) => self.saved = app.bookmarks().clone(),
+            Ok(()) => {
+                self.saved = app.bookmarks().clone();
+                app.set_comments_stored();
+            }
             Err(error) => app.notify(format!("cannot save the bookmarks: {error}")),
         }
     }
@@ -144,6 +147,7 @@ impl<'s> BookmarkStore<'s> {
                 "bookmarks without a matching exchange: {n_left}; they stay in the file"
             ));
         }
+        app.show_stored_comments();
         is_first_call || is_done || n_left != n_detached
     }
 }

@@ -1,5 +1,6 @@
 //! The state of a search: the pattern, the current match, and a background count of all matches.
 
+mod comments;
 mod round;
 
 use round::Round;
@@ -38,6 +39,10 @@ pub(super) struct Search {
     /// Whether `hit` is a field that is yet to be selected, because its message is loading.
     is_field_pending: bool,
     is_backward: bool,
+    /// Where the running search of the messages has started.
+    origin: Option<comments::Origin>,
+    /// Whether `hit` is in a comment, which no count includes.
+    is_in_comment: bool,
     pub round: Round,
     /// Number of exchanges or pasted messages searched, while a search is running.
     progress: Option<usize>,
@@ -242,6 +247,8 @@ impl Search {
             // An earlier search may still be counting its matches in the messages.
             return Effect::Stop(Lane::Count);
         }
+        self.origin =
+            Some(comments::Origin::of(&from, self.hit.is_none() && step == Step::Forward));
         if self.hit.is_none() && step == Step::Forward {
             // A new search covers the entire current message, including the part up to the cursor.
             (from.buffer, from.byte) = (0, usize::MAX);
@@ -263,6 +270,7 @@ impl Search {
         total: usize,
     ) -> Option<String> {
         let n_searched = self.progress.take();
+        self.is_in_comment = false;
         let hidden = if list.hidden() == Hidden::Nothing { "" } else { " (hidden rows excluded)" };
         let hit = match hit {
             Ok(hit) => hit,
@@ -423,6 +431,7 @@ impl Search {
             && message.cursor_address() == Span { len: 0, ..hit.span };
         let here = match hit.nth {
             _ if !is_at_hit => return None,
+            _ if self.is_in_comment => return Some("found in a comment".to_owned()),
             (nth, all @ MAX_MATCHES..) => format!("{nth} of at least {all} here"),
             (nth, all) => format!("{nth} of {all} here"),
         };

@@ -18,7 +18,20 @@ use crate::source::log_segment::BatchIndex;
 use crate::source::session::{Origin, Session};
 
 /// The request or the response of an exchange.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    serde::Serialize,
+    serde::Deserialize,
+)]
+#[serde(rename_all = "lowercase")]
 pub enum Side {
     #[default]
     Request,

@@ -28,11 +28,11 @@ pub(super) use batch_columns::{BATCH_COLUMNS, BatchColumn};
 pub use empty::EmptySource;
 pub use exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target};
 pub use page::{PageId, PageText, TextLine};
-pub(super) use paste::explain_log_numbers;
 #[cfg(feature = "internals")]
 pub use paste::messages_in;
 pub(crate) use paste::messages_within;
 pub use paste::{PasteRequest, RereadRequest};
+pub(super) use paste::{explain_log_numbers, redecode_paste};
 pub(super) use pasted_input::PastedInput;
 pub(super) use pattern::MAX_MATCHES;
 pub use pattern::{Hit, MatchCount, Matches, Pattern, Skipped};

@@ -11,7 +11,7 @@ use crate::protocol::decode::{DecodeAs, Framing, undecoded};
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::text::paste::{
     Controls, DecodeMode, EarlierRequest, NoteKind, Paste, PasteError, PasteItem, PasteNote,
-    PasteOptions, PasteVisitor, flags::DecodeFlags,
+    PasteOptions, PasteVisitor, flags::DecodeFlags, labels::UNDECODED,
 };
 
 /// Maximum number of notes kept for one paste. A 1 MB paste can produce 100,000.
@@ -103,7 +103,7 @@ pub(crate) fn explain_log_numbers(text: &str) -> Option<Vec<String>> {
 }
 
 /// Decodes edited or reinterpreted bytes as one item, without the context of a capture.
-pub(super) fn redecode_paste(
+pub(crate) fn redecode_paste(
     catalogue: &'static Catalogue,
     request: &RereadRequest,
     budget: TreeBudget<'static>,
@@ -126,7 +126,7 @@ pub(super) fn redecode_paste(
         Ok(messages) => messages,
         Err(error) => {
             let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
-                undecoded("undecoded bytes", bytes, sink);
+                undecoded(UNDECODED, bytes, sink);
             });
             tree.add_note(error.to_string());
             return Some(DecodedMessage::from_annotated(Annotated { tree, decoded: None }));

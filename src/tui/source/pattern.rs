@@ -6,7 +6,7 @@ use memchr::arch::all::packedpair::Pair;
 
 use super::{exchanges::Side, field_match::matches_field};
 use crate::analysis::model::scalar_text;
-use crate::message::tree::{BatchTree, NodeId, Secrecy, Tree};
+use crate::message::tree::{BatchTree, Comment, NodeId, Place, Secrecy, Tree};
 use crate::protocol::event::{Descend, DynSink, Node, Problem, Sink, Value};
 use crate::protocol::explain::{self, ClusterLookup};
 use crate::protocol::value_format::Literal;
@@ -201,6 +201,12 @@ impl Pattern {
         }
         let mut finder = Finder::new(self, tree);
         finder.add_matches(tree, NodeId::ROOT);
+        let comments = tree.comments().iter().filter_map(|it| self.in_comment(it, tree.secrecy()));
+        // One below the last byte is shown in the first row.
+        let is_below = |span: &Span| span.buffer == BufferId::FRAME && span.at >= tree.frame_len();
+        finder
+            .matches
+            .extend(comments.map(|span| if is_below(&span) { Span::default() } else { span }));
         let n_outer = finder.matches.len();
         for batch in tree.deferred_batches() {
             finder.has_candidate = false;
@@ -215,6 +221,14 @@ impl Pattern {
             }
         }
         finder.finish()
+    }
+
+    /// The bytes of `comment`, if this is text that it shows.
+    pub(crate) fn in_comment(&self, comment: &Comment, secrecy: Secrecy) -> Option<Span> {
+        let Place { buffer, at, end } = comment.place;
+        let is_match = matches!(self, Pattern::Text(_))
+            && self.is_literally_in(comment.text(secrecy)?.as_bytes());
+        is_match.then_some(Span::new(BufferId(buffer.try_into().ok()?), at, end))
     }
 
     fn field_addresses(&self, tree: &Tree) -> Vec<Span> {
@@ -267,7 +281,7 @@ impl Pattern {
 
     /// Like [`Pattern::find_all`], with this `secrecy` instead of the tree's own.
     pub(crate) fn matches(&self, mut tree: Cow<'_, Tree>, secrecy: Secrecy) -> Matches {
-        if tree.has_secrets() && tree.secrecy() != secrecy {
+        if (tree.has_secrets() || !tree.comments().is_empty()) && tree.secrecy() != secrecy {
             tree.to_mut().set_secrecy(secrecy);
         }
         Matches { spans: self.find_all(&tree), skipped: Skipped::in_tree(&tree) }

@@ -14,6 +14,7 @@ pub(crate) const DESCRIPTIONS: Hint = (&[Action::Meanings], "descriptions");
 pub(super) const SEARCH: Hint = (&[Action::Search], "search");
 pub(super) const FILTER: Hint = (&[Action::Filter], "filter");
 pub(super) const COMMAND: Hint = (&[Action::Command], "command");
+pub(super) const COMMENT: Hint = (&[Action::Comment], "comment");
 pub(super) const COPY: Hint = (&[Action::Copy], "copy");
 pub(super) const SAVE: Hint = (&[Action::Save], "save");
 pub(super) const OPEN: Hint = (&[Action::Open], "open");
@@ -67,6 +68,7 @@ pub(super) fn diagnosis(shared: &Shared) -> Vec<Hint> {
     };
     let has_choice = !message.tree.readings().is_empty() || message.tree.shown_reading().is_none();
     let can_repair = message.tree.repaired().is_ok()
+        || message.has_shifted_bytes()
         || message.tree.has_repair() && message.tree.shown_reading().is_some();
     let hints: [(bool, Hint); 2] = [
         (has_choice && message.tree.n_readings() > 0, (&[Action::NextReading], "next reading")),

@@ -11,8 +11,8 @@ use ratatui::{
 use super::{
     DONE, Frame, MouseInput, NO_ROWS, PaneContent, Response, STILL_RUNNING, View,
     hints::{
-        self, BACK, COMMAND, COPY, DESCRIPTIONS, EDIT, FILTER, HELP, NEXT_PREVIOUS, OPEN, PANE,
-        PROBLEM, QUIT, ROW_KEYS, SAVE, SEARCH, lacks_descriptions,
+        self, BACK, COMMAND, COMMENT, COPY, DESCRIPTIONS, EDIT, FILTER, HELP, NEXT_PREVIOUS, OPEN,
+        PANE, PROBLEM, QUIT, ROW_KEYS, SAVE, SEARCH, lacks_descriptions,
     },
     list_keys, panes,
 };
@@ -222,7 +222,7 @@ impl View for ListView {
         let mut row = RowFields { wait: list.selected_wait(), ..RowFields::of_cells(cells) };
         if action == Action::Whole {
             let messages = shared.panes.visible(true).filter(|&((idx, _), _)| idx == exchange);
-            let comments = messages.flat_map(|(_, message)| &message.comments);
+            let comments = messages.flat_map(|(_, message)| &message.packet_comments);
             // A recorder may write the same comment on every packet.
             let mut seen = HashSet::new();
             let distinct = comments.filter(|comment| seen.insert(&comment.text));
@@ -413,7 +413,7 @@ fn in_message(shared: &Shared, frame: &Frame) -> Vec<Hint> {
     if shared.counts().n_flagged > 0 || message.is_some_and(OpenMessage::has_problems) {
         hints.push(PROBLEM);
     }
-    hints.push(EDIT);
+    hints.extend([COMMENT, EDIT]);
     hints.extend(hints::within_message(shared));
     hints
 }

@@ -57,8 +57,8 @@ pub(super) fn perform(
         Action::Earlier => shared.retrace_jump(Step::Back),
         Action::Later => shared.retrace_jump(Step::Forward),
         Action::Bookmark => return toggle_bookmark(shared),
-        Action::NextBookmark => return next_bookmark(Step::Forward, shared),
-        Action::PreviousBookmark => return next_bookmark(Step::Back, shared),
+        Action::NextBookmark => return next_bookmark(Step::Forward, is_shown, shared),
+        Action::PreviousBookmark => return next_bookmark(Step::Back, is_shown, shared),
         Action::Follow => shared.toggle_follow(),
         Action::ColumnLeft => shared.list.move_column_cursor(-1, area),
         Action::ColumnRight => shared.list.move_column_cursor(1, area),
@@ -224,11 +224,22 @@ fn toggle_bookmark(shared: &mut Shared) -> Option<Response> {
     DONE
 }
 
-fn next_bookmark(step: Step, shared: &mut Shared) -> Option<Response> {
+/// Goes to the next comment of the open message, or else to the next bookmark or commented message.
+fn next_bookmark(step: Step, is_shown: bool, shared: &mut Shared) -> Option<Response> {
+    let is_in_message = is_shown && shared.layout.focus != Pane::Exchanges;
+    if is_in_message && shared.panes.message_mut().is_some_and(|it| it.select_next_comment(step)) {
+        return DONE;
+    }
+    let side = is_in_message.then(|| shared.listed_side());
     let current = shared.list.selected_exchange().unwrap_or(0);
-    match shared.bookmarks.next_from(current, step) {
-        Some(idx) if idx < shared.status.len => return Some(Response::Exchange(idx)),
-        _ => shared.notify("no further bookmark; b sets one"),
+    match shared
+        .bookmarks
+        .next_from((current, side), step)
+        .filter(|&(idx, _)| idx < shared.status.len)
+    {
+        Some((idx, Some(side))) => return Some(Response::Comment((idx, side), step)),
+        Some((idx, None)) => return Some(Response::Exchange(idx)),
+        None => shared.notify("no further bookmark or comment; b sets one"),
     }
     DONE
 }

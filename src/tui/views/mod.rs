@@ -26,7 +26,7 @@ use ratatui::{
 };
 
 use super::{
-    Effect, PageId, Pane, Query, Side,
+    Effect, PageId, Pane, Query, Side, Step,
     comparison::{Comparison, Operand},
     export::ListedRows,
     keys::{Action, Hint},
@@ -233,6 +233,8 @@ pub(super) enum Response {
     Exchange(usize),
     /// Show this message in the list, with the same bytes selected.
     Message(MessageId),
+    /// Show the first comment of this message in this direction.
+    Comment(MessageId, Step),
     /// Show a record in its message.
     Record(RecordLocation),
     /// List the records that match this filter.

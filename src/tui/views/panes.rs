@@ -86,6 +86,10 @@ fn perform_on_message(action: Action, shared: &mut Shared, frame: &Frame) -> Opt
                 shared.layout.focus = Pane::Grid;
             }
         }
+        (Action::SetValue, Some(message)) => match message.typed_value() {
+            Ok(value) => shared.open_prompt_with_default(PromptKind::Value, &value),
+            Err(reason) => shared.notify(reason),
+        },
         (Action::Whole, message) => shared.overlay = message.and_then(Overlay::field),
         (Action::Select(arrow), _) => shared.panes.extend_range(arrow, frame.areas.grid),
         (Action::Copy, Some(message)) => shared.overlay = Some(Overlay::copy_menu(message)),

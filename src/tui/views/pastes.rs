@@ -7,8 +7,8 @@ use ratatui::{buffer::Buffer, layout::Rect};
 use super::{
     DONE, Frame, MessageList, MouseInput, PaneContent, Response, View,
     hints::{
-        self, BACK, COMMAND, COPY, DESCRIPTIONS, EDIT, HELP, NEXT_PREVIOUS, PANE, PROBLEM, QUIT,
-        SAVE, SEARCH, lacks_descriptions,
+        self, BACK, COMMAND, COMMENT, COPY, DESCRIPTIONS, EDIT, HELP, NEXT_PREVIOUS, PANE, PROBLEM,
+        QUIT, SAVE, SEARCH, lacks_descriptions,
     },
     list_keys, panes,
 };
@@ -18,9 +18,9 @@ use crate::tui::{
     keys::{Action, Hint},
     layout::{LIST_HEADER_ROWS, ListShare},
     message::OpenMessage,
-    overlay::Help,
+    overlay::{Help, Overlay},
     pastes::{PasteListWidget, Pastes},
-    prompt::PromptKind,
+    prompt::{Command, PromptKind},
     shared::Shared,
     tab::Tab,
 };
@@ -83,6 +83,21 @@ impl PastesView {
         };
         shared.panes.jump_to_problem_on_open();
         self.select(nth, shared)
+    }
+
+    /// Goes to the next comment of the open message, and after its last to another message.
+    fn next_comment(&mut self, step: Step, shared: &mut Shared) -> Response {
+        let mut response = Response::NONE;
+        if !shared.panes.message_mut().is_some_and(|it| it.select_next_comment(step)) {
+            let Some(nth) = self.pastes.next_with_comment(shared.panes.secrecy(), step) else {
+                shared.notify("no further comment");
+                return response;
+            };
+            response = self.select(nth, shared);
+            shared.panes.message_mut().map(|it| it.select_first_comment(step));
+        }
+        shared.layout.leave_list_for(Pane::Tree);
+        response
     }
 
     /// Moves the focus to match `at` of the `len` in the open message, and says which it is.
@@ -206,7 +221,13 @@ impl View for PastesView {
             Action::PreviousProblem => self.next_faulty(Step::Back, shared),
             Action::Next(target) if target.is_problem() => self.next_faulty(Step::Forward, shared),
             Action::Previous(target) if target.is_problem() => self.next_faulty(Step::Back, shared),
-            Action::RemovePaste if shared.panes.message().is_some_and(OpenMessage::is_edited) => {
+            Action::NextBookmark => self.next_comment(Step::Forward, shared),
+            Action::PreviousBookmark => self.next_comment(Step::Back, shared),
+            Action::Bookmark => {
+                shared.notify(no_bookmarks(shared));
+                Response::NONE
+            }
+            Action::RemovePaste if shared.panes.message().is_some_and(OpenMessage::is_unsaved) => {
                 shared.open_prompt(PromptKind::ConfirmRemove, "");
                 Response::NONE
             }
@@ -220,6 +241,27 @@ impl View for PastesView {
                 return response.or_else(|| panes::perform(action, shared, frame));
             }
         })
+    }
+
+    fn execute(
+        &mut self,
+        command: &Command,
+        shared: &mut Shared,
+    ) -> Option<Result<Response, String>> {
+        match command {
+            Command::Bookmark(_) => shared.notify(no_bookmarks(shared)),
+            Command::Bookmarks => match &self
+                .pastes
+                .comment_lines(shared.panes.message(), shared.panes.secrecy())[..]
+            {
+                [] => shared.notify(no_bookmarks(shared)),
+                lines => {
+                    shared.overlay = Some(Overlay::notice("comments: Esc closes".to_owned(), lines))
+                }
+            },
+            _ => return None,
+        }
+        Some(Ok(Response::NONE))
     }
 
     fn step_back(&mut self, shared: &mut Shared, frame: &Frame) -> Option<Response> {
@@ -273,6 +315,7 @@ impl View for PastesView {
         hints.push(COPY);
         hints.extend(is_in_message.then_some(EDIT));
         hints.extend([SAVE, PANE]);
+        hints.extend(is_in_message.then_some(COMMENT));
         if shared.panes.message().is_some_and(OpenMessage::has_problems)
             || (0..pastes.len()).any(|nth| pastes.has_problem(nth))
         {
@@ -281,6 +324,7 @@ impl View for PastesView {
         if is_in_message {
             hints.push((&[Action::DecodeAs], "decode as"));
             hints.push((&[Action::Whole], "full value"));
+            hints.push((&[Action::SetValue], "set"));
         } else {
             hints.extend(lacks_descriptions(shared, frame).then_some(DESCRIPTIONS));
         }
@@ -354,4 +398,9 @@ impl View for PastesView {
     fn operand(&self, shared: &Shared) -> Option<Operand> {
         panes::snapshot(format!("paste {}", self.pastes.selected() + 1), shared)
     }
+}
+
+fn no_bookmarks(shared: &Shared) -> String {
+    let key = shared.keymap.name_of(Action::Comment);
+    format!("a paste has comments instead of bookmarks: {key} writes one on the selected field")
 }

@@ -1,12 +1,22 @@
 //! Drives the TUI and reads the rows of its object tree.
 
-use kafscope::internals::tui::{Msg, SessionSource};
+use std::{fs, path::Path};
+
+use kafscope::internals::{
+    schema::Catalogue,
+    tui::{Effect, Msg, SessionSource},
+};
 use ratatui::{
     buffer::{Buffer, Cell},
+    crossterm::event::KeyCode,
     style::Modifier,
 };
 
-use crate::support::{capture_builder::Traffic, tui_session::Session, tui_shop::source};
+use crate::support::{
+    capture_builder::Traffic,
+    tui_session::{Session, replies_to},
+    tui_shop::source,
+};
 
 /// A TUI that knows its size.
 pub(crate) struct Tui {
@@ -21,6 +31,42 @@ impl Tui {
 
     pub(crate) fn on(source: SessionSource<'static>, width: u16, height: u16) -> Tui {
         Tui { session: Session::on(source, width, height), size: (width, height) }
+    }
+
+    /// A TUI in which `text` has been pasted.
+    pub(crate) fn pasted(text: &str, width: u16, height: u16) -> Tui {
+        let source = SessionSource::new(super::tui_workload::capture(), Catalogue::current());
+        let mut tui = Tui::on(source, width, height);
+        tui.paste(text);
+        tui
+    }
+
+    /// Moves the focus from the tree to the grid, and selects `len` bytes from offset `at`.
+    pub(crate) fn select_bytes(&mut self, at: usize, len: usize) -> &mut Tui {
+        if !self.run(&format!("{at:#x}")).text().contains("━ bytes") {
+            self.press("<tab>").find("━ bytes");
+        }
+        self.press(&"<shift-right> ".repeat(len - 1))
+    }
+
+    /// What `y` and then `key` copy.
+    #[track_caller]
+    pub(crate) fn copied(&mut self, key: &str) -> String {
+        match self.session.press(&format!("y {key}")) {
+            Effect::Copy(text) => text.to_string(),
+            _ => panic!("nothing was copied:\n{}", self.text()),
+        }
+    }
+
+    /// Really saves to `file`, and returns its text.
+    #[track_caller]
+    pub(crate) fn save(&mut self, file: &Path) -> String {
+        self.press(":").paste(&format!("save {}", file.display()));
+        let effect = self.session.app.update(Msg::Key(KeyCode::Enter.into()));
+        for reply in replies_to(&self.session.sample, effect) {
+            self.session.send(reply);
+        }
+        fs::read_to_string(file).unwrap_or_else(|_| panic!("nothing was saved:\n{}", self.text()))
     }
 
     pub(crate) fn press(&mut self, keys: &str) -> &mut Tui {

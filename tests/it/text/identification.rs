@@ -447,13 +447,14 @@ fn a_port_in_a_log_line_is_not_data() {
 
 #[test]
 fn decimal_digits_after_a_colon_can_be_data() {
-    let expected = kafscope(&["decode"], "0000 000e 0012 0000 1234 5678 0004 6162 6364").stdout;
+    let read = |paste| kafscope(&["decode", "--repair"], paste).stdout;
+    let expected = "0000000e0012000012345678000461626364\n";
     for paste in [
         "0000:000e:0012:0000:1234:5678:0004:6162:6364",
         "00:00:00:0e:00:12:00:00:12:34:56:78:00:04:61:62:63:64",
         "size:0000000e\nkey:0012\nversion:0000\nid:12345678\nlen:0004\nstart:6162\nrest:6364",
     ] {
-        assert_eq!(kafscope(&["decode"], paste).stdout, expected, "{paste}");
+        assert_eq!(read(paste), expected, "{paste}");
     }
 }
 

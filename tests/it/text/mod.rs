@@ -1,6 +1,7 @@
 //! Pasted text to its messages.
 
 mod annotated_hex;
+mod comments;
 mod conversation_dumps;
 mod copied_bytes;
 mod cut_and_lone;

@@ -167,7 +167,7 @@ fn opening_a_capture_does_not_rewrite_its_bookmarks() {
 
 #[test]
 fn unreadable_file_is_not_overwritten() {
-    let text = "{\"version\":3,\"n\":1,\"note\":\"from a later release\"}\n";
+    let text = "{\"version\":4,\"n\":1,\"note\":\"from a later release\"}\n";
     let files = Files::new(text);
     let mut terminal = files.open();
     terminal.wait_for("unsupported format version");

@@ -4,6 +4,7 @@ mod bare_words;
 mod bookmarks;
 mod broken_messages;
 mod columns;
+mod comments;
 mod completion;
 mod editing;
 mod evidence;
@@ -31,13 +32,13 @@ mod records;
 mod repair;
 mod rows;
 #[cfg(unix)]
-#[cfg(unix)]
 mod running_application;
 mod saved_tables;
 mod saving;
 mod screens;
 mod screenshots;
 mod selection;
+mod setting;
 mod sizes;
 mod still_lists;
 mod table_data;

@@ -66,6 +66,17 @@ fn the_screenshot_of_a_paste_is_current() {
     compare("paste", &session.buffer(width, height));
 }
 
+#[test]
+fn the_screenshot_of_comments_is_current() {
+    let (width, height) = (120, 30);
+    let mut session = Session::on(EmptySource, width, height);
+    set_colours(&mut session);
+    session.send(Msg::Paste(std::fs::read_to_string("samples/commented.hex").unwrap()));
+    session.enter(":", "path GroupId");
+    session.enter(";", "client id? The two strings are swapped");
+    compare("comments", &session.buffer(width, height));
+}
+
 fn set_colours(session: &mut Session<impl Exchanges>) {
     session.enter(":", "theme dark");
     let background = Some([0x16, 0x18, 0x1d]);

@@ -124,6 +124,10 @@ impl Serialize for JsonLine<'_> {
         if !errors.is_empty() {
             line.serialize_entry("error_codes", &errors)?;
         }
+        let field_comments = field_comments(tree);
+        if !field_comments.is_empty() {
+            line.serialize_entry("field_comments", &field_comments)?;
+        }
         if let Some(comments) = &self.comments {
             line.serialize_entry("comments", comments)?;
         }
@@ -388,6 +392,20 @@ fn errors(tree: &Tree) -> Vec<Json> {
             })
         })
         .collect()
+}
+
+/// What people have written on the bytes, in the order of the fields.
+fn field_comments(tree: &Tree) -> Vec<Json> {
+    let comments = tree.shown_comments().map(|(id, place, text)| {
+        json!({
+            "buffer": place.buffer,
+            "offset": place.at,
+            "size": place.len(),
+            "path": tree.path(id),
+            "text": text,
+        })
+    });
+    comments.collect()
 }
 
 /// The problems of a message as a JSON array.

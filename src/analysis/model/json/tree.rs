@@ -6,7 +6,10 @@
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use super::value::{NodeValue, Scalar};
-use crate::analysis::model::node_text::{Truncation, Wording, stored_node_text};
+use crate::analysis::model::{
+    data_text::Truncation,
+    node_text::{Wording, stored_node_text},
+};
 use crate::message::tree::{NodeId, Tree};
 
 /// A node and its descendants.

@@ -65,6 +65,7 @@ impl Tree {
             gaps: self.gaps.clone(),
             cut_string: self.cut_string.clone(),
             notes: self.notes.clone(),
+            comments: self.comments.clone(),
             own_cluster: self.own_cluster.clone(),
             capture_cluster: self.capture_cluster.clone(),
             assigned_offsets: self.assigned_offsets.clone(),

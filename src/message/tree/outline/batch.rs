@@ -177,6 +177,7 @@ impl Tree {
         }
         let mut part = self.build_batch(batch, depth, self.outline.damage)?;
         part.tree.own_cluster = Arc::clone(&self.own_cluster);
+        part.tree.comments = Arc::clone(&self.comments);
         part.tree.add_secrets(self.secrets_in(self.span(batch.node)).to_vec());
         Some(part)
     }

@@ -1,5 +1,5 @@
 //! Splits a buffer into grid rows of byte runs, for HTML and SVG. A run is a sequence of adjacent
-//! bytes in one row with the same node, section and problem severity.
+//! bytes in one row with the same node, section, problem severity and underline.
 //!
 //! Invariant: the runs and gaps cover the displayed bytes exactly once.
 
@@ -34,6 +34,7 @@ pub(in crate::output::render) struct ByteRun {
     pub(in crate::output::render) section: Section,
     /// The worst severity among the problems that cover the bytes.
     pub(in crate::output::render) problem: Option<Severity>,
+    pub(in crate::output::render) is_commented: bool,
     /// The bytes as space-separated hex.
     pub(in crate::output::render) hex: String,
     /// The bytes as ASCII.
@@ -49,6 +50,7 @@ struct ByteStyle {
     node: Option<NodeId>,
     section: Section,
     problem: Option<Severity>,
+    is_commented: bool,
 }
 
 /// The rows of the first `max_bytes` bytes of a buffer.
@@ -95,6 +97,7 @@ pub(in crate::output::render) fn grid_rows(
                     node: style.node.unwrap_or(NodeId::ROOT),
                     section: style.section,
                     problem: style.problem,
+                    is_commented: style.is_commented,
                     hex,
                     text: text.into(),
                     len: 1,
@@ -119,8 +122,10 @@ fn styles(tree: &Tree, buffer: BufferId, len: usize) -> Vec<ByteStyle> {
             continue;
         };
         // Children follow their parents, so the innermost node wins.
-        run.fill(ByteStyle { node: Some(id), section: node.section, problem: None });
+        run.fill(ByteStyle { node: Some(id), section: node.section, ..ByteStyle::default() });
     }
+    let is_commented = tree.commented_bytes(buffer);
+    styles.iter_mut().enumerate().for_each(|(at, style)| style.is_commented = is_commented(at));
     let problems = tree.problems().iter().map(|found| (found.problem.span, found.problem.severity));
     let faults = tree.faults().iter().map(|(_, fault)| (fault.span, tree.fault_severity()));
     for (span, severity) in problems.chain(faults) {

@@ -43,9 +43,12 @@ pub(super) fn partial_grid(
     let width = label_width(len);
     let full_width = width + 1 + 4 * BYTES_PER_ROW + "  ||".len();
     let has_ascii = fitted_width(truncation).is_none_or(|columns| columns >= full_width);
+    let is_commented = tree.commented_bytes(buffer);
     let style_of = |at, section| {
         if tree.is_faulty_byte(buffer, at) {
             palette.severity(tree.fault_severity())
+        } else if is_commented(at) {
+            palette.commented(palette.section(section))
         } else {
             palette.section(section)
         }

@@ -26,8 +26,9 @@ pub(super) const MAX_ROWS: usize = 50_000;
 
 /// Writes the tree, one row per node. The number of rows is limited except with [`Truncation::Wide`].
 ///
-/// With [`Truncation::Fit`], the description of a fault, or of any field of a layout, goes below its
-/// row if it does not fit beside it. So does a string of up to 255 bytes that its column cuts.
+/// With [`Truncation::Fit`], a comment and the description of a fault, or of any field of a layout, go
+/// below their row if they do not fit beside it. So does a string of up to 255 bytes that its column
+/// cuts.
 pub fn object_tree(
     out: &mut impl fmt::Write,
     tree: &Tree,
@@ -160,7 +161,9 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
     /// Whether the description of `id` is wrapped instead of being cut to the terminal's width.
     fn needs_full_meaning(&self, id: NodeId) -> bool {
         fitted_width(self.truncation).is_some()
-            && (self.wording == Wording::Sample || self.tree.fault(id).is_some())
+            && (self.wording == Wording::Sample
+                || self.tree.fault(id).is_some()
+                || self.tree.is_commented(id))
     }
 
     /// Fixes the format, unless that has been done, and writes the buffered lines.
@@ -206,6 +209,8 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
         let room = format.cells(TreeColumn::Meaning).map_or(0, |cells| cells.len());
         let has_line_below = self.needs_full_meaning(id) && row.meaning.width() > room;
         cells.retain(|cell| !has_line_below || cell.column != Some(TreeColumn::Meaning));
+        let is_commented = self.tree.is_commented(id);
+        let meaning_style = if is_commented { self.palette.comment() } else { self.palette.dim() };
         let mut x = 0;
         for cell in cells.iter().filter(|cell| !cell.text.is_empty()) {
             let style = match cell.column {
@@ -215,10 +220,11 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
                 {
                     self.palette.severity(Severity::Warning)
                 }
+                Some(TreeColumn::Meaning) => meaning_style,
                 _ if is_doubtful => self.palette.dim(),
                 Some(TreeColumn::Name) => self.palette.section(section),
                 Some(TreeColumn::Type | TreeColumn::Value) => anstyle::Style::new(),
-                Some(TreeColumn::Place | TreeColumn::Meaning) | None => self.palette.dim(),
+                Some(TreeColumn::Place) | None => self.palette.dim(),
             };
             let n_spaces = cell.x.saturating_sub(x);
             write!(self.out, "{:n_spaces$}{style}{}{style:#}", "", cell.text)?;
@@ -237,7 +243,7 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
             self.write_below(id, row, style, |_| vec![whole])?;
         }
         if has_line_below {
-            let style = if is_faulty { fault } else { self.palette.dim() };
+            let style = if is_faulty { fault } else { meaning_style };
             self.write_below(id, row, style, |room| wrap(&row.meaning, room))?;
         }
         Ok(())

@@ -33,6 +33,16 @@ impl Palette {
         self.only_coloured(Style::new().dimmed())
     }
 
+    /// The style of what a person has written on some bytes.
+    pub(crate) fn comment(self) -> Style {
+        self.only_coloured(AnsiColor::BrightGreen.on_default().italic())
+    }
+
+    /// The `style` of a byte that has a comment.
+    pub(crate) fn commented(self, style: Style) -> Style {
+        self.only_coloured(style.underline())
+    }
+
     /// The style of a severity label.
     pub fn severity(self, severity: Severity) -> Style {
         let colour = match severity {

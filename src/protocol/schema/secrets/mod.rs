@@ -6,6 +6,7 @@ pub(crate) mod configs;
 pub(crate) mod connect;
 pub(crate) mod connect_status;
 pub(crate) mod fixed_errors;
+pub(crate) mod free_text;
 pub(crate) mod jaas;
 pub(crate) mod metadata;
 pub(crate) mod rejections;

@@ -24,9 +24,9 @@ use self::layout::{
     DumpLayout, DumpLine, DumpRows, column_match, has_word_prefix, last_row_len, offset, row_len,
 };
 use self::row::DumpRow;
-use super::confidence;
 use super::findings::{Findings, RawCandidate, RawPart};
 use super::outcome::Family;
+use super::{comments, confidence};
 use crate::text::hextext::lex::bytes::slice;
 
 /// Maximum number of bytes that `*` lines may expand to. Beyond it they become gaps, so a hostile
@@ -81,11 +81,15 @@ fn build(code: &[u8], rows: &DumpRows, layout: &DumpLayout, found: &mut Findings
         column: None,
         repeated: 0,
         warnings: Vec::new(),
+        comments: Vec::new(),
         rows: 0,
     };
     for (idx, line) in rows.lines.iter().enumerate() {
         match line {
-            DumpLine::Words(range) => builder.label = Some(range.clone()),
+            DumpLine::Words(range) => {
+                builder.label = Some(range.clone());
+                builder.comments.extend(comments::after_cells(code, range.clone(), &[]));
+            }
             DumpLine::Repeat(at) => builder.repeat = Some(*at),
             DumpLine::Elided(at) => builder.elide(*at),
             DumpLine::Row(row) => {
@@ -126,7 +130,7 @@ fn build(code: &[u8], rows: &DumpRows, layout: &DumpLayout, found: &mut Findings
         evidence: evidence(layout, builder.rows),
         parts: builder.parts,
         warnings: builder.warnings,
-        comments: Vec::new(),
+        comments: builder.comments,
     });
     // Without an ASCII column the byte order is only inferred from the tool, so offer both.
     if layout.format == CellFormat::LittleHex && layout.matching_columns == 0 {
@@ -212,6 +216,7 @@ struct DumpBuilder<'a> {
     column: Option<usize>,
     repeated: u64,
     warnings: Vec<(usize, String)>,
+    comments: Vec<Range<usize>>,
     rows: usize,
 }
 
@@ -259,12 +264,9 @@ impl DumpBuilder<'_> {
             let text = "the ASCII column of this row disagrees with its bytes";
             self.warn(row.line.start, text.into());
         }
+        let end = decoded.ends.iter().find(|(bytes, _)| *bytes >= take);
+        let end = end.map_or(row.text, |(_, end)| *end);
         if matches!(column_match, ColumnMatch::Equal | ColumnMatch::Differs) {
-            let end = decoded
-                .ends
-                .iter()
-                .find(|(bytes, _)| *bytes >= take)
-                .map_or(row.text, |(_, end)| *end);
             let rest = slice(self.code, end..row.line.end);
             let blanks = rest.iter().take_while(|b| matches!(b, b' ' | b'\t')).count();
             // Use the maximum, since a short row may not be padded to the column.
@@ -278,6 +280,7 @@ impl DumpBuilder<'_> {
             part.push(byte, at);
             self.last.push(byte);
         }
+        self.comments.extend(comments::after_cells(self.code, end..row.line.end, &self.last));
         self.expected = Some(at.saturating_add(take as u64));
     }
 

@@ -13,6 +13,7 @@ use crate::protocol::event::Role;
 use crate::protocol::schema::Direction;
 use crate::protocol::wire::BufferId;
 use crate::text::hextext::{self, Chunk, Clock, Connection, Conversation, Part, Side, Traffic};
+use crate::text::paste::saved::is_saved_form;
 use crate::traffic::capture::{
     CaptureWriter, InitialSeqs, LinkType, MadeUpSegment, Packet, SegmentKind, WriterProfile,
 };
@@ -41,6 +42,9 @@ struct DumpedPacket {
 impl DumpCapture {
     /// Converts `input`. Returns `None` unless it is a dump of packets or of a conversation.
     pub(crate) fn convert(input: &[u8]) -> Option<DumpCapture> {
+        if is_saved_form(input) {
+            return None;
+        }
         let mut notes = Vec::new();
         let (clock, packets) = match hextext::read_traffic(input)? {
             Traffic::Conversation(conversation) => from_conversation(&conversation, &mut notes),

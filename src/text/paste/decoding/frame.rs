@@ -21,15 +21,13 @@ use crate::text::paste::{
         verdict::{Verdict, describe, rival_hint},
     },
     item::{ItemKind, PasteItem, SourceMap},
+    labels::EMPTY_FRAME,
     options::Controls,
     standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
 };
 
 /// The closest types of unrecognised bytes that are searched for secrets.
 const MAX_SEARCHED_FOR_SECRETS: usize = 8;
-
-/// The label of a size of 0. It appears as `name` in the JSON output.
-const EMPTY_FRAME: &str = "empty frame";
 
 /// The type and framing of a request or response.
 pub(super) type Message = (DecodeAs, Framing<'static>);

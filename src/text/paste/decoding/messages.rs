@@ -3,18 +3,19 @@
 use std::sync::Arc;
 
 use super::{
-    frame::{FrameDecoder, diagnosis_limit_problem, undecoded},
+    diagnosis::{Diagnoser, accept_probe},
+    frame::{FrameDecoder, Message, undecoded},
     item_verdict::add_verdict,
     pairing::{self, LookAhead, is_malformed_newcomer, may_be_unmatched_response, response_ids},
     proposals::{frames_of_type, is_certain, unsplit},
     salvage::{is_outweighed_by_checksum, salvage_batches},
 };
-use crate::message::tree::{Awaited, NoRepair};
+use crate::message::tree::Awaited;
 use crate::protocol::decode::{
     Contexts, DecodeAs, Endpoints, Framing, Identification, IdentifiedMessage, PasteCorrelator,
-    Premises, RequestHeader, RequestState, Requests, SeenRequest, split_messages,
+    RequestHeader, RequestState, Requests, SeenRequest, split_messages,
 };
-use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::protocol::schema::{Catalogue, Direction};
 use crate::text::hextext::Part;
 use crate::text::paste::{
     earlier::EarlierRequest,
@@ -29,14 +30,10 @@ use crate::text::paste::{
         verdict::{Verdict, is_suggested, winner},
     },
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
+    labels::{AROUND_BATCHES, POSSIBLE_RESPONSE, UNRECOGNISED},
     options::{DecodeMode, Purpose},
     signatures::Printable,
 };
-
-/// Labels of undecoded items. They appear as `name` in the JSON output.
-pub(crate) const AROUND_BATCHES: &str = "bytes outside a batch";
-const POSSIBLE_RESPONSE: &str = "possibly a response";
-const UNRECOGNISED: &str = "not recognised as Kafka";
 
 /// Decodes the messages of a paste in order, matching responses to earlier requests.
 pub(super) struct MessageDecoder<'a> {
@@ -56,7 +53,7 @@ pub(super) struct MessageDecoder<'a> {
     pub after_gap: Option<Vec<u8>>,
     /// The index of the preceding item among the requests, if it certainly is one.
     previous_request: Option<usize>,
-    n_malformed: usize,
+    diagnoser: Diagnoser,
 }
 
 /// One frame, with what its header or its correlation id suggests.
@@ -87,7 +84,7 @@ impl MessageDecoder<'_> {
             look_ahead: None,
             after_gap: None,
             previous_request: None,
-            n_malformed: 0,
+            diagnoser: Diagnoser::default(),
         }
     }
 
@@ -142,6 +139,19 @@ impl MessageDecoder<'_> {
             self.decode_frame(&self.frame(chunk, proposal), &source, visitor)?;
         }
         Ok(())
+    }
+
+    /// Emits all of `chunk` as one request or response.
+    pub(super) fn decode_whole<V: PasteVisitor>(
+        &mut self,
+        (decode_as, framing): Message,
+        chunk: &Part,
+        source: &SourceMap,
+        visitor: &mut V,
+    ) -> Result<(), V::Error> {
+        self.set_mode(DecodeMode::Messages(decode_as));
+        let whole = IdentifiedMessage { decode_as, ..unsplit(chunk, framing) };
+        self.decode_frame(&self.frame(chunk, whole), source, visitor)
     }
 
     /// The response that the caller or the label of `chunk` names, unless the rest of the paste shows
@@ -338,7 +348,7 @@ impl MessageDecoder<'_> {
         let may_diagnose = visitor.purpose() == Purpose::Display && !frame.ends_at_gap;
         if let Some(FrameType::Request(framing)) = &mut ty
             && may_diagnose
-            && self.n_malformed < MAX_DIAGNOSED
+            && self.diagnoser.n_malformed < MAX_DIAGNOSED
         {
             *framing = self.frames.settle_framing(
                 (DecodeAs::Requests, *framing),
@@ -366,13 +376,17 @@ impl MessageDecoder<'_> {
             }
             // A gap at the end of the frame already explains its errors.
             if let Some(ty) = ty.filter(|_| item.tree.needs_diagnosis() && !frame.ends_at_gap) {
-                self.diagnose(ty, (own_idx, answered), bytes, &mut item);
+                let request = answered.and_then(|idx| self.correlator.requests.get(idx));
+                self.diagnoser.diagnose(self.frames, ty, request, bytes, &mut item);
+                if let Some((idx, at_end)) = own_idx.zip(self.look_ahead) {
+                    accept_probe(idx, at_end, &mut item);
+                }
                 if let Some(best) = winner(&identity.ranking) {
                     self.frames.diagnose_labelled(best, bytes, &mut item.tree);
                 }
             }
             if identity.is_guess {
-                let diagnoses = !frame.ends_at_gap && self.n_malformed <= MAX_GUESSED;
+                let diagnoses = !frame.ends_at_gap && self.diagnoser.n_malformed <= MAX_GUESSED;
                 let ranked = (identity.ranking.as_slice(), hints.first().cloned());
                 self.frames.add_rival_types(&mut item, ranked, bytes, diagnoses, self.awaited(way));
                 let chosen = item.tree.readings().get(visitor.chosen_reading());
@@ -481,38 +495,6 @@ impl MessageDecoder<'_> {
             is_in_stream: bytes.len() < chunk.bytes.len(),
             has_raw_tokens: self.correlator.has_raw_tokens(),
             may_search: false,
-        }
-    }
-
-    /// Diagnoses the malformed `item`, which is the request `own` or responds to `answered`.
-    fn diagnose(
-        &mut self,
-        ty: FrameType,
-        (own, answered): (Option<usize>, Option<usize>),
-        bytes: &[u8],
-        item: &mut PasteItem,
-    ) {
-        self.n_malformed += usize::from(ty.message().is_some());
-        if self.n_malformed > MAX_DIAGNOSED {
-            return item.tree.add_problem(diagnosis_limit_problem());
-        }
-        let anchors =
-            answered.and_then(|idx| self.correlator.requests.get(idx)).map(|it| it.anchors());
-        let premises = Premises {
-            is_api_confirmed: anchors.is_some(),
-            request: anchors.as_ref(),
-            ..Premises::default()
-        };
-        self.frames.diagnose_as(ty, premises, bytes, &mut item.tree);
-        // A client may try any version of ApiVersions, and learns the known ones from the answer.
-        let is_probe =
-            item.header().is_some_and(|it| it.api == ApiKey::API_VERSIONS && it.plan.is_none());
-        if is_probe
-            && own
-                .zip(self.look_ahead)
-                .is_some_and(|(idx, at_end)| pairing::is_answered(at_end(), idx))
-        {
-            item.tree.set_repair(Err(NoRepair::Valid));
         }
     }
 }

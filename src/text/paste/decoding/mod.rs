@@ -2,6 +2,7 @@
 //! `identify` gives it.
 
 mod content;
+mod diagnosis;
 pub(super) mod frame;
 mod heading;
 mod item_verdict;
@@ -10,6 +11,7 @@ pub(super) mod pairing;
 pub(super) mod parts;
 mod proposals;
 mod salvage;
+mod saved;
 pub(super) mod secret_text;
 pub(super) mod stated_request;
 mod structure;

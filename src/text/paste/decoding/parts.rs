@@ -1,16 +1,20 @@
 //! Decodes the parts of one interpretation: splits them at gaps and dispatches on the mode.
 
+use std::ops::Range;
+
 use super::{
     content::decode_content, heading::stated_mode, messages::MessageDecoder, pairing::LookAhead,
-    salvage::salvage_batches, stated_request::decode_stated_requests, structure::decode_structure,
+    salvage::salvage_batches, saved::decode_saved, stated_request::decode_stated_requests,
+    structure::decode_structure,
 };
-use crate::message::tree::{NodeId, Secrecy, Tree};
+use crate::message::tree::{Comment, NodeId, Omission, Omissions, Secrecy, Tree};
 use crate::protocol::decode::{RequestHeader, Requests};
 use crate::protocol::event::{Code, Role};
 use crate::protocol::schema::{
     Catalogue,
     secrets::{connect::is_config_fragment, secret_fields},
 };
+use crate::protocol::wire::{BufferId, Span};
 use crate::source::log_segment::METADATA_TOPIC;
 use crate::text::hextext::Part;
 use crate::text::paste::{
@@ -19,12 +23,11 @@ use crate::text::paste::{
     gaps::{remaining_after_gap, split_at, split_at_gaps},
     identify::raw_evidence::first_credential,
     item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    labels::AFTER_GAP,
     metadata_log::{METADATA_NOTE, is_metadata_log},
     options::{Controls, DecodeMode, PasteOptions, Purpose},
+    saved::{Saved, SavedKind, SavedType},
 };
-
-/// Label of undecodable bytes after a gap. It appears as `name` in the JSON output.
-const AFTER_GAP: &str = "bytes behind a gap";
 
 /// Decodes parts in order, so that a response is matched with a request from an earlier part.
 pub(crate) struct PartDecoder<'v, V> {
@@ -32,6 +35,8 @@ pub(crate) struct PartDecoder<'v, V> {
     given_mode: DecodeMode,
     /// That, or else what the current part states.
     mode: DecodeMode,
+    /// The type that the current part was saved with, unless the caller has named one.
+    saved_type: Option<SavedType>,
     messages: MessageDecoder<'v>,
     visitor: WithOptions<'v, V>,
 }
@@ -48,6 +53,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         PartDecoder {
             given_mode: options.mode,
             mode: options.mode,
+            saved_type: None,
             messages,
             visitor: WithOptions {
                 inner: visitor,
@@ -56,6 +62,9 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
                 is_in_harmless_message: false,
                 lacks_start: false,
                 mask: &|_| {},
+                has_secret_comments: false,
+                saved: Saved::default(),
+                gap_before: None,
             },
         }
     }
@@ -84,6 +93,12 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         self
     }
 
+    /// Shows the comments only together with secrets, if they may repeat one.
+    pub(crate) fn with_secret_comments(mut self, are_secret: bool) -> Self {
+        self.visitor.has_secret_comments = are_secret;
+        self
+    }
+
     pub(crate) fn visitor(&mut self) -> &mut V {
         self.visitor.inner
     }
@@ -93,7 +108,19 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     }
 
     pub(crate) fn decode(&mut self, part: &Part) -> Result<(), V::Error> {
-        self.choose_mode(part);
+        self.decode_saved(part, None)
+    }
+
+    /// Like [`Self::decode`], with what a file of saved pastes says about `part`.
+    pub(crate) fn decode_saved(
+        &mut self,
+        part: &Part,
+        saved: Option<&Saved>,
+    ) -> Result<(), V::Error> {
+        self.choose_mode(part, saved.map(|it| it.ty));
+        self.visitor.saved = saved.cloned().unwrap_or_default();
+        let first_gap = part.holes.first().filter(|gap| gap.at == 0 && !part.bytes.is_empty());
+        self.visitor.gap_before = first_gap.map(|gap| Omission { len: gap.len });
         // Bytes at the start of the next chunk that belong to a message interrupted by the gap.
         let mut remaining = None;
         let chunks = split_at_gaps(part);
@@ -103,9 +130,10 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             let is_login = self.messages.correlator.requests.is_authenticating(part.way);
             let is_secret = is_login || self.visitor.last_had_secrets;
             self.visitor.lacks_start = idx == 0 && self.lacks_start(part);
-            // A grid with its tree is one message, so no other starts within it.
-            let is_one_message = part.heading.is_some();
-            let must_resync = idx > 0 || (is_login || is_one_message) && self.visitor.lacks_start;
+            // A grid with its tree is one message, and so is a saved part. No other starts within it.
+            let is_one_message = part.heading.is_some() || self.saved_type.is_some();
+            let is_start_unknown = self.visitor.lacks_start && self.saved_type.is_none();
+            let must_resync = idx > 0 || (is_login || is_one_message) && is_start_unknown;
             let start = match (must_resync, self.mode) {
                 (false, _) => 0,
                 _ if is_one_message => chunk.bytes.len(),
@@ -130,16 +158,17 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         Ok(())
     }
 
-    /// Takes the type that the tree of `part` states, unless the caller has named one.
-    fn choose_mode(&mut self, part: &Part) {
+    /// Takes the `saved` type of `part`, or the one that its tree states, unless the caller has named one.
+    fn choose_mode(&mut self, part: &Part, saved: Option<SavedType>) {
         let (catalogue, requests) =
             (self.messages.frames.catalogue, &self.messages.correlator.requests);
         let is_open = matches!(self.given_mode, DecodeMode::Auto);
         let stated = if is_open { stated_mode(catalogue, requests, part) } else { None };
         self.mode = stated.unwrap_or(self.given_mode);
         self.messages.set_mode(self.mode);
-        self.messages.frames.is_type_guessed =
-            is_open && part.heading.as_ref().is_some_and(|it| it.is_guess);
+        self.saved_type = saved.filter(|it| is_open && !matches!(it.kind, SavedKind::Unknown));
+        self.messages.frames.is_type_guessed = self.saved_type.is_some_and(|it| it.is_guess)
+            || is_open && part.heading.as_ref().is_some_and(|it| it.is_guess);
     }
 
     /// Whether `part` starts after a gap, and not with a request header, with or without a size.
@@ -156,7 +185,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
     /// record batches.
     fn report_skipped(
         &mut self,
-        skipped: Part,
+        mut skipped: Part,
         is_message_tail: bool,
         may_continue_secret: bool,
     ) -> Result<(), V::Error> {
@@ -166,7 +195,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             "their offset within a message is unknown"
         };
         let len = skipped.bytes.len();
-        let source = SourceMap::new(skipped.places);
+        let source = SourceMap::take_from(&mut skipped);
         let is_secret = may_continue_secret
             || is_config_fragment(&skipped.bytes)
             || !is_message_tail && first_credential(&skipped.bytes).is_some();
@@ -189,10 +218,20 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
 
     /// Decodes contiguous bytes.
     fn decode_chunk(&mut self, mut chunk: Part) -> Result<(), V::Error> {
-        let source = SourceMap::new(std::mem::take(&mut chunk.places));
+        let source = SourceMap::take_from(&mut chunk);
         let (mode, frames) = (self.mode, self.messages.frames);
         // A gap at the end already explains the errors, so they need no diagnosis.
         let purpose = if chunk.holes.is_empty() { self.visitor.purpose() } else { Purpose::Trial };
+        if let Some(ty) = self.saved_type {
+            return decode_saved(
+                &mut self.messages,
+                ty,
+                purpose,
+                &chunk,
+                source,
+                &mut self.visitor,
+            );
+        }
         let item = match mode {
             DecodeMode::Auto | DecodeMode::Api(_) | DecodeMode::Messages(_)
                 if chunk.bytes.is_empty() =>
@@ -248,8 +287,8 @@ fn mask_undecoded(tree: &mut Tree) {
     }
 }
 
-/// Applies the topic of batches and the `show_secrets` option to every item on its way to the caller's
-/// visitor.
+/// Gives every item the topic of its batches, its comments and the `show_secrets` option, on its way to
+/// the caller's visitor.
 struct WithOptions<'v, V> {
     inner: &'v mut V,
     show_secrets: bool,
@@ -259,6 +298,31 @@ struct WithOptions<'v, V> {
     /// Whether the current bytes follow a gap at the start of their part.
     lacks_start: bool,
     mask: &'v dyn Fn(&mut PasteItem),
+    has_secret_comments: bool,
+    /// These two are for the first item of the current part, which takes them.
+    saved: Saved,
+    gap_before: Option<Omission>,
+}
+
+impl<V> WithOptions<'_, V> {
+    /// Gives `item` what the text says about its bytes.
+    fn annotate(&mut self, PasteItem { tree, source, .. }: &mut PasteItem) {
+        let (saved, len) = (std::mem::take(&mut self.saved), tree.frame_len());
+        let secret =
+            |it: Range<usize>| Span::new(BufferId::FRAME, it.start.min(len), it.end.min(len));
+        if !saved.secrets.is_empty() {
+            tree.add_secrets(saved.secrets.into_iter().map(secret).collect());
+        }
+        let mut comments = Vec::from_iter(source.comments(len).chain(saved.inner_comments));
+        comments.iter_mut().for_each(|it: &mut Comment| it.is_secret = self.has_secret_comments);
+        if !comments.is_empty() {
+            tree.set_comments(comments);
+        }
+        tree.set_omissions(Omissions {
+            before: self.gap_before.take(),
+            after: source.gap_after(len),
+        });
+    }
 }
 
 impl<V: PasteVisitor> PasteVisitor for WithOptions<'_, V> {
@@ -282,6 +346,7 @@ impl<V: PasteVisitor> PasteVisitor for WithOptions<'_, V> {
             item.apply_topic(METADATA_TOPIC);
             note = Some(PasteNote::hint(&item.source, METADATA_NOTE.to_owned()));
         }
+        self.annotate(&mut item);
         self.mask(&mut item);
         if self.show_secrets {
             item.tree.set_secrecy(Secrecy::Show);

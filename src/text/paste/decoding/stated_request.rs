@@ -60,6 +60,18 @@ pub(crate) fn decode_stated_requests(
     }
 }
 
+/// All of `bytes` as one request, whose header names another API or version.
+pub(super) fn decode_stated_request(
+    decoder: FrameDecoder,
+    (api, version): (ApiKey, i16),
+    framing: Framing<'static>,
+    bytes: &[u8],
+    source: &SourceMap,
+) -> PasteItem {
+    StatedRequest { decoder, api, version, purpose: Purpose::Display }
+        .message(framing, bytes, source)
+}
+
 fn is_sized_request(frame: &[u8]) -> bool {
     frame.split_first_chunk().is_some_and(|(size, rest)| {
         rest.len() >= MIN_HEADER_BYTES
@@ -153,7 +165,7 @@ impl StatedRequest {
 }
 
 /// The API and version in the request header.
-fn header(framing: Framing<'_>, bytes: &[u8]) -> Option<(ApiKey, i16)> {
+pub(super) fn header(framing: Framing<'_>, bytes: &[u8]) -> Option<(ApiKey, i16)> {
     let &[a, b, c, d] = bytes.get(header_offset(framing)..)?.first_chunk::<4>()?;
     Some((ApiKey(i16::from_be_bytes([a, b])), i16::from_be_bytes([c, d])))
 }

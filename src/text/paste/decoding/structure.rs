@@ -53,7 +53,19 @@ pub(super) fn decode_structure(
         }
         _ => plan_from_prefix(catalogue, plan, bytes)?,
     };
-    let mut item = frames.structure(plan, lead, bytes, &source);
+    Ok(decode_plan_exactly(frames, plan, lead, purpose, bytes, &source))
+}
+
+/// Like [`decode_structure`], whatever version the bytes state.
+pub(super) fn decode_plan_exactly(
+    frames: &FrameDecoder,
+    plan: &'static Plan,
+    lead: StructurePrefix,
+    purpose: Purpose,
+    bytes: &[u8],
+    source: &SourceMap,
+) -> PasteItem {
+    let mut item = frames.structure(plan, lead, bytes, source);
     let tree = &mut item.tree;
     if purpose == Purpose::Display && !tree.is_type_guessed() {
         tree.judge_body(plan);
@@ -61,7 +73,7 @@ pub(super) fn decode_structure(
     if purpose == Purpose::Display && tree.has_errors() {
         frames.diagnose_structure(plan, lead, bytes, tree);
     }
-    Ok(item)
+    item
 }
 
 /// The plan for the version in the structure's first field, if it has such a field.

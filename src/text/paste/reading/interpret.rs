@@ -11,10 +11,10 @@ use super::{
 use crate::protocol::payload::Token;
 use crate::protocol::records::decompressed;
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{self, LineColumn, ParseError, ParseOutcome, Part};
+use crate::text::hextext::{self, Family, LineColumn, ParseError, ParseOutcome, Part};
 use crate::text::paste::{
     error::PasteError, identify::self_evident::MAX_PROBE_BYTES, log_numbers, options::PasteOptions,
-    signatures,
+    saved::Saved, signatures,
 };
 use crate::traffic::capture::{Format, broker_text_file};
 
@@ -46,6 +46,26 @@ pub(crate) fn interpret(
         best: ranked.next().ok_or(PasteError::Empty)?,
         alternatives: ranked.collect(),
     })
+}
+
+/// The only interpretation of saved pastes.
+pub(crate) fn interpret_saved(
+    catalogue: &'static Catalogue,
+    messages: Vec<(Part, Saved)>,
+    options: PasteOptions,
+) -> Result<Interpretations, PasteError> {
+    let (parts, saved) = messages.into_iter().unzip();
+    let (notation, evidence) = ("saved pastes", "the first line says so".to_owned());
+    let parsed = ParsedBytes {
+        notation,
+        family: Some(Family::Hex),
+        evidence,
+        parts,
+        saved,
+        ..raw_bytes(&[])
+    };
+    let best = rank(catalogue, options.mode, vec![parsed]).pop().ok_or(PasteError::Empty)?;
+    Ok(Interpretations { best, alternatives: Vec::new() })
 }
 
 /// Where `parts` start, if each is the ruler of a grid, which a browser copies as one digit per line.
@@ -127,6 +147,7 @@ pub(crate) fn raw_bytes(bytes: &[u8]) -> ParsedBytes {
         is_table: false,
         evidence: "the input is not text".into(),
         parts: vec![part],
+        saved: Vec::new(),
         warnings: Vec::new(),
         has_skipped_bytes: false,
         doubts: Vec::new(),

@@ -6,7 +6,7 @@ use super::{
     trial::{Fit, Trial, try_parts},
 };
 use crate::protocol::schema::Catalogue;
-use crate::text::hextext::{Gap, Note, ParseWarning, Part};
+use crate::text::hextext::{ParseWarning, Part};
 use crate::text::paste::{
     identify::{
         evidence::CONVINCING,
@@ -159,16 +159,6 @@ fn likely_counts(parts: &[Part], trials: &[Trial]) -> Vec<usize> {
 /// One part with the bytes, gaps and comments of all `pieces` and the label of the first.
 fn concatenate(pieces: &[Part]) -> Part {
     let mut whole = pieces.first().cloned().unwrap_or_default();
-    for piece in pieces.iter().skip(1) {
-        let shift = whole.bytes.len();
-        whole.holes.extend(piece.holes.iter().map(|gap| Gap { at: gap.at + shift, ..*gap }));
-        whole.notes.extend(piece.notes.iter().map(|note| Note {
-            at: note.at + shift,
-            end: note.end + shift,
-            ..note.clone()
-        }));
-        whole.bytes.extend(&piece.bytes);
-        whole.places.extend(&piece.places);
-    }
+    pieces.iter().skip(1).for_each(|piece| whole.append(piece));
     whole
 }

@@ -54,8 +54,8 @@ fn join_size_prefixes(parts: Vec<Part>) -> Vec<Part> {
     for part in parts {
         match joined.last_mut() {
             Some(prefix) if part.bytes.len() > 4 && as_size(prefix) == Some(part.bytes.len()) => {
-                prefix.bytes.extend(part.bytes);
-                prefix.places.extend(part.places);
+                // A length that is right proves that nothing is missing.
+                prefix.append(&Part { holes: Vec::new(), notes: Vec::new(), ..part });
             }
             _ => joined.push(part),
         }

@@ -14,14 +14,13 @@ use crate::protocol::event::Severity;
 use crate::protocol::schema::Catalogue;
 use crate::text::hextext::{Candidate, Family, LineColumn, ParseWarning, Part, are_frames};
 use crate::text::paste::{
-    decoding::{
-        frame::FrameDecoder, messages::AROUND_BATCHES, parts::PartDecoder,
-        stated_request::decode_stated_requests,
-    },
+    decoding::{frame::FrameDecoder, parts::PartDecoder, stated_request::decode_stated_requests},
     error::PasteError,
     identify::raw_evidence::is_size_prefixed,
     item::{ItemKind, NoteKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    labels::AROUND_BATCHES,
     options::{DecodeMode, PasteOptions, Purpose},
+    saved::Saved,
 };
 
 /// The bytes obtained by parsing the input in one notation.
@@ -36,6 +35,8 @@ pub(crate) struct ParsedBytes {
     /// Why the text matches the notation, as a short phrase.
     pub evidence: String,
     pub(crate) parts: Vec<Part>,
+    /// What the file says about each part, if the input is saved pastes.
+    pub saved: Vec<Saved>,
     pub warnings: Vec<ParseWarning>,
     /// Whether a warning names lines whose bytes are in no part.
     pub has_skipped_bytes: bool,
@@ -146,6 +147,7 @@ impl From<Candidate> for ParsedBytes {
             family: Some(candidate.family),
             evidence: candidate.evidence,
             parts: candidate.parts,
+            saved: Vec::new(),
             warnings: candidate.warnings,
             has_skipped_bytes: false,
             doubts: Vec::new(),
@@ -156,6 +158,16 @@ impl From<Candidate> for ParsedBytes {
 impl ParsedBytes {
     pub(crate) fn is_doubtful(&self) -> bool {
         !self.doubts.is_empty()
+    }
+
+    /// Each part, with what a file of saved pastes says about it.
+    pub(crate) fn saved_parts(&self) -> impl Iterator<Item = (&Part, Option<&Saved>)> {
+        self.parts.iter().enumerate().map(|(idx, part)| (part, self.saved.get(idx)))
+    }
+
+    pub(crate) fn has_comments(&self) -> bool {
+        self.parts.iter().any(|part| !part.comments.is_empty())
+            || self.saved.iter().any(|saved| !saved.inner_comments.is_empty())
     }
 
     /// Whether any bytes are the spaces that replaced a prompt.

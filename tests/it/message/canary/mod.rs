@@ -6,6 +6,7 @@
 
 mod command_lines;
 mod commands;
+mod comments;
 mod kinds;
 mod library;
 mod losses;

@@ -86,6 +86,9 @@ fn hex(
     if let Some(severity) = run.problem {
         write!(out, " {}", severity_class(severity))?;
     }
+    if run.is_commented {
+        write!(out, " commented")?;
+    }
     write!(out, "\" data-n=\"{n}\"")?;
     if is_first {
         write!(out, " id=\"{}\"", ids.bytes(run.node))?;

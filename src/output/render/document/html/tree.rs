@@ -79,7 +79,8 @@ impl Table<'_> {
         row.range(out, self.n_bytes, self.ids)?;
         // HTML wraps long lines, so the meaning is not truncated.
         let meaning = full_meaning(tree, id, wording).unwrap_or_default();
-        write!(out, "<td class=\"about\">{}", Markup(&meaning))?;
+        let class = if tree.is_commented(id) { "about comment" } else { "about" };
+        write!(out, "<td class=\"{class}\">{}", Markup(&meaning))?;
         if let Some(url) = self.records_url
             && tree.node(id).is_some_and(|node| node.role == Role::Records)
         {

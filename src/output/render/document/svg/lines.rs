@@ -126,6 +126,7 @@ fn grid_row(row: &GridRow, width: usize) -> Vec<TextSpan> {
 fn run_class(run: &ByteRun) -> &'static str {
     match run.problem {
         Some(Severity::Warning | Severity::Error) => "wrong",
+        _ if run.is_commented => "commented",
         _ => section_class(run.section),
     }
 }

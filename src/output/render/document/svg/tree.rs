@@ -3,19 +3,20 @@
 use unicode_width::UnicodeWidthStr;
 
 use super::{SvgImage, TextSpan, Truncation};
-use crate::analysis::model::node_text;
+use crate::analysis::model::{node_text, row_comments};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::{
     document::{html::section_class, section::MessageSection},
     message::ValueText,
     names::Names,
-    text::cut_to_width,
+    text::{cut_to_width, wrap_anywhere},
 };
 
 /// Maximum column widths; the name's includes its tree-drawing prefix.
 const MAX_NAME_WIDTH: usize = 44;
 const MAX_TYPE_WIDTH: usize = 24;
 const MAX_VALUE_WIDTH: usize = 44;
+const MAX_COMMENT_WIDTH: usize = 60;
 
 /// The cells of one line.
 struct TreeRow {
@@ -26,6 +27,7 @@ struct TreeRow {
     ty: String,
     value: String,
     range: String,
+    comments: String,
 }
 
 /// Adds the first `max_rows` rows of the tree.
@@ -35,19 +37,31 @@ pub(super) fn tree(image: &mut SvgImage, message_section: &MessageSection<'_>, m
     let name_width = widest(&|row| row.branch.width() + row.name.width());
     let type_width = widest(&|row| row.ty.width());
     let value_width = widest(&|row| row.value.width());
+    let range_width = widest(&|row| row.range.width());
     let pad = |used: usize, width: usize| " ".repeat(width.saturating_sub(used) + 2);
     image.lines.push(Vec::new());
     for row in rows {
         let name_pad = pad(row.branch.width() + row.name.width(), name_width);
         let type_pad = pad(row.ty.width(), type_width);
         let value_pad = pad(row.value.width(), value_width);
-        image.lines.push(vec![
+        let mut line = vec![
             TextSpan::new("soft", row.branch),
             TextSpan::new(row.classes.0, row.name),
             TextSpan::new("soft", format!("{name_pad}{}{type_pad}", row.ty)),
             TextSpan::new(row.classes.1, row.value),
             TextSpan::new("soft", format!("{value_pad}{}", row.range)),
-        ]);
+        ];
+        if row.comments.is_empty() {
+            image.lines.push(line);
+            continue;
+        }
+        let range_at = name_width + type_width + value_width + 6;
+        let mut indent = pad(row.range.width(), range_width);
+        for text in wrap_anywhere(&row.comments, MAX_COMMENT_WIDTH) {
+            line.push(TextSpan::new("comment", indent + &text));
+            image.lines.push(std::mem::take(&mut line));
+            indent = pad(0, range_at + range_width);
+        }
     }
     let more = message_section.tree.n_whole_nodes() - message_section.tree.len().min(max_rows);
     if more > 0 {
@@ -77,6 +91,7 @@ fn rows(message_section: &MessageSection<'_>, max_rows: usize) -> Vec<TreeRow> {
             ty: cut_to_width(&columns.ty, MAX_TYPE_WIDTH),
             value: value.fitted(MAX_VALUE_WIDTH, Names::NONE),
             range: columns.range,
+            comments: row_comments(tree, id),
         })
     };
     tree.nodes().take(max_rows).filter_map(row).collect()

@@ -1,0 +1,146 @@
+//! Reads saved pastes. People may have edited the file, so every line is checked.
+
+use std::ops::Range;
+
+use super::{GAP, MARK, SECRET, SavedType, VERSION};
+use crate::message::tree::{Comment, Place};
+use crate::text::hextext::{self, Gap, LineColumn, ParseError, Part};
+
+/// Enough for the first line in any encoding, after blank lines and the fence of a code block.
+pub(crate) const MAX_START_BYTES: usize = 256;
+
+/// What the file says about one part besides its bytes.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Saved {
+    pub ty: SavedType,
+    /// The bytes that were masked, which their type alone may not show.
+    pub secrets: Vec<Range<usize>>,
+    /// The comments on decompressed bytes.
+    pub inner_comments: Vec<Comment>,
+}
+
+/// What follows the `#` of a line without bytes.
+pub(super) enum Remark<'t> {
+    /// The first line of a file, with its version.
+    Mark(&'t str),
+    Type(SavedType),
+    Secret(Place),
+    Ranged(Place, &'t str),
+    Heading(&'t str),
+}
+
+impl Remark<'_> {
+    pub(super) fn of(text: &str) -> Remark<'_> {
+        let mark =
+            MARK.strip_prefix("# ").and_then(|mark| text.strip_prefix(mark)?.strip_prefix(' '));
+        if let Some(version) = mark.filter(|it| it.parse::<u32>().is_ok()) {
+            return Remark::Mark(version);
+        }
+        if let Some((place, "")) = text.strip_prefix(SECRET).and_then(split_range) {
+            return Remark::Secret(place);
+        }
+        if let Some((place, text)) = split_range(text) {
+            return Remark::Ranged(place, text);
+        }
+        SavedType::parse(text).map_or(Remark::Heading(text), Remark::Type)
+    }
+}
+
+/// The range that `text` starts with, as in `[1:0x0011, 9B]`, and the text after it.
+fn split_range(text: &str) -> Option<(Place, &str)> {
+    let (range, rest) = text.strip_prefix('[')?.split_once("B]")?;
+    let (start, len) = range.split_once(", ")?;
+    let (buffer, at) = start.split_once(':').unwrap_or(("0", start));
+    let at = usize::from_str_radix(at.strip_prefix("0x")?, 16).ok()?;
+    let place = Place { buffer: buffer.parse().ok()?, at, end: at.checked_add(len.parse().ok()?)? };
+    Some((place, rest.trim()))
+}
+
+/// The lines of `text` with their numbers, without blank lines and the fences of a code block.
+fn lines(text: &str) -> impl Iterator<Item = (u32, &str)> {
+    let lines = (1..).zip(text.trim_start_matches('\u{feff}').lines());
+    lines.filter(|(_, line)| !line.trim().is_empty() && !line.trim_start().starts_with("```"))
+}
+
+/// Whether `input` starts like saved pastes, of any version.
+pub(crate) fn is_saved_form(input: &[u8]) -> bool {
+    // The rest is left out, because it need not be text.
+    let start = input
+        .get(..MAX_START_BYTES)
+        .unwrap_or(input)
+        .iter()
+        .filter(|it| it.is_ascii() && **it != 0);
+    let start = String::from_iter(start.map(|&byte| char::from(byte)));
+    let first = lines(&start).next().and_then(|(_, line)| line.trim().strip_prefix('#'));
+    first.is_some_and(|text| matches!(Remark::of(text.trim()), Remark::Mark(_)))
+}
+
+/// The messages of `input`; `None` if it is not in the saved form.
+pub(crate) fn read_saved(input: &[u8]) -> Option<Result<Vec<(Part, Saved)>, ParseError>> {
+    let text = is_saved_form(input).then(|| hextext::decoded_text(input))??;
+    let mut messages = vec![(Part::default(), Saved::default())];
+    let result = lines(&text).try_for_each(|(number, line)| read_line(&mut messages, number, line));
+    // The first has the lines above any heading, which seldom have bytes.
+    if let [(above, _), (first, _), ..] = messages.as_mut_slice()
+        && above.bytes.is_empty()
+    {
+        first.comments.splice(0..0, above.comments.drain(..));
+        messages.remove(0);
+    }
+    messages.iter_mut().for_each(|(part, _)| part.comments.sort_by_key(|it| it.bytes.start));
+    Some(result.map(|()| messages))
+}
+
+fn read_line(messages: &mut Vec<(Part, Saved)>, number: u32, line: &str) -> Result<(), ParseError> {
+    let place = |word: &str| {
+        let before = line.substr_range(word).and_then(|range| line.get(..range.start));
+        LineColumn { line: number, column: before.map_or(0, |it| it.chars().count()) as u32 + 1 }
+    };
+    let error = |word: &str, expected: &str| ParseError {
+        place: place(word),
+        found: format!("`{}`", String::from_iter(word.chars().take(20))),
+        expected: expected.to_owned(),
+    };
+    let Some((part, saved)) = messages.last_mut() else { return Ok(()) };
+    let (data, text) = line.split_once('#').unwrap_or((line, ""));
+    let (data, text, start) = (data.trim(), text.trim(), part.bytes.len());
+    if let Some(rest) = data.strip_prefix(GAP) {
+        let count = rest.split_whitespace().next();
+        let len = count.map(|it| it.parse().map_err(|_| error(it, "the number of omitted bytes")));
+        part.holes.push(Gap { at: start, len: len.transpose()?, place: place(data) });
+    } else {
+        for word in data.split_whitespace() {
+            let bytes =
+                hex::decode(word).map_err(|_| error(word, "two hex digits for each byte"))?;
+            let first = place(word);
+            let columns = (first.column..).step_by(2).take(bytes.len());
+            part.places.extend(columns.map(|column| LineColumn { column, ..first }));
+            part.bytes.extend(bytes);
+        }
+    }
+    let (bytes, text) = match if data.is_empty() { Remark::of(text) } else { Remark::Heading(text) }
+    {
+        Remark::Mark(VERSION) => return Ok(()),
+        Remark::Mark(version) => {
+            return Err(error(version, "version 1; a later release has saved this file"));
+        }
+        Remark::Type(ty) => {
+            messages.push((Part::default(), Saved { ty, ..Saved::default() }));
+            return Ok(());
+        }
+        Remark::Secret(place) => {
+            saved.secrets.push(place.at..place.end);
+            return Ok(());
+        }
+        Remark::Ranged(place, text) if place.buffer > 0 => {
+            saved.inner_comments.push(Comment::new(place, text));
+            return Ok(());
+        }
+        Remark::Ranged(place, text) => (place.at..place.end, text),
+        Remark::Heading(text) => (start..part.bytes.len(), text),
+    };
+    if !text.is_empty() {
+        part.comments.push(hextext::Comment { bytes, text: text.to_owned() });
+    }
+    Ok(())
+}
