@@ -196,11 +196,13 @@ fn messages(blocks: Vec<Block>) -> (Vec<RawPart>, Vec<RawError>) {
             Block::Grid(grid) => grid,
         };
         omissions.extend(above.take_if(|tree| !grid.may_belong_to(tree)).map(lone_tree));
-        let tree = above.take().or_else(|| {
-            blocks.next_if_map(|next| match next {
-                Block::Tree(tree) if tree.size.is_none_or(|size| size == grid.size()) => Ok(tree),
-                other => Err(other),
-            })
+        let is_own = |next: &Block| match next {
+            Block::Tree(tree) => tree.size.is_none_or(|size| size == grid.size()),
+            Block::Grid(_) => false,
+        };
+        let tree = above.take().or_else(|| match blocks.next_if(is_own)? {
+            Block::Tree(tree) => Some(tree),
+            Block::Grid(_) => None,
         });
         let at = grid.at;
         match grid.into_part(tree) {
