@@ -99,17 +99,6 @@ pub(crate) fn check(
     .0
 }
 
-/// The entries with all their occurrences, for a comparison. `focus` is that of the filter behind `keep`.
-pub(crate) fn all_entries(
-    session: &Session,
-    index: &Index,
-    keep: ExchangeFilter<'_>,
-    focus: &Focus<'_>,
-) -> Vec<Entry> {
-    let options = Options { extent: Extent::All, slow: None };
-    check_with_history(session, index, &Endings::of(session, index), keep, focus, options).0
-}
-
 /// Like [`check`], but also returns the history that the detectors have built.
 /// `focus` is that of the filter behind `keep`.
 pub(crate) fn check_with_history<'a>(

@@ -8,8 +8,11 @@ const MIN_GENERATED_LEN: usize = 5;
 /// So many ids that differ only in a short number come from a counter, as Java's `producer-17` does.
 const MIN_COUNTED_IDS: usize = 10;
 
-/// By client id, the pattern that stands for it, such as `console-consumer-*`.
-pub(super) struct ClientNames<'a>(BTreeMap<&'a str, String>);
+/// The patterns that stand for client ids, such as `console-consumer-*`.
+pub(super) struct ClientNames<'a> {
+    patterns: BTreeMap<&'a str, String>,
+    families: BTreeMap<String, Vec<&'a str>>,
+}
 
 impl<'a> ClientNames<'a> {
     /// Folds the similar ids among those that only one side has.
@@ -24,18 +27,20 @@ impl<'a> ClientNames<'a> {
         });
         let names =
             families.iter().flat_map(|(name, ids)| ids.iter().map(|&id| (id, name.clone())));
-        ClientNames(names.collect())
+        ClientNames { patterns: names.collect(), families }
     }
 
     pub(super) fn of<'n>(&'n self, id: &'n str) -> &'n str {
-        self.0.get(id).map_or(id, String::as_str)
+        self.patterns.get(id).map_or(id, String::as_str)
     }
 
     /// The ids for which `name` stands.
     pub(super) fn ids(&self, name: &str) -> Vec<String> {
-        let folded = self.0.iter().filter(|(_, pattern)| *pattern == name);
-        let ids = Vec::from_iter(folded.map(|(&id, _)| id.to_owned()));
-        if ids.is_empty() { vec![name.to_owned()] } else { ids }
+        let folded = self.families.get(name);
+        folded.map_or_else(
+            || vec![name.to_owned()],
+            |ids| ids.iter().map(|&id| id.to_owned()).collect(),
+        )
     }
 }
 

@@ -4,16 +4,24 @@
 
 mod change;
 mod clients;
+mod configuration;
+mod error_codes;
 mod generated_ids;
+mod latencies;
 mod pairing;
 mod profile;
 mod rates;
+mod scaling;
+mod side;
+mod skew;
 mod summary;
 mod traffic;
+mod variation;
 mod warnings;
 
-pub(crate) use change::{Change, Figure, Shift, What, When};
+pub(crate) use change::{Change, Figure, Shift, Stage, What, When};
+pub(crate) use configuration::Aspect;
 pub(crate) use pairing::{are_equal, pair_exchanges};
-pub(crate) use profile::{Aspect, Side};
+pub(crate) use side::{Known, Side};
 pub(crate) use summary::{Category, MessageSummary, Recurring};
 pub(crate) use traffic::{MIN_RATE_PERIOD, TrafficComparison, compare_traffic};

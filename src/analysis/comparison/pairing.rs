@@ -9,12 +9,14 @@ use std::{
     net::IpAddr,
 };
 
-use foldhash::{HashMap, quality::FixedState};
+use foldhash::{HashMap, HashSet, quality::FixedState};
 
+use super::change::When;
 use crate::analysis::history::{ExchangeFilter, fields::fields};
+use crate::analysis::stats::Losses;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{
-    Entity, Exchange, Index, Kind, PartitionReader, PartitionRules, Session,
+    Entity, Exchange, Index, Kind, PartitionReader, PartitionRules, Session, Status,
 };
 
 /// A client id on one host.
@@ -30,16 +32,23 @@ struct Digest {
     n: u32,
     api: ApiKey,
     is_orphan: bool,
+    /// Whether the capture lacks any bytes of it.
+    is_cut: bool,
     correlation_id: i32,
+    request_size: u32,
     request: u64,
     response: u64,
 }
 
-/// The numbers of the selected exchanges with their counterparts, in the order of the first capture.
-/// Those that only the second has come last.
-pub(crate) fn pair_exchanges(
-    captures: [(&Session, &Index, ExchangeFilter<'_>); 2],
-) -> Vec<[Option<u32>; 2]> {
+pub(crate) struct Pairing {
+    /// The numbers of the selected exchanges with their counterparts, in the order of the first capture.
+    /// Those that only the second has come last.
+    pub(crate) pairs: Vec<[Option<u32>; 2]>,
+    /// The number of the other exchanges, whose counterparts a capture may have missed.
+    pub(crate) n_undecided: usize,
+}
+
+pub(crate) fn pair_exchanges(captures: [(&Session, &Index, ExchangeFilter<'_>); 2]) -> Pairing {
     let [first, second] = captures.map(|(session, index, keep)| clients(session, index, keep));
     let mut matching = Matching::new([&first, &second]);
     matching.pair_by(|_, client| (client.id, client.host));
@@ -59,8 +68,34 @@ pub(crate) fn pair_exchanges(
             );
         }
     }
+    let (n_all, indexes) = (pairs.len(), captures.map(|(_, index, _)| index));
+    let lossy = indexes.map(lossy_hosts);
+    pairs.retain(|numbers| {
+        let mut alone = When::BOTH.into_iter().filter(|side| side.other().of(numbers).is_none());
+        let may_be_missed = alone.any(|side| {
+            let index = side.pick(indexes);
+            let exchange = side.pick(*numbers).and_then(|n| index.exchange(n as usize));
+            exchange
+                .and_then(|it| Some((it.request, index.client_address(it.connection)?)))
+                .is_some_and(|(request, host)| {
+                    // A response without its request is alone because of its own capture.
+                    let missing = if request.is_some() { side.other() } else { side };
+                    missing.of(&lossy)(host)
+                })
+        });
+        !may_be_missed
+    });
     pairs.sort_unstable_by_key(|&[first, second]| (first.is_none(), first, second));
-    pairs
+    Pairing { n_undecided: n_all - pairs.len(), pairs }
+}
+
+/// Tests whether a capture may lack whole requests of a host, which are encrypted or in a gap.
+fn lossy_hosts(index: &Index) -> impl Fn(IpAddr) -> bool {
+    let losses = Losses::of(index);
+    let lossy =
+        losses.affected_exchanges().filter(|it| losses.of_exchange(it).exchanges.is_partial());
+    let hosts = HashSet::from_iter(lossy.filter_map(|it| index.client_address(it.connection)));
+    move |host| hosts.contains(&host) || losses.of_host(host).exchanges.is_partial()
 }
 
 /// Pairs the exchanges of one client and API, from the strongest likeness to the weakest.
@@ -70,6 +105,10 @@ fn align<'d>(
 ) -> Vec<[Option<&'d Digest>; 2]> {
     let mut matching = Matching::new(lists);
     matching.pair_by(|_, it| (it.request, it.response, it.correlation_id));
+    // A message with a gap has another hash, but both captures show its id and its size.
+    let outline = |it: &Digest| (it.correlation_id, it.request_size);
+    let cut = HashSet::from_iter(lists.into_iter().flatten().filter(|it| it.is_cut).map(outline));
+    matching.pair_by(|is_first, it| cut.get(&outline(it)).ok_or(is_first));
     matching.pair_by(|_, it| (it.request, it.response));
     // Nothing shows what a response without its request answers.
     matching.set_aside(|it| it.is_orphan);
@@ -105,7 +144,11 @@ fn clients<'a>(session: &Session, index: &'a Index, keep: ExchangeFilter<'_>) ->
         });
         let Exchange { n, correlation_id, .. } = exchange;
         let (api, is_orphan) = (exchange.api_key(), exchange.request.is_none());
-        let digest = Digest { n, api, is_orphan, correlation_id, request, response };
+        let request_size = exchange.request.map_or(0, |it| it.size);
+        let is_cut =
+            !exchange.is_fully_captured() || exchange.status == Status::ResponseNotCaptured;
+        let digest =
+            Digest { n, api, is_orphan, is_cut, correlation_id, request_size, request, response };
         let key = (exchange.client_id, index.client_address(exchange.connection));
         clients.entry(key).or_default().push(digest);
     }

@@ -1,50 +1,40 @@
 //! Sums up the traffic of one side by client id, host and API.
 
-use std::{collections::BTreeMap, net::IpAddr};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
 
 use foldhash::{HashMap, HashSet};
 
-use crate::analysis::check::Entry;
+use super::{
+    change::When,
+    side::Side,
+    variation::{Counts, N_SLICES, slice_of},
+};
 use crate::analysis::history::{
-    ExchangeFilter, libraries::settings::Setting, periods::Period, waits::is_intended_wait,
+    periods::Period,
+    waits::{Wait, WaitPart, is_wait_unknown},
 };
 use crate::analysis::stats::{
-    Losses, failures,
-    settings::{Stated, settings_by_host},
+    Losses, Precisions, encrypted_kafka, failures, undecoded_connections,
 };
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Exchange, Index, Session};
+use crate::source::session::{Endpoint, Exchange, Index};
 
-/// The number of equal parts of a period, whose rates show how much a rate varies by itself.
-pub(super) const N_SLICES: usize = 6;
-
-/// The exchanges of a capture that `keep` selects and that begin in `period`.
-#[derive(Clone, Copy)]
-pub(crate) struct Side<'a> {
-    pub(crate) session: &'a Session,
-    pub(crate) index: &'a Index,
-    pub(crate) keep: ExchangeFilter<'a>,
-    pub(crate) period: Period,
-    /// The result of `check` with all occurrences, which may lie outside the period.
-    pub(crate) entries: &'a [Entry],
-}
-
-/// Something that a client states in its requests.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Aspect {
-    Setting(Setting),
-    Version(ApiKey),
-}
+/// A connection that lacks a smaller share of its bytes cannot hide a fall by a factor of 1.5.
+const MIN_HIDING_LOSS: f64 = 0.1;
 
 pub(super) struct Profile<'a> {
-    pub(super) period: Period,
+    pub(super) side: Side<'a>,
     /// Sorted by client id, host and API.
     pub(super) usages: Vec<Usage<'a>>,
-    pub(super) statements: Vec<Statement<'a>>,
     /// Those of all exchanges in the period, whatever the filter.
     pub(super) client_ids: HashSet<&'a str>,
     /// The share of the exchanges that lack bytes or their response.
     pub(super) incomplete_share: f64,
+    /// The host and client endpoint of each connection whose requests are encrypted or not captured.
+    unread: BTreeSet<(IpAddr, Endpoint)>,
 }
 
 /// The requests of one API from one client id on one host.
@@ -55,12 +45,14 @@ pub(super) struct Usage<'a> {
     pub(super) api: ApiKey,
     pub(super) exchanges: Vec<u32>,
     pub(super) slices: [Slice; N_SLICES],
-    /// In nanoseconds, without intended waits.
-    pub(super) latencies: Vec<i64>,
+    /// In nanoseconds, without their intended parts.
+    pub(super) waits: Vec<i64>,
     /// Each error code with the number of its exchange.
     pub(super) errors: Vec<(i16, u32)>,
-    pub(super) is_partial: bool,
-    versions: (i16, i16),
+    /// Which figures the capture lacks some of.
+    pub(super) precisions: Precisions,
+    /// Of which it may lack so much that they only seem to be low.
+    pub(super) hidden: Precisions,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -68,41 +60,40 @@ pub(super) struct Slice {
     pub(super) requests: u64,
     pub(super) bytes: u64,
     pub(super) errors: u64,
-}
-
-/// What one client id states on one host.
-pub(super) struct Statement<'a> {
-    pub(super) client_id: &'a str,
-    pub(super) host: Option<IpAddr>,
-    pub(super) aspect: Aspect,
-    pub(super) value: Stated,
+    pub(super) records: u64,
+    /// Only those that were produced.
+    pub(super) batches: u64,
 }
 
 impl<'a> Profile<'a> {
     pub(super) fn of(side: Side<'a>) -> Profile<'a> {
-        let Side { session, index, period, .. } = side;
-        let keep = |exchange: &Exchange| period.contains(exchange.time()) && (side.keep)(exchange);
-        let usages = usages(Side { keep: &keep, ..side }, index);
-        let mut statements = Vec::new();
-        // A client tries its newest version of ApiVersions first, and then the broker's.
-        for usage in usages.iter().filter(|usage| usage.api != ApiKey::API_VERSIONS) {
-            let Usage { client_id, host, api, versions: (min, max), .. } = *usage;
-            let value = Stated::Range { min: min.into(), max: max.into() };
-            statements.push(Statement { client_id, host, aspect: Aspect::Version(api), value });
-        }
-        for ((client_id, _), hosts) in settings_by_host(session, index, &keep) {
-            let client_id = client_id.unwrap_or_default();
-            for (host, config) in hosts {
-                statements.extend(config.stated.into_iter().map(|(setting, value)| Statement {
-                    client_id,
-                    host,
-                    aspect: Aspect::Setting(setting),
-                    value,
-                }));
+        let Side { session, index, .. } = side;
+        let has = |exchange: &Exchange| side.has(exchange);
+        let (counted, losses) = (session.counting_once(index, &has), Losses::of(index));
+        let (mut usages, mut unread) = (HashMap::default(), unread_connections(side));
+        for exchange in index.exchanges().filter_map(counted) {
+            let precisions = losses.of_exchange(&exchange);
+            let is_hiding = precisions.is_partial() && !lacks_little(index, exchange.connection);
+            // A response without its request shows neither its client id nor its API.
+            if exchange.api.is_none() || exchange.request.is_none() {
+                if is_hiding && precisions.exchanges.is_partial() {
+                    unread.insert(exchange.connection);
+                }
+                continue;
+            }
+            let key =
+                (exchange.client_id, index.client_address(exchange.connection), exchange.api_key());
+            let usage = usages.entry(key).or_insert_with(|| Usage::new(index, &exchange));
+            usage.add(side, &exchange);
+            usage.precisions.add(precisions);
+            if is_hiding {
+                usage.hidden.add(precisions);
             }
         }
+        let mut usages = Vec::from_iter(usages.into_values());
+        usages.sort_by_key(|usage| (usage.client_id, usage.host, usage.api));
         let (mut ids, mut n_selected, mut n_incomplete) = (HashSet::default(), 0_u32, 0);
-        for exchange in index.exchanges().filter(|exchange| period.contains(exchange.time())) {
+        for exchange in index.exchanges().filter(|it| side.period.contains(side.end_of(it))) {
             ids.insert(exchange.client_id);
             if (side.keep)(&exchange) {
                 let is_unanswered = exchange.answered && exchange.response.is_none();
@@ -110,9 +101,14 @@ impl<'a> Profile<'a> {
                 n_incomplete += u32::from(is_unanswered || !exchange.is_fully_captured());
             }
         }
-        let client_ids = ids.into_iter().flatten().map(|id| index.name(id)).collect();
-        let incomplete_share = f64::from(n_incomplete) / f64::from(n_selected.max(1));
-        Profile { period, usages, statements, client_ids, incomplete_share }
+        let ends = |n| Some((index.client_address(n)?, index.connection(n)?.client));
+        Profile {
+            side,
+            usages,
+            client_ids: ids.into_iter().flatten().map(|id| index.name(id)).collect(),
+            incomplete_share: f64::from(n_incomplete) / f64::from(n_selected.max(1)),
+            unread: unread.into_iter().filter_map(ends).collect(),
+        }
     }
 
     pub(super) fn n_exchanges(&self) -> usize {
@@ -120,45 +116,65 @@ impl<'a> Profile<'a> {
     }
 }
 
-/// A response without its request shows neither its client id nor its API, and is left out.
-fn usages<'a>(Side { session, keep, period, .. }: Side<'_>, index: &'a Index) -> Vec<Usage<'a>> {
-    let (counted, losses) = (session.counting_once(index, keep), Losses::of(index));
-    let slice_length = period.length() / N_SLICES as i64 + 1;
-    let mut usages = HashMap::default();
-    for exchange in index.exchanges().filter_map(counted) {
-        let Some(((_, version), request)) = exchange.api.zip(exchange.request) else { continue };
-        let (host, api) = (index.client_address(exchange.connection), exchange.api_key());
-        let usage = usages.entry((exchange.client_id, host, api)).or_insert_with(|| Usage {
+impl<'a> Usage<'a> {
+    fn new(index: &'a Index, exchange: &Exchange) -> Usage<'a> {
+        Usage {
             client_id: exchange.client_id.map_or("", |id| index.name(id)),
-            host,
-            api,
+            host: index.client_address(exchange.connection),
+            api: exchange.api_key(),
             exchanges: Vec::new(),
             slices: Default::default(),
-            latencies: Vec::new(),
+            waits: Vec::new(),
             errors: Vec::new(),
-            is_partial: false,
-            versions: (version, version),
-        });
-        usage.exchanges.push(exchange.n);
-        usage.versions = (usage.versions.0.min(version), usage.versions.1.max(version));
-        usage.is_partial |= losses.of_exchange(&exchange).exchanges.is_partial();
-        if !is_intended_wait(session, &exchange) {
-            usage.latencies.extend(exchange.latency());
-        }
-        let n_errors = usage.errors.len();
-        usage.errors.extend(failures(index, &exchange).map(|code| (code, exchange.n)));
-        if let Some(slice) =
-            usage.slices.get_mut(((exchange.time() - period.start) / slice_length) as usize)
-        {
-            slice.requests += 1;
-            slice.bytes += u64::from(request.size);
-            slice.bytes += exchange.response.map_or(0, |response| response.size.into());
-            slice.errors += u64::from(usage.errors.len() > n_errors);
+            precisions: Precisions::default(),
+            hidden: Precisions::default(),
         }
     }
-    let mut usages = Vec::from_iter(usages.into_values());
-    usages.sort_by_key(|usage| (usage.client_id, usage.host, usage.api));
-    usages
+
+    fn add(&mut self, side: Side<'_>, exchange: &Exchange) {
+        let Side { session, index, period, .. } = side;
+        self.exchanges.push(exchange.n);
+        if !exchange.latency_precision().is_partial() && !is_wait_unknown(session, exchange) {
+            let wait = Wait::of(session, index, exchange);
+            self.waits.extend(wait.map(|it| it.total() - it.part(WaitPart::Intended).unwrap_or(0)));
+        }
+        let n_errors = self.errors.len();
+        self.errors.extend(failures(index, exchange).map(|code| (code, exchange.n)));
+        if let Some(slice) = self.slices.get_mut(slice_of(side.end_of(exchange), period)) {
+            let messages = [exchange.request, exchange.response].into_iter().flatten();
+            slice.requests += 1;
+            slice.bytes += messages.map(|message| u64::from(message.size)).sum::<u64>();
+            slice.errors += u64::from(self.errors.len() > n_errors);
+            slice.records += u64::from(exchange.records);
+        }
+    }
+}
+
+/// The encrypted and undecoded connections to brokers that were active on `side`.
+fn unread_connections(Side { index, period, .. }: Side<'_>) -> BTreeSet<u32> {
+    let encrypted = encrypted_kafka(index).into_iter().map(|it| it.connection);
+    let with_gaps = undecoded_connections(index).filter(|(it, _)| it.counts.a.lost > 0);
+    let is_active = |&n: &u32| {
+        index.timeline(n).is_some_and(|tcp| period.overlaps(Period::new(tcp.start, tcp.end)))
+    };
+    encrypted.chain(with_gaps.map(|(_, n)| n)).filter(is_active).collect()
+}
+
+/// Whether all that a connection lacks is a few packets.
+fn lacks_little(index: &Index, n: u32) -> bool {
+    let Some((connection, tcp)) = index.connection(n).zip(index.timeline(n)) else { return false };
+    let ends = [&connection.counts.a, &connection.counts.b];
+    !tcp.is_one_sided
+        && ends.iter().any(|it| it.lost > 0)
+        && ends.iter().all(|it| it.lost as f64 <= MIN_HIDING_LOSS * it.bytes as f64)
+}
+
+/// For each side, the hosts whose traffic may have moved to connections that cannot be read there.
+pub(super) fn unread_hosts(profiles: &[Profile<'_>; 2]) -> [BTreeSet<IpAddr>; 2] {
+    When::BOTH.map(|side| {
+        let own = side.of(profiles).unread.difference(&side.other().of(profiles).unread);
+        own.map(|&(host, _)| host).collect()
+    })
 }
 
 /// Some usages of each side.
@@ -170,18 +186,31 @@ pub(super) fn grouped<'u, K: Ord>(
     key: impl Fn(&'u Usage<'u>) -> K,
 ) -> BTreeMap<K, Usages<'u>> {
     let mut groups: BTreeMap<K, Usages<'u>> = BTreeMap::new();
-    let [before, after] = usages;
-    for &usage in before {
-        let [own, _] = groups.entry(key(usage)).or_default();
-        own.push(usage);
-    }
-    for &usage in after {
-        let [_, own] = groups.entry(key(usage)).or_default();
-        own.push(usage);
+    for side in When::BOTH {
+        for &usage in side.of(usages) {
+            side.of_mut(groups.entry(key(usage)).or_default()).push(usage);
+        }
     }
     groups
 }
 
+/// The usages of all `parts` together.
+pub(super) fn joined<'p, 'u: 'p>(
+    parts: impl Iterator<Item = &'p Usages<'u>> + Clone,
+) -> Usages<'u> {
+    When::BOTH.map(|side| parts.clone().flat_map(|part| side.of(part)).copied().collect())
+}
+
 pub(super) fn exchanges(usages: &Usages<'_>) -> [Vec<u32>; 2] {
     usages.each_ref().map(|side| side.iter().flat_map(|it| &it.exchanges).copied().collect())
+}
+
+pub(super) fn hosts(usages: &Usages<'_>) -> Vec<IpAddr> {
+    Vec::from_iter(BTreeSet::from_iter(usages.iter().flatten().filter_map(|usage| usage.host)))
+}
+
+pub(super) fn counts(usages: &Usages<'_>, count: impl Fn(&Slice) -> u64) -> Counts {
+    usages.each_ref().map(|side| {
+        std::array::from_fn(|idx| side.iter().filter_map(|it| it.slices.get(idx)).map(&count).sum())
+    })
 }

@@ -1,204 +1,245 @@
-//! Finds the rates and latencies that have changed by more than they vary by themselves.
+//! Finds the rates, and the sizes of batches, that have changed by more than they vary by themselves.
 
-use std::{array, collections::BTreeMap};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
 
 use super::{
-    change::{Change, Figure, Shift, What, When},
+    change::{Change, Figure, Shift, Stage, What, When},
     generated_ids::ClientNames,
-    profile::{N_SLICES, Slice, Usage, Usages, exchanges, grouped},
+    profile::{Usage, Usages, counts, exchanges, grouped, hosts, joined},
+    variation::{
+        Counts, MIN_EVENTS, MIN_SHARE, changed_rate, changed_ratio, differ_by_factor, ratio, sums,
+    },
 };
-use crate::analysis::stats::Latencies;
-use crate::protocol::event::MILLISECOND;
+use crate::analysis::stats::Precisions;
 use crate::protocol::schema::ApiKey;
 
-/// Fewer exchanges, errors or latencies prove no change.
-pub(super) const MIN_EVENTS: usize = 20;
+const RATES: [Figure; 4] = [Figure::Records, Figure::Requests, Figure::Bytes, Figure::Errors];
 
-/// A smaller share of the traffic is not worth a line.
-pub(super) const MIN_SHARE: f64 = 0.02;
-
-const MIN_RATE_FACTOR: f64 = 1.5;
-const MIN_STANDARD_ERRORS: f64 = 3.0;
-const MIN_LATENCY_FACTOR: f64 = 2.0;
-const MIN_LATENCY_CHANGE: f64 = 10.0 * MILLISECOND as f64;
-
-/// The clients or hosts that are named cause this share of a change.
+/// Clients stand for the total of their API if they cause this share of its change.
 const MAIN_SHARE: f64 = 2.0 / 3.0;
 
-/// One figure of two sides.
-struct Measure {
-    figure: Figure,
+/// A client or host is named if it contributes this share of what the largest does.
+const MIN_CONTRIBUTION: f64 = 0.1;
+
+/// Rates of records within this factor are as many.
+const MAX_STEADY_FACTOR: f64 = 1.25;
+
+struct Rates<'r> {
+    names: &'r ClientNames<'r>,
     seconds: [f64; 2],
-    /// The [`Self::volumes`] of all traffic.
-    totals: [f64; 2],
+    unread_hosts: &'r [BTreeSet<IpAddr>; 2],
+    /// Each of [`RATES`] with its higher value for all traffic.
+    totals: [(Figure, f64); RATES.len()],
 }
 
-/// The changes by API and client id, the largest share first. Without `has_rates`, only latencies.
+/// The clients of an API that have the same trend share a row.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Trend {
+    is_batching: bool,
+    higher: When,
+}
+
+/// The changes by API, the largest share first.
 pub(super) fn changes(
     all: &Usages<'_>,
     names: &ClientNames<'_>,
     seconds: [f64; 2],
-    has_rates: bool,
+    unread_hosts: &[BTreeSet<IpAddr>; 2],
 ) -> Vec<Change> {
-    let rates: &[Figure] =
-        if has_rates { &[Figure::Requests, Figure::Bytes, Figure::Errors] } else { &[] };
-    let measures = Vec::from_iter(rates.iter().chain([&Figure::Latency]).map(|&figure| {
-        let measure = Measure { figure, seconds, totals: [0.0; 2] };
-        Measure { totals: measure.volumes(all), ..measure }
-    }));
-    let mut changes = Vec::new();
-    for (api, usages) in grouped(all, |usage| usage.api) {
-        let clients = grouped(&usages, |usage| names.of(usage.client_id));
-        // The row without a client id is the total.
-        let mut rows: BTreeMap<Option<&str>, Vec<(&Measure, Shift)>> = BTreeMap::new();
-        for measure in &measures {
-            for (id, shift) in measure.rows(&usages, &clients) {
-                rows.entry(id).or_default().push((measure, shift));
-            }
-        }
-        for (id, shifts) in rows {
-            let own = id.and_then(|id| clients.get(id)).unwrap_or(&usages);
-            changes.extend(change(api, id.is_none(), own, &shifts, names));
-        }
+    let mut rates = Rates { names, seconds, unread_hosts, totals: RATES.map(|it| (it, 0.0)) };
+    rates.totals = RATES.map(|it| (it, rates.means(it, all).into_iter().fold(0.0, f64::max)));
+    let apis = grouped(all, |usage| usage.api);
+    let mut rows = Vec::from_iter(apis.iter().flat_map(|(&api, usages)| rates.rows(api, usages)));
+    // What is fetched follows what is produced.
+    let produced =
+        rows.iter().filter(|row| row.0 == ApiKey::PRODUCE).map(|row| row.1).reduce(f64::max);
+    for (_, share, _) in rows.iter_mut().filter(|row| row.0 == ApiKey::FETCH) {
+        *share = share.min(produced.unwrap_or(*share));
     }
-    changes.sort_by(|(a, _), (b, _)| b.total_cmp(a));
-    changes.into_iter().map(|(_, change)| change).collect()
+    rows.sort_by(|(_, a, _), (_, b, _)| b.total_cmp(a));
+    rows.into_iter().map(|(.., change)| change).collect()
 }
 
-/// A row with its largest share, whose figure also decides who causes it.
-fn change(
-    api: ApiKey,
-    is_total: bool,
-    usages: &Usages<'_>,
-    shifts: &[(&Measure, Shift)],
-    names: &ClientNames<'_>,
-) -> Option<(f64, Change)> {
-    let (measure, main) = shifts.iter().max_by(|(_, a), (_, b)| a.share.total_cmp(&b.share))?;
-    let clients = measure.main_causes(main, &grouped(usages, |usage| names.of(usage.client_id)));
-    let is_cause = |usage: &&Usage<'_>| clients.contains(&names.of(usage.client_id));
-    let causes = usages.each_ref().map(|side| side.iter().copied().filter(is_cause).collect());
-    let hosts = measure.main_causes(main, &grouped(&causes, |usage| usage.host));
-    let is_partial = usages.iter().flatten().any(|usage| usage.is_partial);
-    let shifts = shifts.iter().map(|&(_, shift)| shift).collect();
-    let change = Change {
-        what: What::Figures { api, is_total, is_partial, shifts },
-        clients: clients.into_iter().map(str::to_owned).collect(),
-        client_ids: Vec::new(),
-        hosts: hosts.into_iter().flatten().collect(),
-        exchanges: exchanges(usages),
-    };
-    Some((main.share, change))
-}
-
-impl Measure {
-    /// The shifts of one API. Its total stands for the clients that shift with it, unless one of them
-    /// causes most of it.
-    fn rows<'c>(
-        &self,
-        usages: &Usages<'_>,
-        clients: &BTreeMap<&'c str, Usages<'_>>,
-    ) -> Vec<(Option<&'c str>, Shift)> {
-        let own = clients.iter().filter_map(|(&id, own)| Some((Some(id), self.shift(own)?)));
-        let mut rows = Vec::from_iter(own);
-        let Some(total) = self.shift(usages) else { return rows };
-        let follows = |shift: &Shift| shift.higher_side() == total.higher_side();
-        let is_repeated = match self.main_causes(&total, clients).as_slice() {
-            &[cause] => rows.iter().any(|(id, shift)| *id == Some(cause) && follows(shift)),
-            _ => false,
-        };
-        if !is_repeated {
-            rows.retain(|(_, shift)| !follows(shift));
-            rows.push((None, total));
-        }
-        rows
-    }
-
-    fn shift(&self, usages: &Usages<'_>) -> Option<Shift> {
-        if self.figure == Figure::Latency {
-            self.latency_shift(usages)
-        } else {
-            self.rate_shift(usages)
-        }
-    }
-
-    fn rate_shift(&self, usages: &Usages<'_>) -> Option<Shift> {
-        let n_events = |side: &Vec<&Usage<'_>>| -> u64 {
-            let slices = side.iter().flat_map(|usage| usage.slices);
-            slices
-                .map(|it| if self.figure == Figure::Errors { it.errors } else { it.requests })
-                .sum()
-        };
-        let values @ [before, after] = self.volumes(usages);
-        let variance = When::BOTH.map(|side| {
-            let squares = self.rates(side, usages).map(|rate| (rate - side.of(&values)).powi(2));
-            squares.iter().sum::<f64>() / (N_SLICES * (N_SLICES - 1)) as f64
-        });
-        let (distance, [total_before, total_after]) = ((after - before).abs(), self.totals);
-        let share = distance / total_before.max(total_after);
-        let has_changed = usages.iter().any(|side| n_events(side) >= MIN_EVENTS as u64)
-            && before.max(after) >= MIN_RATE_FACTOR * before.min(after)
-            && distance >= MIN_STANDARD_ERRORS * variance.iter().sum::<f64>().sqrt()
-            && share >= MIN_SHARE;
-        has_changed.then_some(Shift { figure: self.figure, values, share })
-    }
-
-    fn latency_shift(&self, usages: &Usages<'_>) -> Option<Shift> {
-        let [before, after] = usages.each_ref().map(|side| {
-            let mut latencies = Latencies::default();
-            side.iter().flat_map(|usage| &usage.latencies).for_each(|&nanos| latencies.add(nanos));
-            let quantiles = latencies.quantiles().filter(|it| it.count >= MIN_EVENTS as u64);
-            quantiles.map(|it| it.p50 as f64)
-        });
-        let (before, after) = before.zip(after)?;
-        let shift = Shift { figure: self.figure, values: [before, after], share: 0.0 };
-        let slower = shift.higher_side();
-        let share = slower.of(&self.volumes(usages)) / slower.of(&self.totals);
-        let has_changed = before.max(after) >= MIN_LATENCY_FACTOR * before.min(after)
-            && (after - before).abs() >= MIN_LATENCY_CHANGE;
-        has_changed.then_some(Shift { share, ..shift })
-    }
-
-    /// The rate in each slice of one side.
-    fn rates(&self, side: When, usages: &Usages<'_>) -> [f64; N_SLICES] {
-        let count = |slice: &Slice| match self.figure {
-            Figure::Requests | Figure::Latency => slice.requests,
-            Figure::Bytes => slice.bytes,
-            Figure::Errors => slice.errors,
-        };
-        array::from_fn(|idx| {
-            let slices = side.of(usages).iter().filter_map(|usage| usage.slices.get(idx));
-            slices.map(count).sum::<u64>() as f64 * N_SLICES as f64 / side.of(&self.seconds)
-        })
-    }
-
-    /// The mean rate of each side or, for the latency, the time that its clients waited.
-    fn volumes(&self, usages: &Usages<'_>) -> [f64; 2] {
-        When::BOTH.map(|side| {
-            if self.figure == Figure::Latency {
-                side.of(usages).iter().flat_map(|it| &it.latencies).map(|&nanos| nanos as f64).sum()
-            } else {
-                self.rates(side, usages).iter().sum::<f64>() / N_SLICES as f64
+impl Rates<'_> {
+    /// The rows of one API with their shares. Its total stands for clients that are too small to show.
+    fn rows(&self, api: ApiKey, usages: &Usages<'_>) -> Vec<(ApiKey, f64, Change)> {
+        let clients = grouped(usages, |usage| self.names.of(usage.client_id));
+        let mut trends: BTreeMap<Trend, Vec<_>> = BTreeMap::new();
+        for own in clients.values() {
+            if let Some(trend) = Trend::of(&self.shifts(own)) {
+                trends.entry(trend).or_default().push(own);
             }
-        })
-    }
-
-    /// The fewest of `parts` that cause most of `shift`, the largest first. A latency is caused by those
-    /// that wait longest on the slower side.
-    fn main_causes<K: Copy>(&self, shift: &Shift, parts: &BTreeMap<K, Usages<'_>>) -> Vec<K> {
-        let higher = shift.higher_side();
-        let mut weights = Vec::from_iter(parts.iter().map(|(&key, usages)| {
-            let volumes = self.volumes(usages);
-            let base =
-                if self.figure == Figure::Latency { 0.0 } else { *higher.other().of(&volumes) };
-            (higher.of(&volumes) - base, key)
+        }
+        // Without a ratio, which another mix of clients would change.
+        let total = self.rate_shifts(usages);
+        let is_unexplained = main_shift(&total).is_some_and(|main| {
+            let parts = trends.values().flatten().map(|own| self.excess(main, own).max(0.0));
+            parts.sum::<f64>() < MAIN_SHARE * self.excess(main, usages)
+        });
+        let mut rows = BTreeMap::from_iter(trends.into_iter().map(|(trend, parts)| {
+            let own = joined(parts.iter().copied());
+            (trend, (self.shifts(&own), own, parts.len()))
         }));
-        weights.sort_by(|(a, _), (b, _)| b.total_cmp(a));
-        let mut unexplained = MAIN_SHARE * weights.iter().map(|(weight, _)| weight).sum::<f64>();
-        let main = weights.into_iter().map_while(|(weight, key)| {
-            let is_needed = unexplained > 0.0;
-            unexplained -= weight;
-            is_needed.then_some(key)
+        if is_unexplained && let Some(trend) = Trend::of(&total) {
+            rows.insert(trend, (total, usages.clone(), clients.len()));
+        }
+        let rows = rows.into_values().filter_map(|(shifts, own, n_clients)| {
+            let is_total = n_clients > 1 && n_clients == clients.len();
+            Some((api, main_shift(&shifts)?.share, self.row(api, is_total, shifts, &own)?))
         });
-        main.collect()
+        rows.collect()
     }
+
+    fn row(
+        &self,
+        api: ApiKey,
+        is_total: bool,
+        shifts: Vec<Shift>,
+        usages: &Usages<'_>,
+    ) -> Option<Change> {
+        let main = shifts.iter().find(|it| it.figure == Figure::Bytes).or(main_shift(&shifts))?;
+        let clients = self.contributors(main, usages, |usage| self.names.of(usage.client_id));
+        let named =
+            Vec::from_iter(self.contributors(main, usages, |it| it.host).into_iter().flatten());
+        let is_partial = When::BOTH.into_iter().any(|side| {
+            let lacks =
+                |it: &&Usage<'_>| shifts.iter().any(|shift| lacks(shift.figure, it.precisions));
+            side.of(usages).iter().any(lacks) || self.is_unread(side, usages)
+        });
+        let has_other_hosts = named.len() < hosts(usages).len();
+        let what = What::Figures { api, is_total, is_partial, has_other_hosts, shifts };
+        Some(Change {
+            clients: clients.into_iter().map(str::to_owned).collect(),
+            hosts: named,
+            exchanges: exchanges(usages),
+            ..Change::new(Stage::Rates, what)
+        })
+    }
+
+    /// The changed sizes of requests and batches, and then the changed rates.
+    fn shifts(&self, usages: &Usages<'_>) -> Vec<Shift> {
+        let rates = self.rate_shifts(usages);
+        let may_lack_records = |usage: &&Usage<'_>| usage.hidden.records().is_partial();
+        if usages.iter().flatten().any(may_lack_records) {
+            return rates;
+        }
+        let [records, requests] =
+            [Figure::Records, Figure::Requests].map(|it| counts_of(it, usages));
+        let [before, after] = self.means(Figure::Records, usages);
+        let is_steady = before.max(after) < MAX_STEADY_FACTOR * before.min(after);
+        let share = before.min(after) / self.total(Figure::Records);
+        let mut shifts = Vec::new();
+        if is_steady && rates.iter().any(|shift| shift.figure == Figure::Requests) {
+            let values = ratio(&records, &requests);
+            shifts.push(Shift { figure: Figure::RecordsPerRequest, values, share: 0.0 });
+        }
+        let batches = counts(usages, |slice| slice.batches);
+        if share >= MIN_SHARE
+            && sums(&batches).iter().all(|&n| n >= MIN_EVENTS)
+            && let Some(values) = changed_ratio(&records, &batches)
+        {
+            let share = if rates.is_empty() { share } else { 0.0 };
+            shifts.push(Shift { figure: Figure::RecordsPerBatch, values, share });
+        }
+        shifts.extend(rates);
+        shifts
+    }
+
+    fn rate_shifts(&self, usages: &Usages<'_>) -> Vec<Shift> {
+        RATES.into_iter().filter_map(|figure| self.rate_shift(figure, usages)).collect()
+    }
+
+    fn rate_shift(&self, figure: Figure, usages: &Usages<'_>) -> Option<Shift> {
+        let values @ [before, after] = changed_rate(&counts_of(figure, usages), self.seconds)?;
+        let share = (after - before).abs() / self.total(figure);
+        let events = if figure == Figure::Errors { figure } else { Figure::Requests };
+        let has_events = sums(&counts_of(events, usages)).iter().any(|&n| n >= MIN_EVENTS);
+        let lower = When::higher(values).other();
+        let may_be_hidden = lower.of(usages).iter().any(|usage| lacks(figure, usage.hidden))
+            || self.is_unread(lower, usages);
+        (has_events && share >= MIN_SHARE && !may_be_hidden).then_some(Shift {
+            figure,
+            values,
+            share,
+        })
+    }
+
+    /// Whether a host of `usages` has connections on `side` that cannot be read.
+    fn is_unread(&self, side: When, usages: &Usages<'_>) -> bool {
+        let mut hosts = usages.iter().flatten().filter_map(|usage| usage.host);
+        hosts.any(|host| side.of(self.unread_hosts).contains(&host))
+    }
+
+    /// The parts of `usages` that have changed like `shift`, the largest contributor first.
+    fn contributors<'u, K: Ord>(
+        &self,
+        shift: &Shift,
+        usages: &Usages<'u>,
+        key: impl Fn(&'u Usage<'u>) -> K,
+    ) -> Vec<K> {
+        let parts = grouped(usages, key).into_iter();
+        let changed = parts.filter(|(_, own)| differ_by_factor(self.means(shift.figure, own)));
+        let mut weights = Vec::from_iter(changed.map(|(key, own)| (self.excess(shift, &own), key)));
+        weights.sort_by(|(a, _), (b, _)| b.total_cmp(a));
+        let least = weights.first().map_or(0.0, |(largest, _)| MIN_CONTRIBUTION * largest);
+        let named = weights.into_iter().take_while(|&(weight, _)| weight > 0.0 && weight >= least);
+        named.map(|(_, key)| key).collect()
+    }
+
+    /// By how much the figure of `usages` is higher on the higher side of `shift`.
+    fn excess(&self, shift: &Shift, usages: &Usages<'_>) -> f64 {
+        let (higher, means) = (When::higher(shift.values), self.means(shift.figure, usages));
+        higher.pick(means) - higher.other().pick(means)
+    }
+
+    fn means(&self, figure: Figure, usages: &Usages<'_>) -> [f64; 2] {
+        let sums = sums(&counts_of(figure, usages));
+        let divisors = match figure {
+            Figure::RecordsPerBatch => {
+                self::sums(&counts(usages, |it| it.batches)).map(|n| n.max(1) as f64)
+            }
+            _ => self.seconds,
+        };
+        When::BOTH.map(|side| side.pick(sums) as f64 / side.pick(divisors))
+    }
+
+    fn total(&self, figure: Figure) -> f64 {
+        self.totals.iter().find(|(it, _)| *it == figure).map_or(f64::INFINITY, |&(_, total)| total)
+    }
+}
+
+impl Trend {
+    fn of(shifts: &[Shift]) -> Option<Trend> {
+        let is_batching = shifts.iter().any(|shift| shift.figure == Figure::RecordsPerRequest);
+        Some(Trend { is_batching, higher: When::higher(main_shift(shifts)?.values) })
+    }
+}
+
+fn main_shift(shifts: &[Shift]) -> Option<&Shift> {
+    shifts.iter().max_by(|a, b| a.share.total_cmp(&b.share))
+}
+
+/// The counts of a rate, or the dividends of a ratio.
+fn counts_of(figure: Figure, usages: &Usages<'_>) -> Counts {
+    counts(usages, |slice| match figure {
+        Figure::Requests => slice.requests,
+        Figure::Bytes => slice.bytes,
+        Figure::Errors => slice.errors,
+        Figure::Records | Figure::RecordsPerRequest | Figure::RecordsPerBatch => slice.records,
+    })
+}
+
+fn lacks(figure: Figure, precisions: Precisions) -> bool {
+    let own = match figure {
+        Figure::Requests => precisions.exchanges,
+        Figure::Bytes => precisions.response_bytes,
+        Figure::Errors => precisions.errors,
+        Figure::Records | Figure::RecordsPerRequest | Figure::RecordsPerBatch => {
+            precisions.records()
+        }
+    };
+    own.and(precisions.exchanges).is_partial()
 }

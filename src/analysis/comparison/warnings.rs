@@ -1,22 +1,28 @@
-//! Finds the warnings and errors of `check` that only one side has.
+//! Finds the cluster events, and the findings of `check` that only one side has.
 
 use std::collections::BTreeSet;
 
+use foldhash::HashSet;
+
 use super::{
-    change::{Change, What, When},
+    change::{Change, Stage, What, When},
     generated_ids::ClientNames,
-    profile::Side,
+    side::{Side, is_one_capture},
 };
 use crate::analysis::check::{Entry, Evidence, Incident, Root, Severity, Who};
-use crate::analysis::history::periods::Period;
+use crate::analysis::history::{brokers::BrokerState, periods::Period};
 use crate::protocol::event::{SECOND, Text};
+
+/// What begins or ends this close to the time of the comparison may be the cause of the other changes.
+const MAX_ONSET: i64 = 10 * SECOND;
 
 /// An incident begins with the last sign of health, such as a heartbeat, which can be this long before
 /// the time of its cause.
 const MAX_LEAD: i64 = 5 * SECOND;
 
-/// A warning or error that was active in the period of a side.
+/// A finding that was active in the period of a side.
 struct Warning<'e> {
+    entry: &'e Entry,
     severity: Severity,
     kind: &'static str,
     subject: Text,
@@ -24,30 +30,69 @@ struct Warning<'e> {
     /// The names in its subject, or else its brokers. A subject lists only a few, and only the addresses
     /// that its capture shows.
     about: BTreeSet<String>,
-    /// Whether it was also active outside the period.
+    /// From its first to its last activity on this side.
+    period: Period,
+    /// How long before that it may have begun unseen.
+    lead: i64,
+    /// Whether it was also active outside the period of the side.
     is_wider: bool,
     who: &'e Who,
     evidence: &'e [Evidence],
 }
 
-/// The new warnings first. A cause stands for its symptoms.
-pub(super) fn changes(sides: [Side<'_>; 2], names: &ClientNames<'_>) -> Vec<Change> {
-    let active = sides.map(|Side { entries, period, .. }| {
-        let entries = entries.iter().filter(|entry| entry.severity() > Severity::Note);
-        Vec::from_iter(entries.map(|entry| active(entry, period, names)))
+/// The stage of something that began at `time` on the side after, or ended then on the side before.
+/// Two captures have no time between them.
+pub(super) fn stage(sides: &[Side<'_>; 2], side: When, time: i64) -> Stage {
+    let at = When::After.of(sides).period.start;
+    let distance = side.pick([at.saturating_sub(time), time.saturating_sub(at)]);
+    if distance <= MAX_ONSET || !is_one_capture(sides) { Stage::Onset } else { Stage::Later }
+}
+
+/// The restarts and outages of brokers. One that reaches into both sides belongs to the later.
+pub(super) fn events(sides: [Side<'_>; 2]) -> Vec<Change> {
+    let mut changes = Vec::new();
+    for side in [When::After, When::Before] {
+        for event in &side.of(&sides).known.events {
+            // A broker that Metadata lacks from the start has changed only if it comes.
+            let states =
+                event.states.iter().filter(|it| event.has_left || *it.0 >= BrokerState::Back);
+            let times_in = |side: When| {
+                let period = side.of(&sides).period;
+                states.clone().map(|(_, &time)| time).filter(move |&time| period.contains(time))
+            };
+            let is_later = is_one_capture(&sides) && times_in(When::After).next().is_some();
+            let time = match side {
+                When::After => times_in(side).min(),
+                When::Before if is_later => None,
+                When::Before => times_in(side).max(),
+            };
+            changes.extend(time.map(|time| {
+                let what = What::Event { side, event: event.clone() };
+                Change { time: Some(time), ..Change::new(stage(&sides, side, time), what) }
+            }));
+        }
+    }
+    changes
+}
+
+/// The new findings first, each with its entry. A cause stands for its symptoms.
+pub(super) fn findings<'e>(
+    sides: [Side<'e>; 2],
+    names: &ClientNames<'_>,
+) -> Vec<(Change, &'e Entry)> {
+    let active = sides.map(|Side { known, period, .. }| {
+        Vec::from_iter(known.entries.iter().map(|entry| active(entry, period, names)))
     });
     let mut changes = Vec::new();
     for side in [When::After, When::Before] {
-        let is_own = |warning: &&Warning<'_>| {
-            let mut others = side.other().of(&active).iter().flatten();
-            !others
-                .any(|other| other.kind == warning.kind && !other.about.is_disjoint(&warning.about))
-        };
+        let others = side.other().of(&active).iter().flatten();
+        let others = HashSet::from_iter(others.flat_map(Warning::keys));
+        let is_own = |warning: &&Warning<'_>| !warning.keys().any(|key| others.contains(&key));
         // A symptom can be new, but it has not gone while its cause lasts.
         let n_candidates = side.pick([1, usize::MAX]);
         let families = side.of(&active).iter();
         let own = families.filter_map(|family| family.iter().take(n_candidates).find(is_own));
-        changes.extend(own.map(|warning| warning.change(side)));
+        changes.extend(own.map(|warning| (warning.change(&sides, side), warning.entry)));
     }
     changes
 }
@@ -56,18 +101,27 @@ pub(super) fn changes(sides: [Side<'_>; 2], names: &ClientNames<'_>) -> Vec<Chan
 fn active<'e>(entry: &'e Entry, period: Period, names: &ClientNames<'_>) -> Vec<Warning<'e>> {
     let finding = match &entry.root {
         Root::Incident(root) => {
-            let incidents = root.with_symptoms().filter(|it| it.severity() > Severity::Note);
-            return incidents.filter_map(|it| Warning::of_incident(it, period, names)).collect();
+            let counts =
+                |it: &&Incident| it.severity() > Severity::Note || it.kind.is_stall_or_churn();
+            let incidents = root.with_symptoms().filter(counts);
+            return incidents
+                .filter_map(|it| Warning::of_incident(entry, it, period, names))
+                .collect();
         }
-        Root::Finding(finding) => finding,
+        Root::Finding(finding) if finding.severity > Severity::Note => finding,
+        Root::Finding(_) => return Vec::new(),
     };
     let times = || finding.occurrences.iter().filter_map(|occurrence| occurrence.time);
-    Vec::from_iter(times().any(|time| period.contains(time)).then(|| Warning {
+    let own = times().filter(|&time| period.contains(time)).map(Period::at).reduce(Period::union);
+    Vec::from_iter(own.map(|own| Warning {
+        entry,
         severity: finding.severity,
         kind: entry.kind(),
         subject: entry.subject(),
         summary: entry.summary(),
         about: BTreeSet::from([finding.subject.clone()]),
+        period: own,
+        lead: 0,
         is_wider: !times().all(|time| period.contains(time)),
         who: entry.who(),
         evidence: entry.evidence(),
@@ -82,6 +136,7 @@ fn is_active(own: Period, side: Period) -> bool {
 
 impl<'e> Warning<'e> {
     fn of_incident(
+        entry: &'e Entry,
         incident: &'e Incident,
         period: Period,
         names: &ClientNames<'_>,
@@ -91,7 +146,11 @@ impl<'e> Warning<'e> {
         if about.is_empty() {
             about.extend(incident.scope.brokers.iter().cloned().chain([subject.to_string()]));
         }
-        periods.iter().any(|&own| is_active(own, period)).then(|| Warning {
+        let own = periods.iter().copied().filter(|&own| is_active(own, period));
+        own.reduce(Period::union).map(|own| Warning {
+            entry,
+            period: own,
+            lead: incident.lead,
             severity: incident.severity(),
             kind: incident.kind.name(),
             subject: subject.clone(),
@@ -105,19 +164,23 @@ impl<'e> Warning<'e> {
         })
     }
 
-    fn change(&self, side: When) -> Change {
-        let Warning { severity, kind, is_wider, who, evidence, .. } = *self;
+    fn keys(&self) -> impl Iterator<Item = (&'static str, &str)> {
+        self.about.iter().map(|name| (self.kind, name.as_str()))
+    }
+
+    fn change(&self, sides: &[Side<'_>; 2], side: When) -> Change {
+        let Warning { severity, kind, is_wider, who, evidence, period, lead, .. } = *self;
         let (subject, summary) = (self.subject.clone(), self.summary.to_owned());
         let mut exchanges = [Vec::new(), Vec::new()];
         side.of_mut(&mut exchanges).extend(evidence.iter().filter_map(|piece| piece.n));
         let ids = BTreeSet::from_iter(who.clients().map(|client| client.id.to_owned()));
-        let hosts = BTreeSet::from_iter(who.clients().filter_map(|client| client.address));
+        let stage = stage(sides, side, side.pick([period.end, period.start.saturating_sub(lead)]));
         Change {
-            what: What::Warning { side, severity, kind, subject, summary, is_wider },
+            time: Some(side.pick([period.end, period.start])),
             clients: ids.into_iter().collect(),
-            client_ids: Vec::new(),
-            hosts: hosts.into_iter().collect(),
+            hosts: who.hosts(),
             exchanges,
+            ..Change::new(stage, What::Warning { side, severity, kind, subject, summary, is_wider })
         }
     }
 }

@@ -2,7 +2,8 @@
 //!
 //! Fields are paired by name. Array elements are paired by their key, and those without one by their
 //! order. If elements have changed places in an array whose order has a meaning, all are paired by
-//! their order. Sizes and counts are derived from other fields and not compared.
+//! their order. Sizes and counts are derived from other fields and not compared, nor is what a capture
+//! gap hides in either message.
 
 use std::{cmp::Ordering, collections::BTreeMap};
 
@@ -82,21 +83,26 @@ impl Comparison<'_> {
         // One version names its topics and another has their ids, so the keys cannot be compared.
         let are_keys_comparable = has_topic_ids(self.from, from) == has_topic_ids(self.to, to);
         for (first, second) in lists.values() {
-            self.siblings(from, [first, second], are_keys_comparable);
+            self.siblings([from, to], [first, second], are_keys_comparable);
         }
         if let (Some(from), Some(to)) = (sole_element(self.from, from), sole_element(self.to, to))
             && are_keys_comparable
             && !self.from.is_in_payload(from)
+            && !self.has_gap(from, to)
             && key(self.from, from) != key(self.to, to)
         {
             self.sole_elements(from, to);
         }
     }
 
-    /// Compares children of node `from` with those of its counterpart.
+    fn has_gap(&self, from: NodeId, to: NodeId) -> bool {
+        is_cut(self.from, from) || is_cut(self.to, to)
+    }
+
+    /// Compares children of node `from` with those of its counterpart `to`.
     fn siblings(
         &mut self,
-        from: NodeId,
+        [from, to]: [NodeId; 2],
         [first, second]: [&[SideNode]; 2],
         are_keys_comparable: bool,
     ) {
@@ -128,12 +134,17 @@ impl Comparison<'_> {
                 });
             }
         }
+        // The counterpart of a node may be in a gap, and so may its own key.
+        let is_alone = |tree, id, is_other_cut: bool| {
+            carries_data(tree, id) && !is_other_cut && !is_cut(tree, id)
+        };
+        let (is_from_cut, is_to_cut) = (is_cut(self.from, from), is_cut(self.to, to));
         for side in sides {
             match side {
-                Side::First(SideNode::From(id)) if carries_data(self.from, id) => {
+                Side::First(SideNode::From(id)) if is_alone(self.from, id, is_to_cut) => {
                     self.list.push(Difference { from: Some(id), to: None })
                 }
-                Side::Second(SideNode::To(id)) if carries_data(self.to, id) => {
+                Side::Second(SideNode::To(id)) if is_alone(self.to, id, is_from_cut) => {
                     self.list.push(Difference { from: None, to: Some(id) })
                 }
                 Side::Both(SideNode::From(from), SideNode::To(to)) => self.nodes(from, to),
@@ -173,14 +184,24 @@ impl Comparison<'_> {
         let is_deferred = self.from.deferred(from).or(self.to.deferred(to)).is_some();
         let has_other_type =
             is_array(self.from, from) != is_array(self.to, to) && self.from.is_in_payload(from);
-        let differ = match (self.from.raw_value(from), self.to.raw_value(to)) {
+        let values = (self.from.raw_value(from), self.to.raw_value(to));
+        let spans = (self.from.span(from), self.to.span(to));
+        if self.from.overlaps_gap(spans.0) || self.to.overlaps_gap(spans.1) {
+            if matches!(values, (None, None)) && !is_deferred {
+                self.compounds(from, to);
+            }
+            return;
+        }
+        let differ = match values {
             (None, None) if is_deferred => {
                 self.from.raw_bytes(self.from.span(from)) != self.to.raw_bytes(self.to.span(to))
             }
             (Some(was), Some(is)) => {
+                let checksums =
+                    (is_wrong_checksum(self.from, from), is_wrong_checksum(self.to, to));
                 !are_equal(was, is) && carries_data(self.to, to)
                     || is_number(self.from, from) != is_number(self.to, to)
-                    || is_wrong_checksum(self.from, from) != is_wrong_checksum(self.to, to)
+                    || matches!(checksums, (Some(was), Some(is)) if was != is)
             }
             (None, None) if has_other_type => true,
             (None, None) => {
@@ -199,13 +220,26 @@ impl Comparison<'_> {
     }
 }
 
-/// Whether a node is a checksum that does not match its data.
-fn is_wrong_checksum(tree: &Tree, id: NodeId) -> bool {
-    match (tree.node(id).map(|node| node.role), tree.raw_value(id)) {
-        (Some(Role::Checksum { computed: Some(computed) }), Some(Value::Uint32(stored))) => {
-            stored != computed
-        }
-        _ => false,
+/// Whether a capture gap is within node `id`, or is why it ends.
+fn is_cut(tree: &Tree, id: NodeId) -> bool {
+    if !tree.has_gaps() {
+        return false;
+    }
+    let stops_here = || {
+        let next = tree.after(id);
+        next.is_none_or(|it| {
+            tree.node(it).is_some_and(|node| node.role == Role::Undecoded)
+                && tree.overlaps_gap(tree.span(it))
+        })
+    };
+    tree.overlaps_gap(tree.span(id)) || tree.raw_value(id).is_none() && stops_here()
+}
+
+/// Whether a checksum does not match its data; `None` for another node, or if that is unknown.
+fn is_wrong_checksum(tree: &Tree, id: NodeId) -> Option<bool> {
+    match (tree.node(id)?.role, tree.raw_value(id)?) {
+        (Role::Checksum { computed }, Value::Uint32(stored)) => Some(stored != computed?),
+        _ => None,
     }
 }
 

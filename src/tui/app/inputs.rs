@@ -1,10 +1,13 @@
 //! Further inputs: opened paths, and pasted conversations and records. The runtime browses each in
 //! another [`App`] on top of this one, whose edits and live traffic therefore stay.
 
-use std::{path::PathBuf, sync::Arc};
+use std::{
+    path::{Path, PathBuf},
+    sync::Arc,
+};
 
 use super::App;
-use crate::analysis::model::escape_user_input;
+use crate::analysis::{model::escape_user_input, query::time_operand};
 use crate::files::base_name;
 use crate::output::render::wrap;
 use crate::text::paste::{has_records, is_batches};
@@ -13,6 +16,7 @@ use crate::tui::{
     comparison::Operand,
     keys::Action,
     source::PastedInput,
+    source::tables::changes::Baseline,
     tab::Tab,
     views::{ListView, RecordsView, TextView},
 };
@@ -237,6 +241,11 @@ impl App {
     pub(super) fn open_baseline(&mut self, text: String) -> Result<Effect, &'static str> {
         if !self.shared.has_packets() {
             return Err("open a capture first, to compare it with another");
+        }
+        if !Path::new(&text).exists()
+            && let Some(time) = time_operand(&text)
+        {
+            return Ok(self.show_changes(Baseline::Around(time)));
         }
         self.inputs.opening =
             Some(OpenRequest { text, purpose: Purpose::Compare, is_started: false });

@@ -14,7 +14,7 @@ use crate::tui::{
     reference::{LayoutId, LayoutPage},
     shared::Shared,
     source::records::{RecordId, RecordLocation},
-    source::tables::changes::OtherCapture,
+    source::tables::changes::Baseline,
     source::tables::model::{RowTarget, TableId},
     tab::Tab,
     views::{
@@ -230,10 +230,10 @@ impl App {
     }
 
     /// Shows what has changed between another capture and this one.
-    pub(super) fn show_changes(&mut self, capture: OtherCapture) -> Effect {
-        // The table first takes note of a marked period, which would otherwise replace the capture.
+    pub(super) fn show_changes(&mut self, baseline: Baseline) -> Effect {
+        // The table first takes note of a marked period, which would otherwise replace the baseline.
         let effect = self.open_table(TableId::Changes);
-        self.shared.tables.compare_with(capture);
+        self.shared.tables.compare_with(baseline);
         effect
     }
 

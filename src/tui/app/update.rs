@@ -14,6 +14,7 @@ use crate::tui::{
     message::MessageId,
     search::Scope,
     shared::{Notice, TroubleSeek},
+    source::tables::changes::Baseline,
     source::{tables::model::SegmentScope, traffic::TrafficScan},
     tables::InputVersion,
     views::{Link, LinkedView, PaneContent, Response, TableView, TextView},
@@ -188,7 +189,9 @@ impl App {
             }
             Msg::PastedPaths(text) => return self.open_paths(text),
             Msg::LogNumbers(lines) => self.explain_numbers(&lines),
-            Msg::Baseline(capture) => return self.show_changes(capture),
+            Msg::Baseline(capture) => {
+                return self.show_changes(Baseline::Capture(Arc::new(capture)));
+            }
             Msg::FileOpened { name, paths, messages } => {
                 return self.show_file(&name, paths, messages);
             }

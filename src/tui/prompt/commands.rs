@@ -130,7 +130,7 @@ pub(crate) const COMMANDS: &[CommandSpec] = &[
             Ok(Command::Decode(text.to_owned()))
         }
     }),
-    entry("diff", "FILE", "compare with a capture; or API FROM TO; or messages N M", diff),
+    entry("diff", "TIME", "compare around a time; or FILE; or API FROM TO; or messages N M", diff),
     entry("error", "CODE-or-NAME", "explain an error code", |text| {
         if text.is_empty() {
             return Ok(Command::Table(TableId::Errors));
@@ -298,9 +298,11 @@ fn diff(text: &str) -> Result<Command, String> {
         return Ok(Command::CompareWith(text.to_owned()));
     }
     let [name, from, to] = words.as_slice() else {
-        return Err("expected a capture, an API and two versions as in diff Fetch 12 13, or two \
+        return Err(
+            "expected a time, a capture, an API and two versions as in diff Fetch 12 13, or two \
                     exchange numbers"
-            .to_owned());
+                .to_owned(),
+        );
     };
     let api = api(name)?;
     Ok(Command::Show(PageId::Diff(api, version(api, Some(from))?, version(api, Some(to))?)))

@@ -1,21 +1,20 @@
-//! What the table of changes compares: a marked period or another capture, whichever was chosen last.
-
-use std::sync::Arc;
+//! What the table of changes compares: a marked period, a time or another capture, whichever was chosen last.
 
 use crate::analysis::history::periods::Period;
-use crate::tui::source::tables::changes::{Baseline, OtherCapture};
+use crate::tui::source::tables::changes::Baseline;
 
 #[derive(Debug, Default)]
 pub(super) struct BaselineChoice {
     /// The filter of the exchanges without the marked period.
     pub(super) filter: String,
     marked: Option<Period>,
-    capture: Option<Arc<OtherCapture>>,
+    /// What `:diff` has named.
+    pub(super) named: Option<Baseline>,
 }
 
 impl BaselineChoice {
     pub(super) fn baseline(&self) -> Option<Baseline> {
-        self.capture.clone().map(Baseline::Capture).or(self.marked.map(Baseline::Before))
+        self.named.clone().or(self.marked.map(Baseline::Before))
     }
 
     /// Returns whether the baseline has changed.
@@ -24,12 +23,8 @@ impl BaselineChoice {
             return false;
         }
         if period.is_some() {
-            self.capture = None;
+            self.named = None;
         }
-        self.capture.is_none()
-    }
-
-    pub(super) fn set_capture(&mut self, capture: OtherCapture) {
-        self.capture = Some(Arc::new(capture));
+        self.named.is_none()
     }
 }

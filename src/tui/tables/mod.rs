@@ -20,7 +20,7 @@ use super::{
     effect::TableReply,
     list::Unit,
     source::tables::{
-        changes::{OtherCapture, nothing},
+        changes::{Baseline, nothing},
         findings::FindingsSummary,
         model::{ExchangeSet, TableId},
     },
@@ -113,16 +113,17 @@ impl Tables {
         if self.baseline.baseline().is_none() && self.position(&TableId::Changes).is_none() {
             let mut table = OpenTable::new(TableId::Changes, self.baseline.filter.clone());
             table.set_data(nothing(format!(
-                "To compare a period with the time before it, press {key} at each of its ends in \
-                 tab 1, or drag over the sparkline. :diff FILE compares with another capture."
+                ":diff TIME compares the traffic before and after a time, and :diff FILE with another \
+                 capture. To compare a period with the time before it, press {key} at each of its ends \
+                 in tab 1."
             )));
             self.kept.push(table);
         }
     }
 
-    /// Makes the table of changes compare with another capture.
-    pub(super) fn compare_with(&mut self, capture: OtherCapture) {
-        self.baseline.set_capture(capture);
+    /// Makes the table of changes compare around a time, or with another capture.
+    pub(super) fn compare_with(&mut self, baseline: Baseline) {
+        self.baseline.named = Some(baseline);
         self.forget(&TableId::Changes);
     }
 

@@ -182,5 +182,46 @@ fn a_value_that_another_setting_fills_says_so() {
     let join = json!({"ProtocolType": "consumer", "RebalanceTimeoutMs": 10_000});
     traffic.exchange(1, "app", ("JoinGroup", 5), &join, &json!({}));
     let text = traffic.run(&["stats", "--by", "settings"]).stdout;
-    assert!(text.contains("max.poll.interval.ms=10000 (as the rebalance timeout)"), "{text}");
+    assert!(text.contains("max.poll.interval.ms=10000 (as sent)"), "{text}");
+    assert_eq!(rows(&traffic)[0]["as_sent"], json!(["max.poll.interval.ms"]));
+}
+
+#[test]
+fn a_writer_of_kafka_go_is_known_by_its_timeout() {
+    for (client, timeout_ms, is_writer) in
+        [("", 4_999, true), ("", 5_000, false), ("app", 4_999, false)]
+    {
+        let mut traffic = Traffic::new();
+        let request = json!({"Acks": 1, "TimeoutMs": timeout_ms});
+        traffic.exchange(1, client, ("Produce", 8), &request, &json!({}));
+        let text = traffic.run(&["stats", "--by", "client"]).stdout;
+        assert_eq!(text.contains("Writer.WriteTimeout"), is_writer, "{text}");
+    }
+}
+
+#[test]
+fn a_limit_that_librdkafka_has_doubled_is_no_difference() {
+    for (client, limit, n_rows) in
+        [("rdkafka", 4 << 20, 1), ("rdkafka", 3 << 20, 2), ("kgo", 4 << 20, 2)]
+    {
+        let mut traffic = Traffic::new();
+        for (host, limit) in [(1, 1 << 20), (2, limit)] {
+            let topics = json!([{"Topic": "orders", "Partitions": [{"PartitionMaxBytes": limit}]}]);
+            let request =
+                json!({"MaxWaitMs": 500, "MaxBytes": 9_000_000, "ReplicaId": -1, "Topics": topics});
+            traffic.exchange(host, client, ("Fetch", 12), &request, &json!({}));
+        }
+        assert_eq!(rows(&traffic).len(), n_rows, "{client} {limit}");
+    }
+}
+
+#[test]
+fn hosts_that_differ_in_one_role_share_no_row() {
+    let mut traffic = Traffic::new();
+    let join = json!({"ProtocolType": "consumer", "SessionTimeoutMs": 45_000});
+    traffic.exchange(1, "app", ("JoinGroup", 5), &join, &json!({}));
+    traffic.exchange(2, "app", ("Heartbeat", 2), &json!({}), &json!({}));
+    fetch(&mut traffic, 1, 1_000_000);
+    fetch(&mut traffic, 2, 3_000_000);
+    assert!(rows(&traffic).iter().all(|row| row["hosts"].as_array().unwrap().len() == 1));
 }

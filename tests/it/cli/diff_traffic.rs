@@ -12,10 +12,10 @@ use crate::support::{
 };
 
 const METADATA: (&str, i16) = ("Metadata", 9);
-const N_TICKS: usize = 600;
+pub(super) const N_TICKS: usize = 600;
 
 /// A minute in ticks of 100 ms. `act` is told whether the second half has begun.
-fn minute(mut act: impl FnMut(&mut Traffic, bool)) -> Traffic {
+pub(super) fn minute(mut act: impl FnMut(&mut Traffic, bool)) -> Traffic {
     let mut traffic = Traffic::new();
     for tick in 0..N_TICKS {
         let start = traffic.now();
@@ -25,12 +25,12 @@ fn minute(mut act: impl FnMut(&mut Traffic, bool)) -> Traffic {
     traffic
 }
 
-fn middle() -> String {
+pub(super) fn middle() -> String {
     let micros = Traffic::new().now() + 50_000 * N_TICKS as u64;
     jiff::Timestamp::from_microsecond(micros as i64).unwrap().to_string()
 }
 
-fn changes(traffic: &Traffic) -> Vec<Json> {
+pub(super) fn changes(traffic: &Traffic) -> Vec<Json> {
     let run = traffic.run(&["diff", "--json", "--at", &middle()]);
     let changes = lines(&run);
     assert_eq!(run.status, i32::from(!changes.is_empty()), "{}", run.stderr);
@@ -83,6 +83,39 @@ fn a_slow_broker_is_one_row_for_all_its_clients() {
     let [change] = &found[..] else { panic!("{found:#?}") };
     let expected = json!([true, {"latency_p50_ms": 2.0}, {"latency_p50_ms": 40.0}]);
     assert_eq!(json!([change["total"], change["before"], change["after"]]), expected);
+    assert_eq!(json!([change["changed_pairs"], change["compared_pairs"]]), json!([4, 4]));
+}
+
+#[test]
+fn another_mix_of_clients_changes_no_latency() {
+    let mut tick = 0;
+    let found = changes(&minute(|traffic, is_after| {
+        tick += 1;
+        for (host, micros, is_frequent) in [(1, 1_000, is_after), (2, 60_000, !is_after)] {
+            if is_frequent || tick % 10 == 0 {
+                let pending = traffic.ask(host, "app", ("ListGroups", 3), &json!({}));
+                traffic.wait(micros);
+                traffic.answer(&pending, &json!({}));
+            }
+        }
+    }));
+    assert_eq!(found, [] as [Json; 0]);
+}
+
+#[test]
+fn an_exchange_belongs_to_the_side_on_which_it_ended() {
+    let (mut tick, mut pending) = (0, None);
+    let found = changes(&minute(|traffic, _| {
+        tick += 1;
+        ask(traffic, 1, "app");
+        match tick {
+            290 => pending = Some(traffic.ask(2, "tool", ("ListGroups", 3), &json!({}))),
+            310 => traffic.answer(pending.as_ref().unwrap(), &json!({"ErrorCode": 30})),
+            _ => {}
+        }
+    }));
+    let [change] = &found[..] else { panic!("{found:#?}") };
+    assert_eq!(json!([change["error_code"], change["before"], change["after"]]), json!([30, 0, 1]));
 }
 
 #[test]
@@ -175,11 +208,15 @@ fn the_tui_compares_a_marked_period_within_the_filter() {
         }
     });
     let mut tui = Tui::open(&traffic, 120, 40);
-    tui.press("4 <backtab>").line("press M at each of its ends");
+    tui.press("4 <backtab>").line(":diff TIME");
     tui.press("1").run("filter app").run("601").press("M G M 4 <backtab>");
     assert!(tui.line("~ ListGroups from app").contains("10 -> 40 requests/s"), "{}", tui.text());
     tui.line("after: the marked period");
     tui.lacks("Metadata from");
     tui.press("<enter>").line("ListGroups from app");
     tui.press("<esc>").line("1 change");
+    tui.run("diff 03:00:00").line("times are in UTC");
+    assert!(
+        tui.run(&format!("diff {}", middle())).line("from app").contains("10 -> 40 requests/s")
+    );
 }

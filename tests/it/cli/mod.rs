@@ -2,6 +2,7 @@
 
 mod connect_secrets;
 mod diff_captures;
+mod diff_deployments;
 mod diff_traffic;
 mod encode_truncated;
 mod exact_bytes;

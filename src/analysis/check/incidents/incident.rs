@@ -46,7 +46,7 @@ pub(crate) struct Incident {
     /// The periods in which the incident did harm. If empty, the times of the evidence are used.
     pub(super) periods: Vec<Period>,
     /// How long before each of `periods` the harm began unseen, as when a member stops polling.
-    pub(super) lead: i64,
+    pub(crate) lead: i64,
     /// When the incident ended, if that is later than the time of its last evidence.
     pub(super) end: Option<i64>,
     /// Until when it may have gone on unseen: clients stop trying a broker long before it is back.

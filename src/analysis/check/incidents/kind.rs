@@ -295,6 +295,14 @@ impl IncidentKind {
         }
     }
 
+    /// Whether even a note of this kind is a change in the traffic, when it begins or ends.
+    pub(crate) fn is_stall_or_churn(self) -> bool {
+        matches!(
+            self,
+            StuckConsumer | HangingTransaction | UnreadRecords | ConsumerLag | ConnectionChurn
+        )
+    }
+
     /// The default impact of this kind. A detector may give an incident another impact.
     pub(super) fn impact(self) -> Impact {
         self.row().impact

@@ -1,10 +1,16 @@
 //! Recognises client libraries, which differ in their retries and the names of their settings.
 
+mod derived;
 pub(crate) mod settings;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
-use crate::source::session::{ClientSoftware, Index, Session, Software};
+use super::fields::fields;
+use crate::protocol::schema::{ApiKey, Direction};
+use crate::source::session::{ClientSoftware, Exchange, Index, Session, Software};
+
+/// The newest version of Produce that kafka-go has.
+const KAFKA_GO_PRODUCE: i16 = 8;
 
 /// A client library.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,20 +30,39 @@ pub(crate) enum Library {
     Unknown,
 }
 
-/// The library of each connection, by its ApiVersions request or else a default client id.
+/// The library of each connection, by its ApiVersions request, a default client id or its first write.
 pub(crate) fn by_connection(session: &Session, index: &Index) -> HashMap<u32, Library> {
     let software = ClientSoftware::of(session, index);
     let mut libraries: HashMap<u32, Library> = software
         .iter()
         .map(|(connection, named)| (connection, Library::of_software(named)))
         .collect();
+    let (mut asks_in_v0, mut has_written) = (HashSet::default(), HashSet::default());
     for exchange in index.exchanges() {
-        if let Some(id) = exchange.client_id {
-            let library = libraries.entry(exchange.connection);
-            library.or_insert_with(|| Library::of_client_id(index.name(id)));
+        let Some((api, version)) = exchange.api else { continue };
+        let (id, connection) = (exchange.client_id.map(|id| index.name(id)), exchange.connection);
+        if let Some(id) = id {
+            libraries.entry(connection).or_insert_with(|| Library::of_client_id(id));
+        }
+        if ApiKey(api) == ApiKey::API_VERSIONS && version == 0 {
+            asks_in_v0.insert(connection);
+        } else if ApiKey(api) == ApiKey::PRODUCE
+            && version <= KAFKA_GO_PRODUCE
+            && has_written.insert(connection)
+            && libraries.get(&connection).is_none_or(|it| *it == Library::Unknown)
+            && (id.is_none_or(str::is_empty) || asks_in_v0.contains(&connection))
+            && has_timeout_from_deadline(session, &exchange)
+        {
+            libraries.insert(connection, Library::KafkaGo);
         }
     }
     libraries
+}
+
+/// A Writer of kafka-go sends half of the time that is left of its timeout, such as 4999 of 10000 ms.
+fn has_timeout_from_deadline(session: &Session, produce: &Exchange) -> bool {
+    let request = fields(session, produce, Direction::Request);
+    request.and_then(|it| it.int("TimeoutMs")).is_some_and(|ms| ms % 250 >= 245)
 }
 
 impl Library {

@@ -5,6 +5,7 @@
 
 mod read;
 mod stated;
+mod variants;
 
 use std::{
     cmp::Reverse,
@@ -12,13 +13,14 @@ use std::{
     net::IpAddr,
 };
 
-pub(crate) use read::settings_by_host;
+pub(crate) use read::{ConnectionSettings, connection_settings};
 pub(crate) use stated::{Choice, Stated};
 
 use super::BatchTotals;
 use crate::analysis::history::{
     ExchangeFilter,
     libraries::{Library, settings::Setting},
+    periods::Period,
 };
 use crate::source::session::{Index, Session};
 
@@ -64,19 +66,23 @@ impl Role {
     }
 }
 
-/// One role of one client id, on the hosts that agree in their settings.
+/// One role of one client id, on the connections that agree in their settings.
 pub(crate) struct ClientSettings<'a> {
     pub(crate) client_id: Option<&'a str>,
     pub(crate) role: Role,
     pub(crate) config: Config,
-    /// The settings in which it differs from other hosts with this id and role.
+    /// The settings in which it differs from other connections with this id and role.
     pub(crate) differing: Vec<Setting>,
+    /// Whether one of its hosts also has another row of this role, as after a restart.
+    pub(crate) shares_host: bool,
 }
 
-/// What the requests of some hosts show.
+/// What the requests of some connections show.
 #[derive(Default)]
 pub(crate) struct Config {
     pub(crate) hosts: BTreeSet<IpAddr>,
+    /// From the first request to the last.
+    pub(crate) period: Option<Period>,
     pub(crate) stated: BTreeMap<Setting, Stated>,
     /// `None` until the software or the client id has told it.
     pub(crate) library: Option<Library>,
@@ -89,6 +95,11 @@ pub(crate) struct Config {
 }
 
 impl Config {
+    /// Whether the value of `setting` is only what was sent, and may not be what was set.
+    pub(crate) fn is_as_sent(&self, setting: Setting) -> bool {
+        self.library.unwrap_or(Library::Unknown).derives(setting)
+    }
+
     fn state(&mut self, setting: Setting, value: Stated) {
         match self.stated.get_mut(&setting) {
             Some(stated) => stated.add(value),
@@ -98,6 +109,7 @@ impl Config {
 
     fn add(&mut self, other: Config) {
         self.hosts.extend(other.hosts);
+        self.period = self.period.into_iter().chain(other.period).reduce(Period::union);
         other.stated.into_iter().for_each(|(setting, value)| self.state(setting, value));
         self.library = match (self.library, other.library) {
             (Some(one), Some(other)) if one != other => Some(Library::Unknown),
@@ -117,14 +129,11 @@ pub(crate) fn client_settings<'a>(
     index: &'a Index,
     keep: ExchangeFilter<'_>,
 ) -> Vec<ClientSettings<'a>> {
-    let mut by_id: BTreeMap<_, Vec<ClientSettings<'a>>> = BTreeMap::new();
-    for ((client_id, role), hosts) in settings_by_host(session, index, keep) {
-        let rows = agreeing(hosts.into_values().collect());
-        let rows =
-            rows.map(|(config, differing)| ClientSettings { client_id, role, config, differing });
-        by_id.entry(client_id).or_default().extend(rows);
+    let mut by_id: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for connection in connection_settings(session, index, keep) {
+        by_id.entry(connection.client_id).or_default().push(connection);
     }
-    let mut ids = Vec::from_iter(by_id.into_values());
+    let mut ids = Vec::from_iter(by_id.into_values().map(variants::rows));
     ids.sort_by_cached_key(|rows| {
         let differs = rows.iter().any(|row| !row.differing.is_empty());
         let has_role = rows.iter().any(|row| row.role != Role::Other);
@@ -133,35 +142,4 @@ pub(crate) fn client_settings<'a>(
         Reverse((has_role, differs, n_hosts, n_exchanges))
     });
     ids.into_iter().flatten().collect()
-}
-
-/// Merges the hosts that agree, the largest group first, and gives each group its differing settings. A
-/// host that does not show a setting in which others differ joins neither side.
-fn agreeing(hosts: Vec<Config>) -> impl Iterator<Item = (Config, Vec<Setting>)> {
-    // For each host, which variant it has of each setting that differs.
-    let mut variants: Vec<Vec<(Setting, usize)>> = vec![Vec::new(); hosts.len()];
-    for setting in STATED {
-        let mut distinct: Vec<&Stated> = Vec::new();
-        let numbers = Vec::from_iter(hosts.iter().map(|host| {
-            let value = host.stated.get(&setting)?;
-            let number = distinct.iter().position(|other| !value.differs_from(other, setting));
-            number.or_else(|| {
-                distinct.push(value);
-                Some(distinct.len() - 1)
-            })
-        }));
-        if distinct.len() > 1 {
-            for (variants, number) in variants.iter_mut().zip(numbers) {
-                variants.extend(number.map(|number| (setting, number)));
-            }
-        }
-    }
-    let mut groups: BTreeMap<_, Config> = BTreeMap::new();
-    for (variants, host) in variants.into_iter().zip(hosts) {
-        groups.entry(variants).or_default().add(host);
-    }
-    let mut groups = Vec::from_iter(groups);
-    groups.sort_by_key(|(_, config)| Reverse(config.hosts.len()));
-    let settings = |variants: Vec<(Setting, usize)>| variants.into_iter().map(|it| it.0).collect();
-    groups.into_iter().map(move |(variants, config)| (config, settings(variants)))
 }

@@ -1,18 +1,19 @@
 //! Reads the settings from the requests that state them.
 
 use std::{
-    collections::{BTreeMap, BTreeSet, VecDeque},
+    collections::{BTreeSet, VecDeque},
     net::IpAddr,
 };
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::{Choice, Config, Role, Stated};
 use crate::analysis::history::{
     ExchangeFilter,
     fields::{Fields, fields},
-    libraries::{Library, settings::Setting},
+    libraries::{self, Library, settings::Setting},
     offsets::batches_of,
+    periods::Period,
 };
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{
@@ -25,9 +26,15 @@ const FETCH_WITH_REPLICA_STATE: i16 = 15;
 /// The session epoch with which a fetch closes its session.
 const FINAL_EPOCH: i32 = -1;
 
-type Hosts = BTreeMap<Option<IpAddr>, Config>;
-
 /// One role of one client id on one connection.
+pub(crate) struct ConnectionSettings<'a> {
+    pub(crate) client_id: Option<&'a str>,
+    pub(crate) role: Role,
+    pub(crate) host: Option<IpAddr>,
+    pub(crate) connection: u32,
+    pub(crate) config: Config,
+}
+
 #[derive(Default)]
 struct Draft {
     config: Config,
@@ -35,12 +42,12 @@ struct Draft {
     pending: VecDeque<i64>,
 }
 
-/// By client id and role, what each host stated.
-pub(crate) fn settings_by_host<'a>(
+/// What each connection stated, in the order of their first requests.
+pub(crate) fn connection_settings<'a>(
     session: &'a Session,
     index: &'a Index,
     keep: ExchangeFilter<'_>,
-) -> BTreeMap<(Option<&'a str>, Role), Hosts> {
+) -> Vec<ConnectionSettings<'a>> {
     let counted = session.counting_once(index, keep);
     let rules = PartitionRules { stops_at_damage: true, ..PartitionRules::default() };
     let mut reader = PartitionReader::new(session, rules);
@@ -58,6 +65,8 @@ pub(crate) fn settings_by_host<'a>(
         let role = read_role(&mut reader, &exchange);
         let draft = drafts.entry((exchange.connection, exchange.client_id, role)).or_default();
         draft.config.exchanges.push(exchange.n);
+        let sent = Period::at(exchange.time());
+        draft.config.period = Some(draft.config.period.map_or(sent, |it| it.union(sent)));
         match (role, exchange.api_key()) {
             (Role::Other, _) => {}
             (Role::Consumer, api) => draft.config.read_fetch(api, &reader),
@@ -72,37 +81,34 @@ pub(crate) fn settings_by_host<'a>(
     }
 
     let software = ClientSoftware::of(session, index);
-    let mut clients: BTreeMap<_, Hosts> = BTreeMap::new();
-    let mut with_role = BTreeSet::new();
+    let libraries = libraries::by_connection(session, index);
+    let (mut all, mut with_role, mut stating) =
+        (Vec::new(), HashSet::default(), HashSet::default());
     for ((connection, client_id, role), Draft { mut config, .. }) in drafts {
         let (client_id, host) =
             (client_id.map(|id| index.name(id)), index.client_address(connection));
         config.hosts.extend(host);
-        if let Some(software) = software.get(connection) {
-            // A snap length may have cut the version off.
-            if !software.version.is_empty() {
-                config.choose(Setting::Software, Choice::of(Some(&software.to_string())));
-            }
-            config.library = Some(Library::of_software(software));
+        config.library = libraries.get(&connection).copied().filter(|&it| it != Library::Unknown);
+        // A snap length may have cut the version off.
+        if let Some(software) = software.get(connection).filter(|it| !it.version.is_empty()) {
+            config.choose(Setting::Software, Choice::of(Some(&software.to_string())));
         }
         if let Some(mechanism) = mechanisms.get(&connection) {
             config.choose(Setting::SaslMechanism, mechanism.clone());
         }
         if role != Role::Other {
             with_role.insert((client_id, host));
+        } else if !config.stated.is_empty() {
+            stating.insert((client_id, host));
         }
-        clients.entry((client_id, role)).or_default().entry(host).or_default().add(config);
+        all.push(ConnectionSettings { client_id, role, host, connection, config });
     }
-    for (&(client_id, role), hosts) in &mut clients {
-        if role == Role::Other {
-            hosts.retain(|&host, it| {
-                !it.stated.is_empty() && !with_role.contains(&(client_id, host))
-            });
-        }
-        let named = client_id.map(Library::of_client_id).filter(|&it| it != Library::Unknown);
-        hosts.values_mut().for_each(|config| config.library = config.library.or(named));
-    }
-    clients
+    all.retain(|it| {
+        let client = (it.client_id, it.host);
+        it.role != Role::Other || stating.contains(&client) && !with_role.contains(&client)
+    });
+    all.sort_by_key(|it| it.config.exchanges.first().copied());
+    all
 }
 
 /// The role in which the request was sent. If it has partitions, they are then in `reader`.

@@ -45,6 +45,12 @@ impl Stated {
         }
     }
 
+    /// The numbers from which doubling leads to its lowest value, the largest first.
+    pub(crate) fn halves(&self) -> impl Iterator<Item = Stated> + use<> {
+        let min = if let Stated::Range { min: min @ 1.., .. } = *self { min } else { 1 };
+        (1..=min.trailing_zeros()).map(move |n| Stated::Range { min: min >> n, max: min >> n })
+    }
+
     /// Whether both have a value in common.
     pub(crate) fn overlaps(&self, other: &Stated) -> bool {
         match (self, other) {

@@ -12,7 +12,7 @@ use super::{
 use crate::analysis::comparison::{
     MessageSummary, When, are_equal, compare_traffic, pair_exchanges,
 };
-use crate::analysis::history::{ExchangeFilter, periods::Period};
+use crate::analysis::history::ExchangeFilter;
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{Filter, Matches};
 use crate::cli::{
@@ -49,6 +49,11 @@ pub(super) fn run(
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     reject_decode_flags(args)?;
+    if args.only == Some(DiffPart::Traffic) && (args.request || args.response) {
+        return Err(anyhow!(
+            "--request and --response select messages, so --only traffic takes neither"
+        ));
+    }
     let mut filter = parse_filter(&args.filter, output)?;
     let (first, second) = open_both(args, paths, output)?;
     let sessions = [&first, second.as_ref().unwrap_or(&first)];
@@ -83,13 +88,15 @@ pub(super) fn run(
             output.note("the traffic is not compared, because a capture has no selected requests");
         }
     }
-    let pairs = pair_exchanges(selected).into_iter().map(|numbers| {
+    let pairing = pair_exchanges(selected);
+    let counts = Counts::without(pairing.n_undecided);
+    let pairs = pairing.pairs.into_iter().map(|numbers| {
         When::BOTH.map(|side| side.pick(indexes).exchange((side.pick(numbers))? as usize))
     });
     if args.json || args.all {
-        captures.print_pairs(pairs, output)
+        captures.print_pairs(pairs, counts, output)
     } else {
-        captures.print_summary(pairs, output)
+        captures.print_summary(pairs, counts, output)
     }
 }
 
@@ -114,7 +121,11 @@ pub(super) fn run_on_exchanges(
             .ok_or_else(|| anyhow!("{name}: exchange {n} not found (valid range: 1 to {len})"))
     });
     let pair = [Some(one?), Some(other?)];
-    Captures { args, names, sessions, indexes }.print_pairs([pair].into_iter(), output)
+    Captures { args, names, sessions, indexes }.print_pairs(
+        [pair].into_iter(),
+        Counts::default(),
+        output,
+    )
 }
 
 /// The second is `None` if both paths are the same.
@@ -136,7 +147,7 @@ impl Captures<'_> {
     ) -> anyhow::Result<Outcome> {
         let before = Checked::new(first, filter);
         let after = (!std::ptr::eq(first.0, second.0)).then(|| Checked::new(second, filter));
-        let sides = [&before, after.as_ref().unwrap_or(&before)].map(|it| it.side(Period::ALWAYS));
+        let sides = [&before, after.as_ref().unwrap_or(&before)].map(Checked::side);
         let comparison = compare_traffic(sides).map_err(|side| {
             let selected = if filter.is_some() { "selected " } else { "" };
             anyhow!("{}: no {selected}traffic to compare", side.of(&self.names))
@@ -149,12 +160,15 @@ impl Captures<'_> {
     fn print_pairs(
         &self,
         pairs: impl Iterator<Item = Pair>,
+        mut counts: Counts,
         output: &mut Output,
     ) -> anyhow::Result<Outcome> {
-        let mut counts = Counts::default();
         for (pair, direction) in
             pairs.flat_map(|pair| self.directions(pair).map(move |it| (pair, it)))
         {
+            if !counts.admit(&pair, direction) {
+                continue;
+            }
             if self.are_equal(&pair, direction) {
                 counts.add(false);
                 continue;
@@ -174,15 +188,19 @@ impl Captures<'_> {
     fn print_summary(
         &self,
         pairs: impl Iterator<Item = Pair>,
+        mut counts: Counts,
         output: &mut Output,
     ) -> anyhow::Result<Outcome> {
-        let (mut summary, mut counts) = (MessageSummary::new(), Counts::default());
+        let mut summary = MessageSummary::new();
         for pair in pairs {
             let (side, exchange) = match &pair {
                 [Some(one), Some(other)] => {
                     for direction in self.directions(pair) {
-                        let is_equal = self.are_equal(&pair, direction);
-                        counts.add(!is_equal && self.add(&mut summary, [one, other], direction));
+                        if counts.admit(&pair, direction) {
+                            let is_equal = self.are_equal(&pair, direction);
+                            counts
+                                .add(!is_equal && self.add(&mut summary, [one, other], direction));
+                        }
                     }
                     continue;
                 }
@@ -196,7 +214,9 @@ impl Captures<'_> {
             }
         }
         let style = report_style(self.args, output);
-        output.stream(|out| message_summary_text(out, &summary, counts.text(), style))?;
+        let has_values = self.args.only == Some(DiffPart::Messages);
+        output
+            .stream(|out| message_summary_text(out, &summary, counts.text(), has_values, style))?;
         Ok(counts.outcome())
     }
 

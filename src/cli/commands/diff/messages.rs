@@ -15,7 +15,9 @@ use crate::message::tree::Tree;
 use crate::output::render::{
     Palette, difference_json, difference_path, differences_text, reflowed,
 };
-use crate::protocol::event::counted;
+use crate::protocol::event::{Text, counted};
+use crate::protocol::schema::Direction;
+use crate::source::session::{Exchange, Status};
 
 /// The changed fields of one key or value that are listed without `--wide`.
 const MAX_FIELDS: usize = 20;
@@ -31,21 +33,58 @@ pub(super) struct NamedMessage {
 pub(super) struct Counts {
     n_pairs: usize,
     n_differ: usize,
+    /// The messages of which a capture lacks some bytes or all.
+    pub(super) n_incomplete: usize,
+    /// The exchanges whose counterparts a capture may have missed.
+    n_undecided: usize,
 }
 
 impl Counts {
+    pub(super) fn without(n_undecided: usize) -> Counts {
+        Counts { n_undecided, ..Counts::default() }
+    }
+
+    /// Counts the messages of `pair` if they are incomplete. Returns whether any of them can be compared.
+    pub(super) fn admit(&mut self, pair: &[Option<Exchange>; 2], direction: Direction) -> bool {
+        let [Some(one), Some(other)] = pair else { return true };
+        let is_lost = [one, other].iter().any(|it| {
+            it.message(direction).is_none()
+                && matches!(it.status, Status::RequestNotCaptured | Status::ResponseNotCaptured)
+        });
+        let is_cut = |it: &&Exchange| {
+            it.message(direction).is_some_and(|it| it.lacks_bytes() && it.ended.is_none())
+        };
+        self.n_incomplete += usize::from(is_lost || [one, other].iter().any(is_cut));
+        !is_lost
+    }
+
     pub(super) fn add(&mut self, differs: bool) {
         self.n_pairs += 1;
         self.n_differ += usize::from(differs);
     }
 
     pub(super) fn text(&self) -> String {
-        match (self.n_differ, self.n_pairs) {
+        let result = match (self.n_differ, self.n_pairs) {
             (0, 0) => "there is nothing to compare".to_owned(),
             (0, 1) => "the messages do not differ".to_owned(),
             (0, n) => format!("none of {n} messages differ"),
             (n, all) => format!("{n} of {all} messages differ"),
-        }
+        };
+        Text::joined("; ", [result, self.omitted().unwrap_or_default()]).into()
+    }
+
+    /// What was not compared.
+    fn omitted(&self) -> Option<String> {
+        let bytes = (self.n_incomplete > 0)
+            .then(|| format!("the uncaptured bytes of {}", counted(self.n_incomplete, "message")));
+        let exchanges = (self.n_undecided > 0).then(|| {
+            format!(
+                "{} whose counterpart may not have been captured",
+                counted(self.n_undecided, "exchange")
+            )
+        });
+        let parts = Vec::from_iter(bytes.into_iter().chain(exchanges));
+        (!parts.is_empty()).then(|| format!("not compared: {}", parts.join(", and ")))
     }
 
     pub(super) fn outcome(&self) -> Outcome {
@@ -56,6 +95,8 @@ impl Counts {
     pub(super) fn finish(&self, args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcome> {
         if !args.json {
             output.line(self.text())?;
+        } else if let Some(omitted) = self.omitted() {
+            output.note(&omitted);
         }
         Ok(self.outcome())
     }
@@ -79,12 +120,6 @@ pub(super) fn print_pair(
         }
         [None, None] => return Ok(false),
     };
-    for message in [&from, &to].into_iter().filter(|one| one.tree.has_gaps()) {
-        output.note(&format!(
-            "{}: some bytes were not captured, which may explain differences after that point",
-            message.name
-        ));
-    }
     let names = [from.name.as_str(), &to.name];
     let mut has_differences = false;
     for part in differing_parts(args, &from.tree, &to.tree) {

@@ -19,6 +19,7 @@ use crate::cli::{
     args::{DiffArgs, api_spec, hex_argument},
     support::{input_kind::Sniffed, output::Output},
 };
+use crate::files::is_pattern;
 use crate::protocol::schema::{ApiKey, Catalogue, nearest};
 
 pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcome> {
@@ -47,7 +48,7 @@ pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcom
             options::reject_capture_flags(args)?;
             versions::run(args, name, &versions, output)
         }
-        [name, ..] if !Path::new(name).exists() && *name != "-" => {
+        [name, ..] if !Path::new(name).exists() && *name != "-" && !is_pattern(name) => {
             let names = ApiKey::all().filter_map(ApiKey::name);
             let hint = match nearest(name, names.chain(Catalogue::current().names())) {
                 Some(near) => format!("; did you mean {near}?"),

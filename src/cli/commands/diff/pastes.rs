@@ -23,7 +23,9 @@ pub(super) fn run(
     let mut to = decode_paste(args, second, output)?.into_iter();
     let mut counts = Counts::default();
     for _ in 0..from.len().max(to.len()) {
-        counts.add(print_pair(args, [from.next(), to.next()], output)?);
+        let pair = [from.next(), to.next()];
+        counts.n_incomplete += usize::from(pair.iter().flatten().any(|it| it.tree.has_gaps()));
+        counts.add(print_pair(args, pair, output)?);
     }
     counts.finish(args, output)
 }

@@ -5,8 +5,7 @@ use std::path::PathBuf;
 use anyhow::{Context, anyhow};
 
 use super::options::reject_decode_flags;
-use crate::analysis::check::{Entry, all_entries};
-use crate::analysis::comparison::{Side, TrafficComparison, When, compare_traffic};
+use crate::analysis::comparison::{Known, Side, TrafficComparison, When, compare_traffic};
 use crate::analysis::history::{ExchangeFilter, periods::Period};
 use crate::analysis::model::timestamp;
 use crate::analysis::query::{Filter, Matches};
@@ -30,29 +29,20 @@ use crate::source::session::{Exchange, Index, Session};
 pub(super) struct Checked<'a> {
     capture: (&'a Session, &'a Index, ExchangeFilter<'a>),
     period: Period,
-    entries: Vec<Entry>,
+    known: Known,
 }
 
 impl<'a> Checked<'a> {
     pub(super) fn new(
-        capture @ (session, index, keep): (&'a Session, &'a Index, ExchangeFilter<'a>),
+        capture @ (session, index, _): (&'a Session, &'a Index, ExchangeFilter<'a>),
         filter: Option<&Filter>,
     ) -> Checked<'a> {
         let focus = filter.map(|filter| filter.focus(session, index)).unwrap_or_default();
-        let entries = all_entries(session, index, keep, &focus);
-        Checked { capture, period: focus.period(index), entries }
+        Checked { capture, period: focus.period(index), known: Known::of(capture, &focus) }
     }
 
-    /// The part of it that lies in `period`.
-    pub(super) fn side(&self, period: Period) -> Side<'_> {
-        let (session, index, keep) = self.capture;
-        Side {
-            session,
-            index,
-            keep,
-            period: self.period.intersection(period),
-            entries: &self.entries,
-        }
+    pub(super) fn side(&self) -> Side<'_> {
+        Side::new(self.capture, self.period, &self.known)
     }
 }
 
@@ -74,12 +64,9 @@ pub(super) fn run_at(args: &DiffArgs, time: &str, output: &mut Output) -> anyhow
     if !index.exchanges().any(|exchange| keep(&exchange)) {
         note_no_match(filter.as_ref(), index, output);
     }
-    let later = Filter::parse(&format!("time >= {time}")).context("--at")?;
-    let later = later.focus(&session, index).window.and_then(|it| it.within(Period::ALWAYS).next());
-    let at = later.context("--at: the time is out of range")?.start;
     let checked = Checked::new((&session, index, &keep), filter.as_ref());
-    let periods = [Period::new(i64::MIN, at.saturating_sub(1)), Period::new(at, i64::MAX)];
-    let comparison = compare_traffic(periods.map(|period| checked.side(period))).map_err(|side| {
+    let at = checked.side().instant(time).context("--at: the time is out of range")?;
+    let comparison = compare_traffic(checked.side().split(at)).map_err(|side| {
         let [at, first, last] = [at, first, last].map(|time| timestamp(time).strftime("%FT%T"));
         anyhow!(
             "--at: no {}traffic {} {at}; times are in UTC, and the exchanges are from {first} to {last}",

@@ -6,7 +6,7 @@ use super::TableInput;
 use crate::analysis::check::{
     ClusterSummary, Coverage, Entry, Extent, Options, check_beside, timeline::spans, verdicts,
 };
-use crate::analysis::history::{History, endings::Endings, groups::Group};
+use crate::analysis::history::{History, brokers::BrokerEvent, endings::Endings, groups::Group};
 use crate::analysis::stats::{GroupOffsets, clients::Clients, group_offsets, timeline::Timeline};
 use crate::analysis::trouble::Correction;
 use crate::output::render::{clients::RowAccounts, cluster_lines};
@@ -28,6 +28,7 @@ pub(super) struct Findings {
     pub timeline: Option<Timeline>,
     /// What happened to the cluster.
     pub cluster: Vec<String>,
+    pub events: Vec<BrokerEvent>,
     pub coverage: Coverage,
     pub(super) selects_nothing: bool,
 }
@@ -80,10 +81,18 @@ impl Findings {
             timeline
         });
         let coverage = Coverage::of(&history);
-        let cluster = cluster_lines(&ClusterSummary::of(&history, keep, &focus), Extent::All);
+        let summary = ClusterSummary::of(&history, keep, &focus);
+        let (cluster, events) = (cluster_lines(&summary, Extent::All), summary.events);
         let selects_nothing = !index.is_empty() && !index.exchanges().any(|it| keep(&it));
         (
-            Findings { entries: entries.into(), timeline, cluster, coverage, selects_nothing },
+            Findings {
+                entries: entries.into(),
+                timeline,
+                cluster,
+                events,
+                coverage,
+                selects_nothing,
+            },
             history,
         )
     }

@@ -1,6 +1,7 @@
-//! The table of what changed in the traffic: since before a marked period, or since another capture.
+//! The table of what changed in the traffic: around a time, since before a marked period, or since
+//! another capture.
 
-use std::sync::Arc;
+use std::{mem::discriminant, sync::Arc};
 
 use super::{
     TableInput,
@@ -8,8 +9,9 @@ use super::{
     cells::{details, text, text_column},
     model::{ExchangeSet, RowTarget, RowValues, TableData, TableRow, Tone},
 };
-use crate::analysis::check::{Entry, all_entries};
-use crate::analysis::comparison::{Change, Side, TrafficComparison, What, When, compare_traffic};
+use crate::analysis::comparison::{
+    Change, Known, Side, TrafficComparison, What, When, compare_traffic,
+};
 use crate::analysis::history::{focus::Focus, infer_topic_names, periods::Period};
 use crate::analysis::model::escape_str;
 use crate::analysis::query::{Filter, Matches};
@@ -22,6 +24,8 @@ use crate::source::session::{Exchange, Session};
 pub(crate) enum Baseline {
     /// The time before this marked period.
     Before(Period),
+    /// The time before this one, which is the operand of a filter.
+    Around(String),
     Capture(Arc<OtherCapture>),
 }
 
@@ -35,15 +39,16 @@ pub(crate) struct OtherCapture {
 
 pub(super) fn changes(input: TableInput<'_>, baseline: &Baseline) -> TableData {
     let TableInput { session, index, keep, filter, .. } = input;
-    let entries: Arc<[Entry]> = if input.is_filtered {
-        Findings::of(input).entries
-    } else {
-        Arc::clone(&Analysis::of(input).findings.entries)
-    };
+    let analysis = Analysis::of(input);
+    let selected = input.is_filtered.then(|| Findings::of(input));
+    let findings = selected.as_ref().unwrap_or(&analysis.findings);
+    let (entries, groups) = (Arc::clone(&findings.entries), Arc::clone(&analysis.groups));
+    let known = Known { entries, events: findings.events.clone(), groups };
     let focus = filter.map(|filter| filter.focus(session, index)).unwrap_or_default();
-    let own = Side { session, index, keep, period: focus.period(index), entries: &entries };
+    let own = Side::new((session, index, keep), focus.period(index), &known);
     match baseline {
         Baseline::Before(marked) => of_period(own, *marked),
+        Baseline::Around(time) => of_time(own, time),
         Baseline::Capture(other) => of_captures(own, other, filter),
     }
 }
@@ -51,11 +56,22 @@ pub(super) fn changes(input: TableInput<'_>, baseline: &Baseline) -> TableData {
 fn of_period(whole: Side<'_>, marked: Period) -> TableData {
     let end = marked.start.saturating_sub(1);
     let periods = [Period::new(end.saturating_sub(marked.length()), end), marked];
-    let sides = periods.map(|period| Side { period: period.intersection(whole.period), ..whole });
-    match compare_traffic(sides) {
+    match compare_traffic(periods.map(|period| whole.within(period))) {
         Ok(comparison) => table(&comparison, ["", "the marked period, "], &When::BOTH),
         Err(When::Before) => nothing("there is no traffic before the marked period".to_owned()),
         Err(When::After) => nothing("there is no traffic in the marked period".to_owned()),
+    }
+}
+
+fn of_time(whole: Side<'_>, time: &str) -> TableData {
+    let Some(at) = whole.instant(time) else {
+        return nothing("the time is out of range".to_owned());
+    };
+    match compare_traffic(whole.split(at)) {
+        Ok(comparison) => table(&comparison, ["", ""], &When::BOTH),
+        Err(side) => {
+            nothing(format!("there is no traffic {} that time; times are in UTC", side.name()))
+        }
     }
 }
 
@@ -69,8 +85,8 @@ fn of_captures(own: Side<'_>, other: &OtherCapture, filter: Option<&Filter>) -> 
     let matches = Matches::new(filter, session, index);
     let keep = &|exchange: &Exchange| matches.contains(exchange);
     let focus: Focus<'_> = filter.map(|filter| filter.focus(session, index)).unwrap_or_default();
-    let entries = &all_entries(session, index, keep, &focus);
-    let mut sides = [Side { session, index, keep, period: focus.period(index), entries }, own];
+    let known = Known::of((session, index, keep), &focus);
+    let mut sides = [Side::new((session, index, keep), focus.period(index), &known), own];
     let mut names = [format!("{}, ", other.name), "this capture, ".to_owned()];
     let mut own_side = When::After;
     if own.period.start < focus.period(index).start {
@@ -111,19 +127,17 @@ fn table(comparison: &TrafficComparison, names: [&str; 2], own_sides: &[When]) -
 
 fn row(change: &Change, own_sides: &[When]) -> TableRow {
     let ChangeText { mark, subject, change: words, source } = ChangeText::of(change);
-    let is_new_trouble = matches!(
-        change.what,
-        What::Warning { side: When::After, .. } | What::ErrorCode { side: When::After, .. }
-    );
-    let tone = if is_new_trouble { Tone::Warning } else { Tone::Normal };
+    let tone = if change.is_new_trouble() { Tone::Warning } else { Tone::Normal };
+    let indent =
+        if matches!(change.what, What::ErrorCode { cause: Some(_), .. }) { "  " } else { "" };
     let numbers = own_sides.iter().flat_map(|side| side.of(&change.exchanges)).copied();
     let exchanges = ExchangeSet::of_numbers(subject.as_str(), numbers);
-    let subject = Text::from(format!("{mark} ")) + &subject;
+    let subject = Text::from(format!("{indent}{mark} ")) + &subject;
     let clients = Text::joined(", ", change.clients.iter().map(|id| escape_str(id)));
     let hosts = Text::joined(", ", change.hosts.iter().map(ToString::to_string));
     let json = change_json(change);
     TableRow {
-        id: subject.to_string(),
+        id: format!("{subject} {:?} {:?}", change.stage, discriminant(&change.what)),
         details: details([("change", words.as_str()), ("clients", &clients), ("hosts", &hosts)]),
         cells: vec![text(subject).toned(tone), text(words), text(source)],
         values: RowValues::new(move || json.clone()),

@@ -14,6 +14,7 @@ use crate::analysis::check::incidents::{
 use crate::analysis::history::{
     defaults::RETRY_BACKOFF_MAX,
     groups::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign},
+    libraries::Library,
     periods::Period,
 };
 use crate::protocol::event::{MILLISECOND, Text, duration, times};
@@ -34,14 +35,21 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
 
     let library = library(traffic, members.iter().copied());
     let is_stated = timeouts.iter().any(|timeout| timeout.sign == PollTimeoutSign::Stated);
+    // What aiokafka sends is the limit only for a rebalance that it has missed.
+    let is_limit_unknown = library == Library::Aiokafka
+        && timeouts.iter().any(|timeout| timeout.sign != PollTimeoutSign::MissedRebalance);
+    let limit_ms = if is_limit_unknown { None } else { interval_ms };
+    let origin = if library.name(Setting::PollInterval).is_some() { "" } else { "sent as " };
     let mut summary = format!(
         "{} {} {}exceeded {}{} and dropped out of the group {}",
         if clients.len() == 1 { "client" } else { "clients" },
         list(&clients),
         if is_stated { "" } else { "apparently " },
         library.name(Setting::PollInterval).unwrap_or("the poll interval"),
-        interval_ms
-            .map_or(String::new(), |ms| format!(" ({})", duration(ms.saturating_mul(MILLISECOND)))),
+        limit_ms.map_or(String::new(), |ms| format!(
+            " ({origin}{})",
+            duration(ms.saturating_mul(MILLISECOND))
+        )),
         times(timeouts.len()),
     );
     if let Some(absence) = absence {
@@ -49,7 +57,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
     }
     let figures = [
         (Figure::Timeouts, Some(timeouts.len() as i64)),
-        (Figure::MaxPollIntervalMs, interval_ms),
+        (Figure::MaxPollIntervalMs, limit_ms),
         (Figure::MaxAbsenceMs, absence.map(|nanos| nanos / MILLISECOND)),
     ];
 

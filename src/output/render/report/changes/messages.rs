@@ -28,11 +28,12 @@ pub(crate) fn difference_example(trees: [&Tree; 2], difference: &Difference) -> 
     key.map_or_else(|| values.clone(), |key| format!("{values} for {key}"))
 }
 
-/// Writes `summary`, and then the line `total`.
+/// Writes `summary`, and then the line `total`. Without `has_values`, the changed values are only counted.
 pub(crate) fn message_summary_text(
     out: &mut impl Write,
     summary: &MessageSummary<'_, String>,
     total: String,
+    has_values: bool,
     style: ReportStyle,
 ) -> fmt::Result {
     let titles = ["error codes", "exchanges on one side", "fields on one side", "values"];
@@ -44,7 +45,7 @@ pub(crate) fn message_summary_text(
             Category::OneSided(side) => (&mut *fields, mark(side)),
             Category::Value => (&mut *values, '~'),
         };
-        section.items.push((mark, recurring_text(it)));
+        section.push(mark, recurring_text(it));
     }
     let mut unpaired = Vec::from_iter(&summary.unpaired);
     unpaired.sort_by_key(|(_, apis)| Reverse(apis.values().sum::<usize>()));
@@ -55,9 +56,13 @@ pub(crate) fn message_summary_text(
             (n, format!("{n} {name}"))
         }));
         let client = client_text(client_id.unwrap_or_default());
-        exchanges.items.push((mark(side), format!("{client}: {apis}")));
+        exchanges.push(mark(side), format!("{client}: {apis}"));
     }
     let mut below = Vec::new();
+    if !has_values && !values.items.is_empty() {
+        let fields = counted(std::mem::take(&mut values.items).len(), "field");
+        below.push(format!("other values in {fields}; --only messages lists them"));
+    }
     if !summary.generated.is_empty() {
         let n: usize = summary.generated.values().sum();
         let names = most_frequent(summary.generated.iter().map(|(name, &n)| (n, name.clone())));

@@ -4,6 +4,7 @@ use std::fmt::{self, Write};
 
 use crate::output::render::report::comparison::mark_style;
 use crate::output::render::text::{Palette, wrap_anywhere};
+use crate::protocol::event::Severity;
 
 /// The lines of one part, including its heading and its last line.
 const MAX_LINES: usize = 40;
@@ -22,8 +23,22 @@ pub(crate) struct ReportStyle {
 
 pub(super) struct Section {
     pub(super) title: &'static str,
-    /// Each has its mark and its escaped text, the most important first.
-    pub(super) items: Vec<(char, String)>,
+    /// The most important first.
+    pub(super) items: Vec<Item>,
+}
+
+pub(super) struct Item {
+    pub(super) mark: char,
+    /// Whether it has the colour of a warning instead of that of its mark.
+    pub(super) is_trouble: bool,
+    /// Escaped.
+    pub(super) text: String,
+}
+
+impl Section {
+    pub(super) fn push(&mut self, mark: char, text: String) {
+        self.items.push(Item { mark, is_trouble: false, text });
+    }
 }
 
 impl ReportStyle {
@@ -52,11 +67,11 @@ pub(super) fn write_part(
     let mut shown = vec![Vec::new(); sections.len()];
     for nth in 0..sections.iter().map(|section| section.items.len()).max().unwrap_or(0) {
         for (section, shown) in sections.iter().zip(&mut shown).filter(|(_, it)| it.len() == nth) {
-            let Some((mark, text)) = section.items.get(nth) else { continue };
-            let lines = style.lines(text, INDENT);
+            let Some(item) = section.items.get(nth) else { continue };
+            let lines = style.lines(&item.text, INDENT);
             if let Some(left) = room.checked_sub(lines.len()) {
                 room = left;
-                shown.push((*mark, lines));
+                shown.push((item, lines));
             }
         }
     }
@@ -64,8 +79,12 @@ pub(super) fn write_part(
     above.iter().try_for_each(|line| writeln!(out, "{line}"))?;
     for (section, shown) in sections.iter().zip(shown) {
         writeln!(out, "{bold}{}{bold:#}", section.title)?;
-        for (mark, lines) in &shown {
-            let colour = mark_style(*mark, style.palette);
+        for (Item { mark, is_trouble, .. }, lines) in &shown {
+            let colour = if *is_trouble {
+                style.palette.severity(Severity::Warning)
+            } else {
+                mark_style(*mark, style.palette)
+            };
             writeln!(out, "  {colour}{mark}{colour:#} {}", lines.join("\n    "))?;
         }
         if let n_omitted @ 1.. = section.items.len() - shown.len() {

@@ -1,19 +1,35 @@
 //! The changes in the traffic as text, for `diff` and the TUI.
 
-use std::fmt::{self, Write};
+use std::{
+    fmt::{self, Write},
+    mem::replace,
+    net::IpAddr,
+};
 
-use super::sections::{ReportStyle, Section, write_part};
+use super::sections::{Item, ReportStyle, Section, write_part};
 use crate::analysis::comparison::{
-    Aspect, Change, Figure, MIN_RATE_PERIOD, Shift, TrafficComparison, What, When,
+    Aspect, Change, Figure, MIN_RATE_PERIOD, Shift, Stage, TrafficComparison, What, When,
 };
 use crate::analysis::model::{escape_str, escape_unquoted, timestamp};
-use crate::output::render::report::stats::{duration, latency, setting_name, setting_text};
+use crate::analysis::stats::settings::Stated;
+use crate::output::render::report::{
+    cluster::event_text,
+    stats::{duration, latency, setting_name, setting_text},
+};
 use crate::protocol::event::{SECOND, Text, counted, size_with_prefix};
 use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::ApiKey;
 
 const MAX_LISTED: usize = 2;
+const MAX_LISTED_HOSTS: usize = 5;
 
-const SECTIONS: [&str; 3] = ["warnings and error codes", "rates and latencies", "clients"];
+const SECTIONS: [(Stage, &str); 5] = [
+    (Stage::Onset, "events and findings"),
+    (Stage::Clients, "clients and settings"),
+    (Stage::Rates, "rates"),
+    (Stage::Later, "findings at other times"),
+    (Stage::Latencies, "latencies"),
+];
 
 /// The escaped words of a [`Change`].
 pub(crate) struct ChangeText {
@@ -28,48 +44,80 @@ pub(crate) struct ChangeText {
 impl ChangeText {
     pub(crate) fn of(it: &Change) -> ChangeText {
         let clients = Text::list(MAX_LISTED, it.clients.iter().map(|id| client_text(id)));
-        let hosts = Text::list(MAX_LISTED, it.hosts.iter().map(ToString::to_string));
-        let at_hosts = Text::from("at ") + &hosts;
+        let at_hosts = hosts_text(&it.hosts);
         let mark = |side: &When| side.pick(['-', '+']);
         let n_exchanges = |side: &When, noun| counted(side.of(&it.exchanges).len(), noun);
+        let since = |side: &When| match (it.stage, it.time) {
+            (Stage::Later, Some(time)) => {
+                format!("{} {}; ", side.pick(["until", "from"]), timestamp(time).strftime("%T"))
+            }
+            _ => String::new(),
+        };
+        let senders = |api: &ApiKey, is_total: bool| {
+            Text::from(format!("{api} from "))
+                + if is_total { "all clients".into() } else { clients.clone() }
+        };
         let (mark, subject, change, source) = match &it.what {
+            What::Event { side, event } => {
+                (mark(side), "cluster".into(), event_text(event).into(), Text::default())
+            }
             What::Warning { side, kind, subject, summary, is_wider, .. } => {
                 let subject = Text::from(*kind) + " " + &subject.escaped(escape_unquoted);
                 let scope = if *is_wider { "in the whole capture, " } else { "" };
-                (mark(side), subject, Text::from(scope) + escape_unquoted(summary), Text::default())
+                let change = Text::from(since(side)) + scope + escape_unquoted(summary);
+                (mark(side), subject, change, Text::default())
             }
-            What::ErrorCode { side, code, apis } => {
+            What::ErrorCode { side, code, apis, .. } => {
                 let apis = Text::list(MAX_LISTED, apis.iter().map(ToString::to_string));
-                let change = Text::from(n_exchanges(side, "response")) + " to " + &apis;
-                (mark(side), error_text(*code).into(), change, Text::from("for ") + &clients)
-            }
-            What::Figures { api, is_total, is_partial, shifts } => {
                 let change =
-                    Text::joined(", ", shifts.iter().map(|it| shift_text(it, *is_partial)));
-                let subject = Text::from(format!("{api} from "));
-                if *is_total {
-                    let source = Text::from("mostly ") + &clients + " " + &at_hosts;
-                    ('~', subject + "all clients", change, source)
-                } else {
-                    ('~', subject + &clients, change, Text::from("mostly ") + &at_hosts)
-                }
+                    Text::from(since(side) + &n_exchanges(side, "response")) + " to " + &apis;
+                (mark(side), error_text(*code).into(), change, Text::from("for ") + &clients)
             }
             What::Client { side } => {
                 let change = format!("{}, only {}", n_exchanges(side, "exchange"), side.name());
                 (mark(side), clients, change.into(), at_hosts)
             }
             What::Configuration(items) => {
-                let items = items.iter().map(|(aspect, values)| match *aspect {
-                    Aspect::Setting(setting) => {
-                        let [was, is] = values.each_ref().map(|it| setting_text(Some(setting), it));
-                        format!("{} {was} -> {is}", setting_name(setting))
-                    }
-                    Aspect::Version(api) => {
-                        let [was, is] = values.each_ref().map(|it| setting_text(None, it));
-                        format!("{api} v{was} -> v{is}")
-                    }
-                });
-                ('~', clients, Text::joined(", ", items), at_hosts)
+                ('~', clients, Text::joined(", ", items.iter().map(configuration_text)), at_hosts)
+            }
+            What::Hosts([was, is]) => {
+                ('~', clients, format!("{was} -> {is} hosts at once").into(), Text::default())
+            }
+            What::Members { group, counts: [was, is] } => {
+                let subject = Text::named("group", &escape_str(group));
+                ('~', subject, format!("{was} -> {is} members").into(), clients + " " + &at_hosts)
+            }
+            What::Figures { api, is_total, is_partial, has_other_hosts, shifts } => {
+                let is_batching = shifts.iter().any(|it| it.figure == Figure::RecordsPerRequest);
+                let figures =
+                    Text::joined(", ", shifts.iter().map(|it| shift_text(it, *is_partial)));
+                let change = Text::from(if is_batching {
+                    "as many records, in other batches: "
+                } else {
+                    ""
+                }) + figures;
+                let share = Text::from(if *has_other_hosts { "mostly" } else { "" });
+                let causes = if *is_total { clients.clone() } else { Text::default() };
+                ('~', senders(api, *is_total), change, Text::joined(" ", [share, causes, at_hosts]))
+            }
+            What::Skew { topic, partition, shares } => {
+                let [was, is] = shares.map(|share| 100.0 * share);
+                let change =
+                    format!("partition {partition} gets {was:.0}% -> {is:.0}% of the records");
+                (
+                    '~',
+                    Text::named("topic", &escape_str(topic)),
+                    change.into(),
+                    Text::from("from ") + &clients,
+                )
+            }
+            What::Latency { api, is_total, medians, n_changed, n_compared } => {
+                let [was, is] = medians.map(|nanos| latency(nanos.unsigned_abs()));
+                let mut change = format!("median wait {was} -> {is}");
+                if *n_compared > 1 {
+                    change += &format!(" for {n_changed} of {n_compared} clients");
+                }
+                ('~', senders(api, *is_total), change.into(), at_hosts)
             }
         };
         ChangeText { mark, subject, change, source }
@@ -88,23 +136,48 @@ pub(super) fn error_text(code: i16) -> String {
     ErrorCode(code).name().map_or_else(|| format!("error {code}"), str::to_owned)
 }
 
+/// The count comes first, because a narrow cell keeps only the start.
+fn hosts_text(hosts: &[IpAddr]) -> Text {
+    let addresses = Text::list(MAX_LISTED_HOSTS, hosts.iter().map(ToString::to_string));
+    match hosts.len() {
+        0 => Text::default(),
+        1 => Text::from("at ") + addresses,
+        n => Text::from(format!("at {n} hosts: ")) + addresses,
+    }
+}
+
+fn configuration_text((aspect, values): &(Aspect, [Stated; 2])) -> String {
+    match *aspect {
+        Aspect::Setting(setting) => {
+            let [was, is] = values.each_ref().map(|it| setting_text(Some(setting), it));
+            format!("{} {was} -> {is}", setting_name(setting))
+        }
+        Aspect::Version(api) => {
+            let [was, is] = values.each_ref().map(|it| setting_text(None, it));
+            format!("{api} v{was} -> v{is}")
+        }
+    }
+}
+
 fn shift_text(shift: &Shift, is_partial: bool) -> String {
     let mark = if is_partial { "~" } else { "" };
-    let [before, after] = shift.values.map(|value| match shift.figure {
-        Figure::Requests | Figure::Errors => {
-            let decimals =
-                if value >= 9.95 || value == 0.0 { 0 } else { 1 + usize::from(value < 0.995) };
-            format!("{mark}{value:.decimals$}")
+    let unit = match shift.figure {
+        Figure::RecordsPerRequest => "records per request",
+        Figure::RecordsPerBatch => "records per batch",
+        Figure::Records => "records/s",
+        Figure::Requests => "requests/s",
+        Figure::Errors => "errors/s",
+        Figure::Bytes => {
+            let [before, after] = shift.values.map(|value| size_with_prefix(value.round() as u64));
+            return format!("{mark}{before}/s -> {mark}{after}/s");
         }
-        Figure::Bytes => format!("{mark}{}/s", size_with_prefix(value.round() as u64)),
-        Figure::Latency => latency(value as u64),
+    };
+    let [before, after] = shift.values.map(|value| {
+        let decimals =
+            if value >= 9.95 || value == 0.0 { 0 } else { 1 + usize::from(value < 0.995) };
+        format!("{mark}{value:.decimals$}")
     });
-    match shift.figure {
-        Figure::Requests => format!("{before} -> {after} requests/s"),
-        Figure::Errors => format!("{before} -> {after} errors/s"),
-        Figure::Bytes => format!("{before} -> {after}"),
-        Figure::Latency => format!("median latency {before} -> {after}"),
-    }
+    format!("{before} -> {after} {unit}")
 }
 
 /// The period and the number of exchanges of one side.
@@ -133,7 +206,18 @@ pub(crate) fn caveats(comparison: &TrafficComparison) -> Vec<String> {
             side.name()
         )
     });
-    is_short.then_some(rates).into_iter().chain(incomplete).collect()
+    let unread = When::BOTH.into_iter().filter_map(|side| {
+        let hosts = side.of(&comparison.unread_hosts);
+        let listed = Text::list(MAX_LISTED, hosts.iter().map(ToString::to_string));
+        (!hosts.is_empty()).then(|| {
+            format!(
+                "the side {} has encrypted or uncaptured requests of {listed}, so less traffic from there \
+                 is no change",
+                side.name()
+            )
+        })
+    });
+    is_short.then_some(rates).into_iter().chain(incomplete).chain(unread).collect()
 }
 
 /// Writes the changes. `names` are the escaped names of two captures.
@@ -148,17 +232,27 @@ pub(crate) fn traffic_text(
         format!("{}: {name}{}", side.name(), side_text(comparison, side))
     }));
     above.extend(caveats(comparison));
-    let mut sections = SECTIONS.map(|title| Section { title, items: Vec::new() });
-    let [warnings, rates, clients] = &mut sections;
-    for change in &comparison.changes {
-        let section = match change.what {
-            What::Warning { .. } | What::ErrorCode { .. } => &mut *warnings,
-            What::Figures { .. } => &mut *rates,
-            What::Client { .. } | What::Configuration(_) => &mut *clients,
-        };
-        let text = ChangeText::of(change);
-        section.items.push((text.mark, text.sentence()));
-    }
+    let sections = SECTIONS.map(|(stage, title)| {
+        let mut items: Vec<Item> = Vec::new();
+        let mut lead = "";
+        for change in comparison.changes.iter().filter(|change| change.stage == stage) {
+            if let What::ErrorCode { side, code, cause: Some(_), .. } = change.what
+                && let Some(cause) = items.last_mut()
+            {
+                let count = side.of(&change.exchanges).len();
+                cause.text += &format!("{}{count} {}", replace(&mut lead, ", "), error_text(code));
+                continue;
+            }
+            let text = ChangeText::of(change);
+            items.push(Item {
+                mark: text.mark,
+                is_trouble: change.is_new_trouble(),
+                text: text.sentence(),
+            });
+            lead = "; error codes: ";
+        }
+        Section { title, items }
+    });
     let total = match comparison.changes.len() {
         0 => "no change in the traffic beyond its usual variation".to_owned(),
         n => format!("{} in the traffic", counted(n, "change")),

@@ -7,12 +7,14 @@ use serde_json::{Value as Json, json};
 use super::{
     account::{AccountRow, AccountTable},
     cells::{TableColumn, name, name_list, text, text_column},
+    rfc3339,
 };
 use crate::analysis::history::{
     ExchangeFilter,
     libraries::{Library, settings::Setting},
+    periods::Period,
 };
-use crate::analysis::model::escape_unquoted;
+use crate::analysis::model::{escape_unquoted, timestamp};
 use crate::analysis::stats::settings::{
     Choice, ClientSettings, Config, Role, STATED, Stated, client_settings,
 };
@@ -32,16 +34,11 @@ const MAX_LISTED_HOSTS: usize = 2;
 /// Precedes a setting in which hosts differ.
 const DIFFERS: &str = "*";
 
-const NOTE: &str = "These are the values in the requests, under Java's names. Other libraries derive \
-    some of them. A setting that the capture does not show is left out.";
+const NOTE: &str = "These are the values in the requests, under Java's names. A setting that the \
+    capture does not show is left out.";
 
-/// kafka-go sends a part of its timeouts, and adds the size of a header to its limits.
-const DERIVED_BY_KAFKA_GO: [Setting; 4] = [
-    Setting::ProduceTimeout,
-    Setting::FetchMaxWait,
-    Setting::FetchMaxBytes,
-    Setting::PartitionMaxBytes,
-];
+/// Follows a value that the library may have derived from another.
+const AS_SENT: &str = "as sent";
 
 /// What the settings are called.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -96,7 +93,7 @@ pub(crate) fn settings_by_client<'a>(
 fn table(clients: Vec<ClientSettings<'_>>, naming: Naming) -> AccountTable {
     let mut note = NOTE.to_owned();
     if clients.iter().any(|row| !row.differing.is_empty()) {
-        note += &format!(" {DIFFERS} differs between the hosts of a client id.");
+        note += &format!(" {DIFFERS} differs between the connections of a client id.");
     }
     AccountTable {
         noun: "configuration",
@@ -110,7 +107,7 @@ fn table(clients: Vec<ClientSettings<'_>>, naming: Naming) -> AccountTable {
 fn row(client: ClientSettings<'_>, naming: Naming) -> AccountRow {
     let (hosts, software) = (hosts(&client), software(&client).unwrap_or_default());
     AccountRow {
-        id: format!("{:?} {:?} {:?}", client.client_id, client.role, client.config.hosts.first()),
+        id: format!("{:?} {:?}", client.client_id, client.config.exchanges.first()),
         cells: vec![
             client.client_id.map_or_else(|| text("(none)"), name),
             text(client.role.name()),
@@ -151,25 +148,29 @@ fn paragraph(client: &ClientSettings<'_>, naming: Naming) -> String {
         }
         let (mark, java) = (if differs { DIFFERS } else { "" }, setting_name(setting));
         let item = format!("{mark}{java}={}", setting_text(Some(setting), stated));
-        Some(item + &origin(client.config.library, setting, naming).unwrap_or_default())
+        Some(item + &origin(&client.config, setting, naming))
     });
-    let parts = [Vec::from_iter(items).join(", "), observed(&client.config)];
+    let parts = [Vec::from_iter(items).join(", "), period(client), observed(&client.config)];
     Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join("; ")
 }
 
 /// What follows a value if Java's name alone could mislead.
-fn origin(library: Option<Library>, setting: Setting, naming: Naming) -> Option<String> {
-    let own = library.and_then(|library| library.name(setting));
-    if library == Some(Library::KafkaGo) && DERIVED_BY_KAFKA_GO.contains(&setting) {
-        return Some(format!(" (derived from {})", own?));
+fn origin(config: &Config, setting: Setting, naming: Naming) -> String {
+    let own = config.library.and_then(|library| library.name(setting));
+    let own = own.filter(|&own| naming == Naming::Both && own != setting_name(setting));
+    match (config.is_as_sent(setting), own) {
+        (true, Some(own)) => format!(" ({AS_SENT}, from {own})"),
+        (true, None) => format!(" ({AS_SENT})"),
+        (false, Some(own)) => format!(" (from {own})"),
+        (false, None) => String::new(),
     }
-    if let Some(own) = own.filter(|&own| naming == Naming::Both && own != setting_name(setting)) {
-        return Some(format!(" (from {own})"));
-    }
-    // The other libraries have a setting of its own for this field.
-    let polls = matches!(library, Some(Library::Java | Library::Librdkafka | Library::KafkaPython));
-    (setting == Setting::RebalanceTimeout && !polls)
-        .then(|| " (as the rebalance timeout)".to_owned())
+}
+
+/// When the requests were sent, if that tells the rows of one host apart.
+fn period(client: &ClientSettings<'_>) -> String {
+    let Some(Period { start, end }) = client.config.period else { return String::new() };
+    let [start, end] = [start, end].map(|time| timestamp(time).strftime("%T"));
+    if client.shares_host { format!("from {start} to {end}") } else { String::new() }
 }
 
 pub(crate) fn setting_name(setting: Setting) -> &'static str {
@@ -226,13 +227,17 @@ fn row_json(client: &ClientSettings<'_>) -> Json {
             "max_in_flight": (config.max_in_flight > 0).then_some(config.max_in_flight),
         })
     });
+    let is_as_sent = |it: &Setting| config.stated.contains_key(it) && config.is_as_sent(*it);
     json!({
         "type": "settings",
         "client_id": client.client_id,
         "role": client.role.name(),
         "hosts": config.hosts,
         "exchanges": config.exchanges.len(),
+        "first": config.period.map(|it| rfc3339(it.start)),
+        "last": config.period.map(|it| rfc3339(it.end)),
         "settings": Json::from_iter(stated),
+        "as_sent": Vec::from_iter(STATED.into_iter().filter(is_as_sent).map(setting_name)),
         "differs": Vec::from_iter(client.differing.iter().copied().map(setting_name)),
         "observed": observed,
     })
