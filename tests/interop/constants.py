@@ -4,6 +4,7 @@ import json
 from collections.abc import Iterator
 
 from kafscope import Json, Kafscope
+from paths import INPUTS
 from process import run
 from release import Release
 from renames import canonical
@@ -15,10 +16,8 @@ def compare(release: Release, kafscope: Kafscope) -> Iterator[Difference]:
     kafka = json.loads(run(release.java("Constants")))
     apis = kafscope.lines("apis", "--json")
     errors = [line for error in kafka["errors"] for line in kafscope.error(error["code"])]
-    yield from _compare_table("src/protocol/schema/api.rs", "api_key", kafka["apis"], apis)
-    yield from _compare_table(
-        "src/protocol/explain/error_table.rs", "code", kafka["errors"], errors
-    )
+    yield from _compare_table(INPUTS["apis"], "api_key", kafka["apis"], apis)
+    yield from _compare_table(INPUTS["errors"], "code", kafka["errors"], errors)
 
 
 def _compare_table(

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from zipfile import ZipFile
 
 from kafscope import Json
-from paths import REPOSITORY
+from paths import INPUTS, REPOSITORY
 from process import SetupError
 from release import Release
 from renames import canonical
@@ -42,7 +42,7 @@ def load(release: Release) -> list[Json]:
 
 def compare(expected: list[Json]) -> Iterator[Difference]:
     """Yields what to change in src/protocol/schema/messages to support these definitions."""
-    files = (REPOSITORY / "src" / "schema" / "messages").glob("*.json")
+    files = (REPOSITORY / INPUTS["definitions"]).glob("*.json")
     carried = {canonical(file.stem): _parse(file.read_text()) for file in files}
     for theirs in expected:
         if ours := carried.get(canonical(theirs["name"])):

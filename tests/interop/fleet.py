@@ -15,15 +15,15 @@ import standalone
 from clients import virtual_environment
 from framing import FILE_HEADER, PACKET_HEADER
 from kafscope import Json, Kafscope
-from paths import REPOSITORY, SOURCES, WORK
+from paths import INPUTS, REPOSITORY, SOURCES, WORK
 from process import run
 from report import Difference, report
 from spark_cluster import EXECUTORS, Spark
 
 log = logging.getLogger(__name__)
 
-JOB = REPOSITORY / "samples" / "spark" / "export_fleet.py"
-RECORDINGS = REPOSITORY / "tests" / "data" / "apache"
+JOB = REPOSITORY / INPUTS["spark_job"]
+RECORDINGS = REPOSITORY / INPUTS["recordings"]
 DIRECTORY = WORK / "fleet"
 CAPTURES, OUTPUT = DIRECTORY / "captures", DIRECTORY / "output"
 GARBAGE = bytes(range(256))
@@ -83,7 +83,7 @@ def _write_captures() -> dict[str, Host]:
     _write("healthy/go.pcap", go)
     _write("healthy/.partial-copy", GARBAGE)
     _write(f"{ODD_NAME}/go.pcap", go)
-    _write("single.pcap.zst", (REPOSITORY / "samples" / "cluster.pcap.zst").read_bytes())
+    _write("single.pcap.zst", (REPOSITORY / INPUTS["sample_capture"]).read_bytes())
     _write("idle/idle.pcap", go[: FILE_HEADER.size])
     middle = FILE_HEADER.size
     while middle < len(librdkafka) // 2:
@@ -94,7 +94,7 @@ def _write_captures() -> dict[str, Host]:
     _write("mixed/kafka.pcap1", librdkafka[: middle + 20])
     _write("mixed/kafka.pcap2", GARBAGE)
     _write("mixed/kafka.pcap3", b"")
-    _write("mixed/tcpdump.txt", (REPOSITORY / "samples" / "tcpdump.txt").read_bytes())
+    _write("mixed/tcpdump.txt", (REPOSITORY / INPUTS["sample_dump"]).read_bytes())
     _write("overwritten/go.pcap", go[:4000] + b"\xff" * 1000 + go[5000:])
     _write("overwritten/librdkafka.pcap.gz", gzip.compress(librdkafka))
     # kafscope merges the notes on three or more files into one.
