@@ -10,6 +10,7 @@ use super::{
     source::records::{Hits, RecordId, RecordRow, RowFields, ScanPart},
     source::{PastedInput, RowInfo, tables::build::BuiltTable, traffic::TrafficScan},
 };
+use crate::analysis::history::waits::Transfer;
 use crate::analysis::query::{ObservedValues, QueryError};
 use crate::output::render::Names;
 use crate::protocol::wire::Span;
@@ -116,6 +117,8 @@ pub enum Msg {
     Names(Names),
     /// The result of [`Task::ComputeInfo`], by exchange index.
     Info(Vec<(usize, RowInfo)>),
+    /// The result of [`Task::ExplainTransfer`].
+    Transfer(Transfer, String),
     /// Why a task has no result: its thread panicked, or could not start.
     Failed(String),
 }

@@ -15,6 +15,7 @@ use super::{
         traffic::TrafficScan,
     },
 };
+use crate::analysis::history::waits::Transfer;
 use crate::analysis::stats::timeline::Selection;
 use crate::message::tree::Secrecy;
 use crate::output::render::NameSets;
@@ -67,6 +68,8 @@ pub enum Task {
     ShortenNames(Box<NameSets>),
     /// Word the `info` of the exchanges with these indexes for every width.
     ComputeInfo(Vec<usize>),
+    /// Find what limited a slow transfer.
+    ExplainTransfer(Transfer),
 }
 
 #[derive(Clone, Debug)]
@@ -109,6 +112,7 @@ pub enum Lane {
     Traffic,
     Names,
     Info,
+    Transfer,
 }
 
 impl Task {
@@ -144,12 +148,13 @@ impl Task {
             Task::CountTraffic(_) => Lane::Traffic,
             Task::ShortenNames(_) => Lane::Names,
             Task::ComputeInfo(_) => Lane::Info,
+            Task::ExplainTransfer(_) => Lane::Transfer,
         }
     }
 }
 
 impl Lane {
-    pub(super) const ALL: [Lane; 22] = [
+    pub(super) const ALL: [Lane; 23] = [
         Lane::Open,
         Lane::Reread,
         Lane::Query,
@@ -172,6 +177,7 @@ impl Lane {
         Lane::Traffic,
         Lane::Names,
         Lane::Info,
+        Lane::Transfer,
     ];
 
     /// Whether the lane's work may scan the whole input.

@@ -5,6 +5,7 @@
 pub(crate) mod brokers;
 mod capture_gaps;
 mod changes;
+mod client_activity;
 mod cut_messages;
 mod declarations;
 pub(crate) mod endings;
@@ -26,12 +27,14 @@ pub(crate) mod topology;
 pub(crate) mod transactions;
 pub(crate) mod usable;
 pub(crate) mod waits;
+pub(crate) mod writes;
 
 use std::sync::{Arc, OnceLock};
 
 pub(crate) use crate::protocol::explain::{ErrorClass, defaults, is_redirect, is_retried};
 pub(crate) use capture_gaps::*;
 pub(crate) use changes::{Change, ChangeKind, Changes, Subject};
+pub(crate) use client_activity::ClientActivity;
 pub(crate) use declarations::*;
 pub(crate) use error_fates::{ErrorFate, ErrorFates};
 pub(crate) use fetch_attribution::FetchAttribution;
@@ -49,6 +52,7 @@ use self::{
     reach::Reach,
     topology::Topology,
     transactions::{Transactions, transactions},
+    writes::Writes,
 };
 use crate::source::record_scan::Retries;
 use crate::source::session::{Exchange, Index, Session};
@@ -74,6 +78,7 @@ pub(crate) struct History<'a> {
     reach: OnceLock<Reach<'a>>,
     brokers: OnceLock<BrokerHistory<'a>>,
     error_fates: OnceLock<ErrorFates>,
+    writes: OnceLock<Writes<'a>>,
 }
 
 impl<'a> History<'a> {
@@ -95,6 +100,7 @@ impl<'a> History<'a> {
             reach: OnceLock::new(),
             brokers: OnceLock::new(),
             error_fates: OnceLock::new(),
+            writes: OnceLock::new(),
         }
     }
 
@@ -125,6 +131,11 @@ impl<'a> History<'a> {
     /// Which produced records were sent before.
     fn retries(&self) -> &Retries {
         self.retries.get_or_init(|| offsets::retries(self.session, self.index, &self.topology))
+    }
+
+    /// What became of each produced record.
+    pub(crate) fn writes(&self) -> &Writes<'a> {
+        self.writes.get_or_init(|| Writes::of(self))
     }
 
     /// The timelines of all groups.

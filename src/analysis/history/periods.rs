@@ -99,6 +99,11 @@ impl FromIterator<Period> for Periods {
 }
 
 impl Periods {
+    /// Their total duration.
+    pub(crate) fn length(&self) -> i64 {
+        self.0.iter().map(|period| period.length()).fold(0, i64::saturating_add)
+    }
+
     pub(crate) fn contains(&self, time: i64) -> bool {
         self.within(Period::at(time)).next().is_some()
     }

@@ -15,6 +15,7 @@ use super::{
     capture_notes, input_kind::Traffic, interrupt::Interrupt, output::Output, paste_input,
     progress::IndexProgress,
 };
+use crate::analysis::history::waits::Transfer;
 use crate::analysis::query::Filter;
 use crate::cli::args::InputArgs;
 use crate::parallel;
@@ -194,13 +195,18 @@ fn run_if_small(session: &Session) -> bool {
     is_small
 }
 
-/// Indexes until the given exchanges have their responses and topic names.
+/// Indexes until the given exchanges have their responses and topic names. What limited a slow
+/// transfer is known only at the end of its connection.
 fn run_up_to(session: &Session, numbers: &[RangeInclusive<usize>]) {
     let bounds = || numbers.iter().map(|range| (*range.start(), *range.end()));
     let new_condition = || {
         let mut missing: Vec<(usize, usize)> = bounds().collect();
         move |index: &Index| {
-            let is_final = |exchange| !awaits_name(session, index, &exchange);
+            let is_final = |exchange: Exchange| {
+                let awaits_timeline = index.timeline(exchange.connection).is_none()
+                    && Transfer::slow(index, &exchange).is_some();
+                !awaits_timeline && !awaits_name(session, index, &exchange)
+            };
             missing.retain_mut(|(from, to)| {
                 while *from <= *to && complete_exchange(index, *from).is_some_and(is_final) {
                     *from += 1;

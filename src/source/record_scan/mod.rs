@@ -28,7 +28,7 @@ pub(crate) use record::{
     Flow, Headers, Mark, Marks, Outcome, OwnedRecord, Provenance, Record, is_same_record,
     record_node,
 };
-pub(crate) use retries::{Attempt, Retries};
+pub(crate) use retries::{Attempt, Habits, Placement, Retries};
 pub(crate) use visitor::{BatchStart, Loss, Visitor};
 
 use std::{ops::ControlFlow, sync::Arc};

@@ -19,6 +19,7 @@ mod empty_capture;
 mod excerpt;
 mod index;
 mod indexer;
+mod libraries;
 mod misread;
 mod packet_scan;
 mod pipeline;
@@ -50,6 +51,7 @@ pub use index::{
     Termination,
 };
 pub(crate) use index::{InferredNames, Precision, TcpTrouble};
+pub(crate) use libraries::{Libraries, Library};
 pub(crate) use packet_scan::{WriteOptions, write_all_packets};
 pub(crate) use position::Position;
 pub(crate) use reading::LastPacket;
@@ -77,7 +79,7 @@ pub use crate::traffic::capture::{
 };
 pub(crate) use crate::traffic::capture::{FailureKind, ResetCause};
 pub(crate) use crate::traffic::flow::{
-    Acks, Close, End, Handshake, MAX_STALLS, Stall, StallCause, Timeline,
+    Acks, Close, End, Handshake, LateAck, MAX_STALLS, Stall, StallCause, Timeline,
 };
 pub use crate::traffic::flow::{Endpoint, GapCause};
 pub use crate::traffic::kafka::{Protocol, Side};

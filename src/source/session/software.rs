@@ -39,10 +39,6 @@ impl ClientSoftware {
         })
     }
 
-    pub(crate) fn iter(&self) -> impl Iterator<Item = (u32, &Software)> {
-        self.by_connection.iter().map(|(&connection, software)| (connection, software))
-    }
-
     pub(crate) fn get(&self, connection: u32) -> Option<&Software> {
         self.by_connection.get(&connection)
     }

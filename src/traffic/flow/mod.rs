@@ -25,6 +25,7 @@ mod origin;
 mod pairs;
 mod pending;
 mod reassembler;
+mod round_trips;
 mod sizes;
 mod sparse_vec;
 mod stream_start;
@@ -36,7 +37,7 @@ mod tests;
 
 pub use crate::traffic::net::Endpoint;
 pub(crate) use crate::traffic::net::{FileOffset, Piece};
-pub(crate) use acks::Acks;
+pub(crate) use acks::{Acks, LateAck};
 pub(crate) use analysis::{AnalysisFlag, SegmentAnalysis, TcpAnalyser, Window};
 pub(crate) use half_stream::StreamStats;
 pub(crate) use joiner::{Joiner, Redirect};

@@ -9,6 +9,7 @@ use std::ops::RangeInclusive;
 use super::acks::{Acks, MIN_ACK_DELAY};
 use super::half_stream::seq_precedes;
 use super::origin::Origin;
+use super::round_trips::RecentAcks;
 use super::sizes::Sizes;
 use super::{Both, Close, End, FileOffset, Receiver, StreamStats};
 use crate::traffic::capture::{FailureKind, ResetCause};
@@ -142,6 +143,7 @@ struct SenderState {
     ahead_since: Option<i64>,
     /// The first unacknowledged data that its segments skipped: when, and the sequence numbers.
     hole: Option<(i64, u32, u32)>,
+    recent_acks: RecentAcks,
 }
 
 impl TimelineRecorder {
@@ -335,7 +337,10 @@ impl TimelineRecorder {
         let len = segment.payload.len.saturating_add(segment.missing);
         let (peer, is_bare) = (from.other(), len == 0 && !segment.flags.has(Flags::FIN));
         let newest = self.senders.of(peer).next.zip(*self.timeline.last_data.of(peer));
-        self.timeline.acks.of_mut(peer).acked(segment.ack, segment.payload.time, is_bare, newest);
+        let (acks, time) = (self.timeline.acks.of_mut(peer), segment.payload.time);
+        if let Some(delay) = acks.acked(segment.ack, time, is_bare, newest) {
+            self.senders.of_mut(peer).recent_acks.add(acks, time, delay);
+        }
         match len {
             0 => self.record_bare_ack(segment, from, capture),
             len => self.record_data(segment, len, from, capture),

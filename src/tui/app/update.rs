@@ -41,6 +41,7 @@ impl App {
         self.next_records_task()
             .or_else(|| self.shared.search.next_task(self.shared.status.len))
             .or_else(|| self.shared.list.request_info().map(Task::ComputeInfo))
+            .or_else(|| self.shared.overlay.as_mut()?.request_transfer().map(Task::ExplainTransfer))
             .or_else(|| {
                 self.shared.traffic.request(self.shared.is_indexing()).map(Task::CountTraffic)
             })
@@ -253,6 +254,11 @@ impl App {
             Msg::Traffic(scan) => self.on_traffic(scan),
             Msg::Names(names) => self.shared.traffic.set_names(names),
             Msg::Info(rows) => self.shared.list.columns.store_info(rows),
+            Msg::Transfer(transfer, summary) => {
+                if let Some(overlay) = &mut self.shared.overlay {
+                    overlay.set_transfer(&transfer, &summary);
+                }
+            }
             Msg::Failed(reason) => {
                 self.shared.saver.abort();
                 self.notify(reason);

@@ -22,6 +22,7 @@ use super::{
     message::OpenMessage,
     widgets::{DrawContext, draw_title, end_title, text_at, title_width},
 };
+use crate::analysis::history::waits::Transfer;
 use crate::analysis::model::{escape_unquoted, escape_user_input};
 use crate::output::render::{ExchangeWait, cut_to_width, wrap_anywhere};
 use crate::tui::source::records::RowFields;
@@ -44,8 +45,19 @@ pub(crate) struct Overlay {
     scroll: usize,
     /// Whether a key that does not scroll closes the pop-up and has its usual effect.
     is_notice: bool,
+    transfer: TransferNote,
     /// The lines of a field for a screen of this width, since a large value takes long to wrap.
     wrapped: Arc<Mutex<Option<(u16, Lines)>>>,
+}
+
+/// What limited the slow transfer of a row. Finding that out reads the packets again.
+#[derive(Clone, Debug, Default)]
+enum TransferNote {
+    #[default]
+    None,
+    Wanted(Transfer),
+    Awaited(Transfer),
+    Known(String),
 }
 
 type Lines = Arc<[(String, Style)]>;
@@ -90,7 +102,8 @@ pub(crate) enum OverlayEvent {
 
 impl Overlay {
     fn new(content: Content) -> Overlay {
-        Overlay { content, scroll: 0, is_notice: false, wrapped: Arc::default() }
+        let (transfer, wrapped) = Default::default();
+        Overlay { content, scroll: 0, is_notice: false, transfer, wrapped }
     }
 
     pub(crate) fn help(help: Help) -> Overlay {
@@ -146,7 +159,23 @@ impl Overlay {
     /// Shows the named fields of a row in full.
     pub(crate) fn row(title: String, row: &RowFields) -> Overlay {
         let lines = row_details::lines(&row.fields);
-        Overlay::new(Content::Field { title, lines, wait: row.wait })
+        let slow = row.wait.and_then(|wait| wait.slow_transfer);
+        let transfer = slow.map_or_default(TransferNote::Wanted);
+        Overlay { transfer, ..Overlay::new(Content::Field { title, lines, wait: row.wait }) }
+    }
+
+    /// The transfer that a task must explain, once.
+    pub(crate) fn request_transfer(&mut self) -> Option<Transfer> {
+        let TransferNote::Wanted(transfer) = self.transfer else { return None };
+        self.transfer = TransferNote::Awaited(transfer);
+        Some(transfer)
+    }
+
+    pub(crate) fn set_transfer(&mut self, explained: &Transfer, summary: &str) {
+        if matches!(&self.transfer, TransferNote::Awaited(own) if own == explained) {
+            (self.transfer, self.wrapped) =
+                (TransferNote::Known(format!("{summary}.")), Arc::default());
+        }
     }
 
     /// Handles a key in a menu or the help, which take precedence over the
@@ -321,8 +350,16 @@ impl Overlay {
                         _ => format!("{:margin$}{part}", ""),
                     })
                 });
+                let transfer = match &self.transfer {
+                    TransferNote::None => None,
+                    TransferNote::Wanted(_) | TransferNote::Awaited(_) => {
+                        Some("Reading the packets of the transfer...")
+                    }
+                    TransferNote::Known(summary) => Some(summary.as_str()),
+                };
+                let wait = wait.iter();
                 let wait =
-                    wait.iter().flat_map(|wait| row_details::wait_lines(wait, width, ui.theme));
+                    wait.flat_map(|it| row_details::wait_lines(it, transfer, width, ui.theme));
                 lines.map(|line| (line, Style::new())).chain(wait).collect()
             }
         }

@@ -29,12 +29,20 @@ pub(super) fn lines(fields: &[(String, String)]) -> Vec<(String, String)> {
     lines
 }
 
-/// The wait of an exchange in lines of `width` cells: in brief, as one bar, and part by part.
-pub(super) fn wait_lines(wait: &ExchangeWait, width: usize, theme: Theme) -> Vec<(String, Style)> {
+/// The wait of an exchange in lines of `width` cells: in brief, with what limited a slow
+/// `transfer`, as one bar, and part by part.
+pub(super) fn wait_lines(
+    wait: &ExchangeWait,
+    transfer: Option<&str>,
+    width: usize,
+    theme: Theme,
+) -> Vec<(String, Style)> {
     // The name of a short last part extends beyond the bar.
     let [bar, names] = wait.bar(width.saturating_sub("receiving".len()));
     let plain = |line| (line, Style::new());
     let mut lines = Vec::from([String::new(), wait.to_string()].map(plain));
+    let sentence = transfer.into_iter().flat_map(|text| textwrap::wrap(text, width));
+    lines.extend(sentence.map(|line| plain(line.into_owned())));
     lines.extend([(bar, theme.accent()), (names, theme.dim())]);
     lines.extend(wait.part_lines().map(plain));
     lines

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::typed_paths::{is_path, resembles_path};
+use crate::analysis::history::waits::TransferTime;
 use crate::analysis::model::ExchangeFields;
 use crate::message::tree::{Secrecy, TreeBudget};
 use crate::tui::{
@@ -12,7 +13,7 @@ use crate::tui::{
     source::message_search,
     source::records::{RecordReader, scan},
     source::row_search::row_matches,
-    source::tables::build::{build, build_changes, selected_exchanges},
+    source::tables::build::{build, build_changes, selected_exchanges, with_input},
     source::tables::changes::Baseline,
     source::tables::model::TableId,
     source::{MAX_MATCHES, PastedInput, RowInfo, explain_log_numbers, reference_page},
@@ -136,6 +137,15 @@ impl Job<'_> {
                 self.send_unless_cancelled(Msg::Names(names));
             }
             Task::ComputeInfo(wanted) => self.compute_info(wanted),
+            Task::ExplainTransfer(transfer) => {
+                let Some(session) = exchanges.session() else { return };
+                let times = with_input(session, None, stop, &mut |_| {}, |input| {
+                    TransferTime::of_all(session, input.index, &[transfer], stop)
+                });
+                for time in times {
+                    self.send_unless_cancelled(Msg::Transfer(transfer, time.summary(&transfer)));
+                }
+            }
         }
     }
 

@@ -82,6 +82,7 @@ pub(super) fn detect<'a>(
         threads.into_iter().flat_map(|join| join()).collect()
     });
     incidents.retain(|incident| !rests_on_capture_gap(incident, &traffic));
+    groups::release_bystanders(&mut incidents, &traffic);
     context::explain_copies(&mut incidents, &traffic);
     context::assign_who(&mut incidents, &traffic);
     context::extend_unreachable(&mut incidents, &traffic);

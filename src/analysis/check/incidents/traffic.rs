@@ -3,12 +3,12 @@
 
 use std::{
     collections::{BTreeSet, HashMap, HashSet},
-    sync::OnceLock,
+    sync::{Arc, OnceLock},
 };
 
 use super::{
     incident::{Incident, Scope},
-    libraries::{self, Library},
+    libraries::{Libraries, Library},
 };
 use crate::analysis::check::evidence::{Evidence, FieldRef};
 pub(super) use crate::analysis::history::offsets::ClientKey;
@@ -32,7 +32,7 @@ pub(super) struct Traffic<'a> {
     pub(super) history: History<'a>,
     /// Exchange numbers in time order, by API key. A relay's copies are left out.
     by_api: HashMap<i16, Vec<u32>>,
-    libraries: OnceLock<foldhash::HashMap<u32, Library>>,
+    libraries: OnceLock<Arc<Libraries>>,
     /// The numbers of the exchanges with errors, in ascending order, by connection.
     failures: OnceLock<HashMap<u32, Vec<u32>>>,
 }
@@ -109,9 +109,8 @@ impl<'a> Traffic<'a> {
 
     /// The client library that all the given connections use; `Unknown` if they differ.
     pub(super) fn library(&self, connections: impl IntoIterator<Item = u32>) -> Library {
-        let known =
-            self.libraries.get_or_init(|| libraries::by_connection(self.session, self.index));
-        let library = |connection| known.get(&connection).copied().unwrap_or(Library::Unknown);
+        let known = self.libraries.get_or_init(|| Libraries::of(self.session, self.index));
+        let library = |connection| known.get(connection);
         let common = |a, b| if a == b { a } else { Library::Unknown };
         connections.into_iter().map(library).reduce(common).unwrap_or(Library::Unknown)
     }

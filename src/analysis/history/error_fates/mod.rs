@@ -6,10 +6,8 @@ mod cut_rows;
 mod handovers;
 mod retried_writes;
 mod runs;
-mod sequences;
 mod start_ups;
 mod targets;
-mod write_ledger;
 
 use foldhash::{HashMap, HashSet};
 
@@ -21,7 +19,6 @@ use crate::protocol::schema::{ApiProperty, error_codes::*};
 use crate::source::session::Exchange;
 pub(crate) use runs::{Excuse, Failure, MAX_GAP, MAX_SILENCE, Run, RunEnd, follow, outlast, span};
 pub(crate) use targets::{Owner, PER_TOPIC_APIS};
-pub(crate) use write_ledger::{Fates, WriteLedger};
 
 /// A request that comes this long after a failure is not its retry.
 const MAX_RETRY_DELAY: i64 = Resolution::Resolved.min_duration();

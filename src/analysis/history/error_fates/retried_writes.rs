@@ -1,11 +1,6 @@
 //! Decides whether the write that followed a run of failures was its retry: only the same records are.
 
-use foldhash::{HashMap, HashSet};
-
-use super::{
-    runs::{MAX_BACKOFF, Run, RunEnd, span},
-    write_ledger::WriteLedger,
-};
+use super::runs::{MAX_BACKOFF, Run, RunEnd, span};
 use crate::analysis::history::{
     Absence, ErrorClass, History, defaults::REQUEST_TIMEOUT, offsets::ClientKey, periods::Period,
 };
@@ -17,51 +12,30 @@ pub(super) fn verify(history: &History<'_>, runs: &mut [Run]) {
     let index = history.index;
     let last_exchange = |run: &Run| index.exchange(run.failures.last()?.n as usize);
     let runs = runs.iter_mut().filter(|run| needs_proof(run));
-    let runs = Vec::from_iter(runs.filter_map(|run| Some((last_exchange(run)?, run))));
-    if runs.is_empty() {
-        return;
-    }
-    let clients = runs.iter().map(|(last, _)| (ClientKey::of(index, last), WriteLedger::default()));
-    let mut ledgers = HashMap::from_iter(clients);
-    let mut partly_captured = HashSet::default();
-    let relays = history.session.relays(index);
-    for write in index.exchanges_by_time().filter(|it| it.api_key() == ApiKey::PRODUCE) {
-        let client = ClientKey::of(index, &write);
-        if let Some(ledger) = ledgers.get_mut(&client)
-            && !relays.is_upstream(write.connection)
-        {
-            ledger.add(history, &write);
-            if write.request.is_none_or(|request| !request.is_fully_captured()) {
-                partly_captured.insert(client);
-            }
-        }
-    }
-    let left =
-        HashMap::from_iter(ledgers.into_iter().map(|(client, it)| (client, it.leftovers(history))));
-    for (last, run) in runs {
-        let client = ClientKey::of(index, &last);
-        let Some(left) = left.get(&client) else { continue };
+    for (last, run) in runs.filter_map(|run| Some((last_exchange(run)?, run))) {
+        let Some(ledger) = history.writes().of_client(ClientKey::of(index, &last)) else {
+            continue;
+        };
         let served = &history.reach().served;
         let success = run.next_success.and_then(|n| index.exchange(n as usize));
         let may_have_been_away = served.may_hide_other_paths(history, last.connection)
             && success.is_some_and(|it| it.time().saturating_sub(last.time()) >= MAX_BACKOFF);
         let ends = run.failures.iter().map(|failure| {
-            let place = (failure.n, run.target.clone());
             let around =
                 Period::new(failure.sent, failure.answered.saturating_add(REQUEST_TIMEOUT));
             let may_have_moved = failure.class.follows_move()
                 && (may_have_been_away || !served.has_all_brokers())
                 || served.lacks_brokers()
                     && history.brokers().has_change(history.topology.cluster_of(&last), around);
-            match left.is_refused.get(&place) {
-                Some(true) if !may_have_moved => RunEnd::Abandoned,
-                None if !left.incomparable.contains(&failure.n) => RunEnd::Succeeded,
+            match ledger.refusal(failure.n, &run.target) {
+                Some(refusal) if refusal.is_last && !may_have_moved => RunEnd::Abandoned,
+                None if !ledger.is_incomparable(failure.n) => RunEnd::Succeeded,
                 _ => RunEnd::Undecided,
             }
         });
         run.end = ends.max().unwrap_or(run.end);
         if run.end == RunEnd::Abandoned
-            && (partly_captured.contains(&client) || may_hide_retry(history, run, &last))
+            && (ledger.has_cut_requests || may_hide_retry(history, run, &last))
         {
             run.end = RunEnd::Undecided;
         }

@@ -11,7 +11,7 @@ use super::{
     batches::{RULES, retries},
     client::ClientKey,
     commits::Coordination,
-    duplicates::{Duplicate, RetriedBatches},
+    duplicates::{Duplicate, RetriedBatches, is_void},
     fetches::Fetcher,
     guarantees::FetchAudit,
     log::{Log, PartitionLogs, Position, Replica, Writes},
@@ -184,6 +184,7 @@ impl<'a> Offsets<'a> {
             server(before) == server(after) && leader(before) == leader(after)
         };
         offsets.duplicates = retries.stored(index, &offsets.writes, renumbered, has_one_leader);
+        offsets.duplicates.retain(|it| !is_void(it, index, &offsets.logs, topology));
         offsets.may_lack_duplicates = links.has_untracked();
         offsets
     }

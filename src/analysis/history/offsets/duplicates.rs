@@ -7,11 +7,12 @@ use foldhash::{HashMap, HashSet};
 use super::{
     batches::{batches, count_records, partition_of, visit_records},
     client::ClientKey,
-    log::{Position, Writes},
+    log::{Log, Position, Replica, Writes},
 };
+use crate::analysis::history::topology::Topology;
 use crate::protocol::records::{MAGIC_AT, Overview, TimestampType};
 use crate::protocol::schema::{Direction, error_codes::*};
-use crate::source::record_scan::{Attempt, Outcome, Record, Retries};
+use crate::source::record_scan::{Attempt, Outcome, Placement, Record, Retries};
 use crate::source::session::{Exchange, Index, Partition, PartitionReader, Session};
 
 /// The Produce errors that a broker can return after it has appended the batch.
@@ -33,6 +34,8 @@ pub(crate) struct Duplicate {
     pub(crate) error: Option<i16>,
     /// The first of the repeated records in the retry.
     pub(crate) retry: Option<Position>,
+    /// Its partition, which a library may choose anew.
+    pub(crate) retry_partition: Partition,
     /// The number of records that were repeated.
     pub(crate) repeated: i64,
     records: i64,
@@ -123,7 +126,9 @@ impl RetriedBatches {
                 && let Some(&at) = same_crc
                     .find(|&&at| self.all.get(at).is_some_and(|attempt| attempt.offset.is_none()))
                 && let Some(attempt) = self.all.get_mut(at)
-                && attempt.retry.is_some_and(|retry| batch.last_offset < retry.offset)
+                && attempt
+                    .retry
+                    .is_some_and(|retry| attempt.has_moved() || batch.last_offset < retry.offset)
             {
                 attempt.offset = batch.base_offset;
             }
@@ -164,6 +169,7 @@ impl RetriedBatches {
             let unretried = self.unretried.get(&attempt.partition).map_or(&[][..], Vec::as_slice);
             let numbers = [attempt.partition, renumbered(attempt.partition)];
             attempt.partition = renumbered(attempt.partition);
+            attempt.retry_partition.topic = attempt.partition.topic;
             let may_be_own = |hole: &Hole| {
                 let fetched = numbers.iter().find_map(|&it| self.fetched.get(&(it, hole.start)));
                 if let Some((&fetched, own)) = fetched.zip(attempt.first_timestamp) {
@@ -180,7 +186,13 @@ impl RetriedBatches {
             let Some((holes, retry)) = holes.get_mut(&attempt.partition).zip(attempt.retry) else {
                 continue;
             };
-            let n_before = holes.partition_point(|hole| hole.next.offset <= retry.offset);
+            let n_before = holes.partition_point(|hole| {
+                if attempt.has_moved() {
+                    hole.previous.time <= retry.time
+                } else {
+                    hole.next.offset <= retry.offset
+                }
+            });
             let fitting = holes
                 .iter_mut()
                 .take(n_before)
@@ -227,6 +239,7 @@ impl Duplicate {
                 hole_since: None,
                 error: None,
                 retry: None,
+                retry_partition: row.partition,
                 repeated: 0,
                 records: count_records(records),
                 crc: crc(batch),
@@ -255,13 +268,40 @@ impl Duplicate {
             self.error = Some(code);
         }
         let attempt = Attempt { exchange: self.first.n, ordinal: record.ordinal };
-        if let Some((retry, offset)) = retries.stored_retry(attempt)
+        if let Some((retry, Placement { partition, offset })) = retries.stored_retry(attempt)
             && let Some(exchange) = index.exchange(retry.exchange as usize)
         {
             self.repeated += 1;
-            self.retry.get_or_insert(Position { n: exchange.n, time: exchange.time(), offset });
+            if self.retry.is_none() {
+                self.retry = Some(Position { n: exchange.n, time: exchange.time(), offset });
+                self.retry_partition.index = partition;
+            }
         }
     }
+
+    fn has_moved(&self) -> bool {
+        self.retry_partition.index != self.partition.index
+    }
+}
+
+/// Whether the first attempt of `duplicate` was stored only by a former leader: another broker has given
+/// its offset to other records since.
+pub(super) fn is_void(
+    duplicate: &Duplicate,
+    index: &Index,
+    logs: &HashMap<Replica, Log>,
+    topology: &Topology,
+) -> bool {
+    let (first, Some(offset)) = (&duplicate.first, duplicate.offset) else { return false };
+    let retry = duplicate.retry.and_then(|retry| index.exchange(retry.n as usize));
+    let Some(retry) = retry.filter(|retry| retry.server() != first.server()) else { return false };
+    let [old, new] =
+        [first, &retry].map(|it| topology.broker_of(it.connection, it.server(), it.time()));
+    let log = logs.get(&((retry.server().addr, retry.server().port), duplicate.partition));
+    let appends = log.map_or(&[][..], |log| &log.appends);
+    let later = appends.iter().skip(appends.partition_point(|it| it.time <= first.time()));
+    let mut later = later.take_while(|it| Some(it.time) <= retry.response.map(|it| it.time));
+    old.zip(new).is_none_or(|(old, new)| old != new) && later.any(|it| it.offset <= offset)
 }
 
 /// The producer's timestamp of the first record. Unlike the CRC, it survives recompression.

@@ -131,7 +131,9 @@ impl Epochs {
         self.instances.sort_by_key(|instance| instance.first_attempt);
         let mut first_fatal = HashMap::new();
         for rejection in self.rejections.iter().filter(|rejection| self.is_fatal(rejection)) {
-            first_fatal.entry(rejection.producer).or_insert(rejection.answered);
+            // TCP can deliver the answer to an earlier request last.
+            let earliest = first_fatal.entry(rejection.producer).or_insert(rejection.answered);
+            *earliest = rejection.answered.min(*earliest);
         }
         self.first_fatal = first_fatal;
     }

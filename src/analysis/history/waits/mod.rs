@@ -5,17 +5,22 @@
 //! to the broker is [`WaitPart::Unknown`].
 
 mod requests;
+mod transfer_time;
+mod transfers;
 mod unintended;
 
 pub(crate) use requests::{
     RequestClass, allowed_wait, is_intended_wait, is_wait_unknown, wait_field,
 };
+pub(crate) use transfer_time::{Limit, TransferTime};
+pub(crate) use transfers::Transfer;
 pub(crate) use unintended::UnintendedWait;
 
 use std::cmp::Reverse;
 
+use super::periods::Period;
 use crate::protocol::event::MILLISECOND;
-use crate::source::session::{Acks, End, Exchange, Index, Session, StallCause, Timeline};
+use crate::source::session::{Acks, End, Exchange, Index, LateAck, Session, StallCause, Timeline};
 
 /// How long a response on an open connection must be overdue to count as missing: the shortest
 /// timeout of a request. Every capture ends with some requests under way.
@@ -35,8 +40,8 @@ const MAX_MAIN_PARTS: usize = 3;
 pub(crate) enum WaitPart {
     /// From the first to the last byte of the request.
     Sending,
-    /// The round trip between the capture point and the broker, late acknowledgments, and the time
-    /// for which TCP held back the response.
+    /// The recent round trip between the capture point and the broker, late acknowledgments,
+    /// retransmissions in vain, and the time for which TCP held back the response.
     Network,
     /// Waiting behind earlier requests: a broker serves a connection one request at a time.
     Queue,
@@ -94,7 +99,8 @@ impl Wait {
         split.until(WaitPart::Sending, if is_unfinished { end } else { request.last_time });
         if let Some(acks) = acks {
             let part = |is_known| if is_known { WaitPart::Network } else { WaitPart::Unknown };
-            split.take(part(acks.is_measured), acks.fastest.unwrap_or(0));
+            let (round_trip, is_measured) = acks.round_trip_at(request.last_time);
+            split.take(part(is_measured), round_trip);
             let n_past = acks.late.partition_point(|late| late.end <= request.last_time);
             let late = acks.late.get(n_past);
             if let Some(late) = late.filter(|late| late.start <= request.last_time) {
@@ -122,17 +128,6 @@ impl Wait {
             split.until(WaitPart::Network, end);
         }
 
-        // A response that the path lost left the broker at an unknown time before it was missed.
-        let recoveries =
-            timeline.map(|tcp| &tcp.acks.of(connection.client_end().other()).recoveries);
-        if let Some(recoveries) = recoveries
-            && let Ok(idx) = recoveries.binary_search_by_key(&end, |period| *period.end())
-            && let Some(recovery) = recoveries.get(idx)
-        {
-            split.until(WaitPart::Unknown, *recovery.start());
-            split.until(WaitPart::Network, end);
-        }
-
         // The remaining time is the broker's only if no uncaptured exchange can have delayed the
         // request.
         let is_turn_known = match previous {
@@ -141,9 +136,12 @@ impl Wait {
             None if exchange.response.is_none() => false,
             _ => throttle(index, exchange) == 0,
         };
-        if acks.is_some() && is_turn_known {
-            split.until(WaitPart::Broker, end);
+        let rest =
+            if acks.is_some() && is_turn_known { WaitPart::Broker } else { WaitPart::Unknown };
+        if let Some(tcp) = timeline {
+            split.around_losses(tcp, connection.client_end(), rest);
         }
+        split.until(rest, end);
         split.until(WaitPart::Unknown, end);
         split.end = exchange.response.map_or(end, |response| response.last_time);
         split.until(WaitPart::Receiving, i64::MAX);
@@ -162,6 +160,13 @@ impl Wait {
     /// `None` and the time is in [`WaitPart::Unknown`].
     pub(crate) fn part(&self, part: WaitPart) -> Option<i64> {
         *self.0.get(part as usize)?
+    }
+
+    pub(crate) fn without_intended(mut self) -> Wait {
+        if let Some(nanos) = self.0.get_mut(WaitPart::Intended as usize) {
+            *nanos = None;
+        }
+        self
     }
 
     pub(crate) fn total(&self) -> i64 {
@@ -211,6 +216,35 @@ impl Splitter {
     fn take(&mut self, part: WaitPart, nanos: i64) {
         self.until(part, self.now.saturating_add(nanos));
     }
+
+    /// Gives the network the periods in which the path lost packets, and `rest` the time in which it
+    /// was seen to work. A response that it lost left the broker at an unknown time.
+    fn around_losses(&mut self, tcp: &Timeline, client: End, rest: WaitPart) {
+        let recoveries = &tcp.acks.of(client.other()).recoveries;
+        let found = recoveries.binary_search_by_key(&self.end, |period| *period.end());
+        let missed = found.ok().and_then(|idx| Some(*recoveries.get(idx)?.start()));
+        for blocked in blocked_periods(tcp, client, Period::new(self.now, self.end)) {
+            let lasts = blocked.end >= self.end.saturating_sub(MAX_RELEASE_DELAY);
+            let working = if lasts { blocked.last_progress } else { blocked.start };
+            self.until(if missed.is_some() { WaitPart::Unknown } else { rest }, working);
+            self.until(WaitPart::Unknown, blocked.start);
+            self.until(WaitPart::Network, blocked.end);
+        }
+        if let Some(missed) = missed {
+            self.until(WaitPart::Unknown, missed);
+            self.until(WaitPart::Network, self.end);
+        }
+    }
+}
+
+/// The times around `period` in which `sender` retransmitted in vain.
+fn blocked_periods(tcp: &Timeline, sender: End, period: Period) -> impl Iterator<Item = &LateAck> {
+    let (late, copies) = (&tcp.acks.of(sender).late, tcp.retransmissions.of(sender));
+    let current = late.iter().skip(late.partition_point(|late| late.end <= period.start));
+    current.take_while(move |late| late.start < period.end).filter(|late| {
+        let next = copies.get(copies.partition_point(|copy| copy.time <= late.start));
+        late.is_proven && next.is_some_and(|copy| copy.time < late.end)
+    })
 }
 
 /// Whether TCP kept `sender` from sending until `time`: the receive window was closed, or earlier
@@ -225,6 +259,15 @@ fn is_held_back(tcp: &Timeline, sender: End, time: i64) -> bool {
     let late = late_acks.get(late_acks.partition_point(|late| late.end < just_before));
     let is_overdue = late.is_some_and(|late| late.start < just_before);
     is_window_closed || is_overdue && !tcp.retransmissions.of(sender).is_empty()
+}
+
+/// When a quota held back the client of `exchange`. Before KIP-219 the delay precedes the response;
+/// since then it follows.
+pub(crate) fn throttled_period(index: &Index, exchange: &Exchange) -> Option<Period> {
+    let (answered, nanos) = (exchange.response?.time, throttle(index, exchange));
+    let is_delayed = index.latency_net(exchange) != exchange.latency();
+    let start = if is_delayed { answered.saturating_sub(nanos) } else { answered };
+    (nanos > 0).then(|| Period::new(start, start.saturating_add(nanos)))
 }
 
 fn throttle(index: &Index, exchange: &Exchange) -> i64 {

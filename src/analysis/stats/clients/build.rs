@@ -17,7 +17,6 @@ use super::{
 use crate::analysis::history::{
     ErrorClass, ExchangeFilter, History,
     endings::{Brokers, Standing, TcpConnection},
-    error_fates::WriteLedger,
     offsets::{ClientKey, JumpCause, Position},
     periods::Period,
 };
@@ -67,7 +66,6 @@ struct Draft {
     requests: Vec<(i64, ApiKey)>,
     produced: Option<TransferDraft>,
     fetched: Option<TransferDraft>,
-    ledger: WriteLedger,
     errors: ErrorLog,
     membership: Membership,
     connected: Vec<Period>,
@@ -193,11 +191,6 @@ impl<'a> Builder<'_, 'a> {
                 if let Some(Draft { produced: Some(produced), .. }) = self.sender_of(append.n) {
                     produced.partitions.insert(partition);
                 }
-            }
-        }
-        for ack in &offsets.repeated_acks {
-            if let Some(draft) = self.sender_of(ack.at.n) {
-                draft.ledger.add_repeated_ack(ack);
             }
         }
         for (key @ &(connection, partition), reading) in &offsets.readings {
@@ -358,7 +351,6 @@ impl Draft {
         let activity = &mut self.activity;
         let produced = self.produced.get_or_insert_default();
         produced.add(history.index, exchange, Direction::Request);
-        self.ledger.add(history, exchange);
         activity.expects_acks |= exchange.answered;
         // Some brokers answer all the same, and those records count as written.
         if !exchange.answered && exchange.response.is_none() {
@@ -409,17 +401,19 @@ impl Draft {
         self.membership = self.membership.max(reached);
     }
 
-    fn finish(
+    fn finish<'a>(
         mut self,
-        reader: &mut TransferReader<'_, '_>,
-        client: ClientKey<'_>,
+        reader: &mut TransferReader<'_, 'a>,
+        client: ClientKey<'a>,
         lacks_brokers: bool,
     ) -> Activity {
         let is_complete = !self.activity.is_incomplete;
         let shows_retry = |code| {
             is_complete && !(lacks_brokers && ErrorClass::of(ApiKey::PRODUCE, code).follows_move())
         };
-        let (fates, unhealed) = self.ledger.finish(reader.history, reader.capture_end, shows_retry);
+        let ledger = reader.history.writes().of_client(client);
+        let (fates, unhealed) =
+            ledger.map_or_default(|it| it.fates(reader.capture_end, shows_retry));
         if let Some(produced) = &mut self.produced {
             produced.n_distinct = Some(fates.total());
         }

@@ -13,7 +13,7 @@ mod transfer;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub(crate) use crate::analysis::history::error_fates::Fates;
+pub(crate) use crate::analysis::history::writes::Fates;
 pub(crate) use connections::{ConnectionEnd, EndCount, Stage};
 pub(crate) use errors::{ErrorCounts, retry_api};
 pub(crate) use recovery::{Cause, Recovery};

@@ -7,6 +7,7 @@ use crate::analysis::history::{
     ChangeKind, ErrorClass, History, Subject,
     brokers::{Broker, BrokerState},
     defaults::REQUEST_TIMEOUT,
+    offsets::ClientKey,
     topology::AdminOperation,
 };
 use crate::protocol::schema::{ApiKey, error_codes::*};
@@ -24,7 +25,7 @@ pub(crate) struct Recovery {
     pub(crate) causes: BTreeSet<Cause>,
     /// The number of responses, by error code.
     pub(crate) errors: BTreeMap<i16, u64>,
-    /// Whether the clients had no other errors.
+    /// Whether the clients had no other errors, and gave up no unanswered write.
     pub(crate) is_complete: bool,
 }
 
@@ -47,7 +48,12 @@ pub(crate) enum Cause {
 impl Recovery {
     /// Also marks the errors that it stands for.
     pub(super) fn of(history: &History<'_>, accounts: &mut [ClientAccount<'_>]) -> Recovery {
-        let mut recovery = Recovery { is_complete: true, ..Recovery::default() };
+        let mut given_up = history.writes().possibly_lost.iter();
+        let is_complete = given_up.all(|batch| {
+            let client = ClientKey::of(history.index, &batch.exchange);
+            accounts.binary_search_by_key(&client, |account| account.client).is_err()
+        });
+        let mut recovery = Recovery { is_complete, ..Recovery::default() };
         let mut causes = None;
         let all = accounts.iter_mut().flat_map(|account| &mut account.activity.errors);
         for (&(_, code), errors) in all {

@@ -11,7 +11,7 @@ use super::{Choice, Config, Role, Stated};
 use crate::analysis::history::{
     ExchangeFilter,
     fields::{Fields, fields},
-    libraries::{self, Library, settings::Setting},
+    libraries::{Libraries, Library, settings::Setting},
     offsets::batches_of,
     periods::Period,
 };
@@ -81,14 +81,14 @@ pub(crate) fn connection_settings<'a>(
     }
 
     let software = ClientSoftware::of(session, index);
-    let libraries = libraries::by_connection(session, index);
+    let libraries = Libraries::of(session, index);
     let (mut all, mut with_role, mut stating) =
         (Vec::new(), HashSet::default(), HashSet::default());
     for ((connection, client_id, role), Draft { mut config, .. }) in drafts {
         let (client_id, host) =
             (client_id.map(|id| index.name(id)), index.client_address(connection));
         config.hosts.extend(host);
-        config.library = libraries.get(&connection).copied().filter(|&it| it != Library::Unknown);
+        config.library = Some(libraries.get(connection)).filter(|&it| it != Library::Unknown);
         // A snap length may have cut the version off.
         if let Some(software) = software.get(connection).filter(|it| !it.version.is_empty()) {
             config.choose(Setting::Software, Choice::of(Some(&software.to_string())));

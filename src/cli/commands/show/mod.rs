@@ -72,6 +72,7 @@ fn show(
         palette: output.palette(),
         truncation: screen::truncation(args.wide),
         segments: foldhash::HashMap::default(),
+        transfers: foldhash::HashMap::default(),
     };
     for range in numbers {
         if let Some(missing) = exchange_numbers::out_of_range(&range, len) {

@@ -11,6 +11,7 @@ use std::{
 use foldhash::HashMap;
 use serde::Serialize;
 
+use crate::analysis::history::waits::{Transfer, TransferTime};
 use crate::analysis::model::{DecodedAs, JsonLine, Truncation, escape_str};
 use crate::analysis::query::Filter;
 use crate::cli::{
@@ -52,6 +53,8 @@ pub(super) struct Printer<'a> {
     pub(super) truncation: Truncation,
     /// With `--provenance`, the segments of the messages that are being printed.
     pub(super) segments: HashMap<(u32, Direction), Vec<TcpSegment>>,
+    /// What limited the slow transfers among the exchanges that are being printed.
+    pub(super) transfers: HashMap<u32, String>,
 }
 
 /// The JSON line of a message with `--provenance`.
@@ -79,6 +82,9 @@ impl Printer<'_> {
         output: &mut Output,
     ) -> io::Result<usize> {
         let index = self.session.index();
+        if !self.args.json && self.exact_bytes.is_none() {
+            self.transfers = self.explain_transfers(&index, numbers.clone());
+        }
         if !self.args.provenance {
             return self.print(&index, numbers, output);
         }
@@ -95,6 +101,17 @@ impl Printer<'_> {
             numbers.start = last.n as usize + 1;
             n_shown += self.print(&index, first.n as usize..numbers.start, output)?;
         }
+    }
+
+    fn explain_transfers(&self, index: &Index, numbers: Range<usize>) -> HashMap<u32, String> {
+        let slow = numbers.filter_map(|n| {
+            let transfer = Transfer::slow(index, &index.exchange(n)?)?;
+            Some((self.matching(index, n..n + 1).next()?.n, transfer))
+        });
+        let (numbers, transfers): (Vec<_>, Vec<_>) = slow.unzip();
+        let times = TransferTime::of_all(self.session, index, &transfers, &|| false);
+        let summaries = times.iter().zip(&transfers).map(|(time, transfer)| time.summary(transfer));
+        numbers.into_iter().zip(summaries).collect()
     }
 
     fn directions(&self) -> impl Iterator<Item = Direction> + use<> {
@@ -162,8 +179,11 @@ impl Printer<'_> {
             };
             let title = self.palette.title();
             let mut line = String::new();
-            reflowed(&mut line, self.truncation, |out| writeln!(out, "{title}{heading}{title:#}"))
-                .map_err(io::Error::other)?;
+            reflowed(&mut line, self.truncation, |out| {
+                writeln!(out, "{title}{heading}{title:#}")?;
+                self.transfers.get(&exchange.n).map_or(Ok(()), |text| writeln!(out, "{text}."))
+            })
+            .map_err(io::Error::other)?;
             out.write_all(line.as_bytes())?;
             self.hosts(out, index, exchange)?;
         }

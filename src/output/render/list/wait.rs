@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::analysis::history::waits::Wait;
+use crate::analysis::history::waits::{Transfer, Wait};
 use crate::output::render::text::latency_text;
 use crate::protocol::event::MILLISECOND;
 use crate::source::session::{Exchange, Index, Precision, Session};
@@ -12,13 +12,16 @@ use crate::source::session::{Exchange, Index, Precision, Session};
 pub(crate) struct ExchangeWait {
     wait: Wait,
     precision: Precision,
+    pub(crate) slow_transfer: Option<Transfer>,
 }
 
 impl ExchangeWait {
     /// `None` unless the request and then its response were captured.
     pub(crate) fn of(session: &Session, index: &Index, exchange: &Exchange) -> Option<Self> {
         let wait = Wait::of(session, index, exchange)?;
-        Some(ExchangeWait { wait, precision: exchange.latency_to_last_precision() })
+        let (precision, slow_transfer) =
+            (exchange.latency_to_last_precision(), Transfer::slow(index, exchange));
+        Some(ExchangeWait { wait, precision, slow_transfer })
     }
 
     pub(crate) fn has_main_parts(&self) -> bool {

@@ -12,6 +12,7 @@ use std::{
 use foldhash::{HashMap, HashSet};
 
 use super::{
+    habits::Habits,
     links::{Attempt, Certainty, Links},
     request::{MIN_TIMEOUT, Request, SentRecord, hash},
 };
@@ -21,7 +22,7 @@ use crate::protocol::explain::{
     is_retried,
 };
 use crate::source::record_scan::record::Outcome;
-use crate::source::session::MAX_RELAY_DELAY;
+use crate::source::session::{Library, MAX_RELAY_DELAY};
 
 /// librdkafka's `message.timeout.ms`, which is longer than Java's `delivery.timeout.ms`.
 pub(super) const MAX_RETRY_AGE: i64 = 300 * SECOND;
@@ -130,13 +131,21 @@ impl Attempts {
     pub(super) fn open(&mut self, request: &Request, records: &[SentRecord]) {
         for records in by_partition(records) {
             let Some(first) = records.first() else { continue };
-            let is_acknowledged = first.outcome == Outcome::Acknowledged;
-            if first.is_idempotent && is_acknowledged {
+            if first.is_idempotent && first.outcome == Outcome::Acknowledged {
                 continue;
             }
+            let outcome = match (first.outcome, request.error) {
+                (Outcome::Acknowledged, Some(code))
+                    if Habits::of(request.library).resends_request =>
+                {
+                    Outcome::Failed(code)
+                }
+                (outcome, _) => outcome,
+            };
+            let is_acknowledged = outcome == Outcome::Acknowledged;
             let batch = Arc::new(Batch {
                 request: *request,
-                outcome: first.outcome,
+                outcome,
                 writer: hash((request.host, request.partition(first))),
                 is_featureless: records
                     .iter()
@@ -200,12 +209,25 @@ impl Attempts {
             }
             let batch = self.open.remove(&entry)?;
             if !is_over {
-                let is_renewed = matches!(key, Key::Partition(_))
-                    && !batch.is_featureless
-                    && self.under(key).next().is_none();
-                let certainty = if is_renewed { Certainty::Renewed } else { key.certainty() };
-                return Some((entry.1.attempt, certainty));
+                return Some((entry.1.attempt, self.certainty(key, &batch, retry)));
             }
+        }
+    }
+
+    /// How sure it is that `retry` repeats the record of `batch` that was just taken from under `key`.
+    fn certainty(&self, key: Key, batch: &Batch, retry: &Request) -> Certainty {
+        // The library of a connection that is older than the capture shows only on the next one.
+        let habits = match batch.request.library {
+            Library::Unknown => Habits::of(retry.library),
+            library => Habits::of(library),
+        };
+        let is_distinct = || !batch.is_featureless && self.under(key).next().is_none();
+        match key {
+            Key::Exact(..) => Certainty::Certain,
+            Key::Partition(_) if habits.keeps_timestamps => Certainty::Possible,
+            Key::Topic(_) if !habits.repartitions => Certainty::Possible,
+            Key::Partition(_) | Key::Topic(_) if is_distinct() => Certainty::Renewed,
+            Key::Partition(_) | Key::Topic(_) => key.certainty(),
         }
     }
 
@@ -315,9 +337,9 @@ impl Batch {
                 REQUEST_TIMEOUT / 3
             }
             Key::Exact(..) => MAX_RETRY_AGE,
-            Key::Partition(_) => 2 * RETRY_BACKOFF_MAX,
+            Key::Partition(_) => Habits::of(self.request.library).backoff,
             // A producer may have a long backoff.
-            Key::Topic(_) => REQUEST_TIMEOUT,
+            Key::Topic(_) => Habits::of(self.request.library).backoff.max(REQUEST_TIMEOUT),
         }
     }
 

@@ -10,6 +10,13 @@ pub(crate) struct Attempt {
     pub(crate) ordinal: u32,
 }
 
+/// Where a broker says that it has stored a record.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Placement {
+    pub(crate) partition: i32,
+    pub(crate) offset: i64,
+}
+
 /// How sure it is that a record repeats another with the same key and value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Certainty {
@@ -17,7 +24,7 @@ pub(super) enum Certainty {
     Possible,
     /// It would be `Renewed`, but several earlier records are equal, as redaction makes all of one size.
     Redacted,
-    /// It soon follows in the same partition, with a new timestamp.
+    /// It soon follows with a new timestamp, in the same partition unless its library chooses anew.
     Renewed,
     /// It has the same partition and timestamp.
     Certain,
@@ -30,8 +37,8 @@ pub(super) struct Link {
     pub(super) certainty: Certainty,
     /// A hash of the client and the topic.
     pub(super) sender: u64,
-    /// The offset that the later attempt got.
-    pub(super) offset: Option<i64>,
+    /// Where the later attempt was stored.
+    pub(super) placement: Option<Placement>,
 }
 
 #[derive(Debug, Default)]
@@ -80,17 +87,17 @@ impl Links {
         Some(self.links.get(self.successors.get(&attempt)?)?.certainty)
     }
 
-    /// For each attempt, its first certain retry that was acknowledged, and the offset of that.
-    pub(super) fn stored_retries(&self) -> HashMap<Attempt, (Attempt, i64)> {
+    /// For each attempt, its first certain retry that was acknowledged, and where that was stored.
+    pub(super) fn stored_retries(&self) -> HashMap<Attempt, (Attempt, Placement)> {
         let mut stored = HashMap::default();
         for (&retry, link) in &self.links {
-            let Some(offset) = link.offset else { continue };
+            let Some(placement) = link.placement else { continue };
             let mut later = retry;
             while let Some(link) = self.links.get(&later)
-                && (later == retry || link.offset.is_none())
+                && (later == retry || link.placement.is_none())
                 && self.is_retry(later)
             {
-                stored.insert(link.earlier, (retry, offset));
+                stored.insert(link.earlier, (retry, placement));
                 later = link.earlier;
             }
         }

@@ -3,10 +3,12 @@
 //!
 //! A record repeats another if it has the same sequence number and contents (`sequences`), or if it has
 //! the key and value of one that its client had reason to send again (`attempts`). Some clients give
-//! a retry new timestamps, another batch or another partition, so the second rule links single records.
+//! a retry new timestamps, another batch or another partition (`habits`), so the second rule links single
+//! records.
 //! Records are decoded only while their client may owe a retry.
 
 mod attempts;
+mod habits;
 mod links;
 mod request;
 mod sequences;
@@ -18,9 +20,10 @@ use foldhash::{HashMap, HashSet};
 
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Exchange, Index, NameId, Relays, Session};
+use crate::source::session::{Exchange, Index, Libraries, NameId, Relays, Session};
 use attempts::{Attempts, by_partition};
-pub(crate) use links::Attempt;
+pub(crate) use habits::Habits;
+pub(crate) use links::{Attempt, Placement};
 use links::{Certainty, Link, Links};
 use request::{Request, SentRecord, first_timestamp, hash, records};
 pub(super) use sequences::RepeatedSequences;
@@ -39,8 +42,10 @@ const SWEEP_INTERVAL: i64 = 10 * SECOND;
 #[derive(Debug, Default)]
 pub(crate) struct Retries {
     links: Links,
-    /// The first certain retry of each attempt that was acknowledged, and its offset.
-    stored: HashMap<Attempt, (Attempt, i64)>,
+    /// The first certain retry of each attempt that was acknowledged, and where that was stored.
+    stored: HashMap<Attempt, (Attempt, Placement)>,
+    /// The exchanges of those attempts.
+    repeated: HashSet<u32>,
     clients: HashMap<Client, ClientState>,
     capacity: Capacity,
 }
@@ -85,7 +90,9 @@ impl Retries {
         for exchange in order.into_iter().filter_map(|(_, n)| index.exchange(n as usize)) {
             retries.add(session, index, &relays, &exchange, &cluster_of);
         }
-        Retries { stored: retries.links.stored_retries(), clients: HashMap::default(), ..retries }
+        let stored = retries.links.stored_retries();
+        let repeated = stored.keys().map(|attempt| attempt.exchange).collect();
+        Retries { stored, repeated, clients: HashMap::default(), ..retries }
     }
 
     /// Whether the record is certain to have been sent before.
@@ -98,6 +105,11 @@ impl Retries {
         self.links.has_exchange(n)
     }
 
+    /// Whether any record of exchange `n` has a [stored retry](Retries::stored_retry).
+    pub(crate) fn is_repeated(&self, n: u32) -> bool {
+        self.repeated.contains(&n)
+    }
+
     /// The attempt that this one may repeat.
     pub(crate) fn predecessor(&self, attempt: Attempt) -> Option<Attempt> {
         self.links.predecessor(attempt)
@@ -108,8 +120,9 @@ impl Retries {
         self.links.retried(attempt).is_some()
     }
 
-    /// The first certain retry that was acknowledged, and its offset. Only [`Retries::of`] finds it.
-    pub(crate) fn stored_retry(&self, attempt: Attempt) -> Option<(Attempt, i64)> {
+    /// The first certain retry that was acknowledged, and where that was stored. Only [`Retries::of`]
+    /// finds it.
+    pub(crate) fn stored_retry(&self, attempt: Attempt) -> Option<(Attempt, Placement)> {
         self.stored.get(&attempt).copied()
     }
 
@@ -156,6 +169,7 @@ impl Retries {
         }
         let may_repeat = attempts.may_repeat(&request, || *timestamp);
         if may_repeat || !request.is_prompt {
+            request.library = Libraries::of(session, index).get(exchange.connection);
             let records = records(session, index, exchange, may_repeat || !exchange.is_accepted());
             for batch in by_partition(&records) {
                 link_batch(client, &request, batch, attempts, &mut self.links);
@@ -223,7 +237,9 @@ fn link_batch(
     for record in batch {
         if let Some((earlier, certainty)) = attempts.take(request, record, links) {
             let retry = Attempt { exchange: request.n, ordinal: record.ordinal };
-            links.insert(retry, Link { earlier, certainty, sender, offset: record.offset });
+            let place = record.provenance.partition.zip(record.offset);
+            let placement = place.map(|(partition, offset)| Placement { partition, offset });
+            links.insert(retry, Link { earlier, certainty, sender, placement });
             is_new &= certainty == Certainty::Redacted;
         }
     }

@@ -5,13 +5,14 @@ use std::{hash::BuildHasher, net::IpAddr, ops::ControlFlow, sync::Arc};
 use foldhash::fast::FixedState;
 
 use crate::protocol::event::SECOND;
+use crate::protocol::explain::is_retried;
 use crate::protocol::schema::error_codes::DUPLICATE_SEQUENCE_NUMBER;
 use crate::source::record_scan::{
     record::{Outcome, Provenance, Record},
     scan::Scan,
     visitor::{BatchStart, Visitor},
 };
-use crate::source::session::{Close, Endpoint, Exchange, Index, Session, Status};
+use crate::source::session::{Close, Endpoint, Exchange, Index, Library, Session, Status};
 
 /// The shortest request timeout that a producer is assumed to have.
 pub(super) const MIN_TIMEOUT: i64 = SECOND;
@@ -38,6 +39,10 @@ pub(super) struct Request {
     pub(super) is_rewound: bool,
     /// The time of the first Produce request on its connection.
     pub(super) connection_start: i64,
+    /// A retriable error in its response.
+    pub(super) error: Option<i16>,
+    /// Only looked up if the request may have or be a retry.
+    pub(super) library: Library,
 }
 
 /// The end of a connection.
@@ -80,6 +85,8 @@ impl Request {
             close: Closing::of(index, exchange.connection),
             is_rewound: false,
             connection_start: exchange.time(),
+            error: index.sent_errors(exchange).iter().copied().find(|&code| is_retried(code)),
+            library: Library::Unknown,
         }
     }
 

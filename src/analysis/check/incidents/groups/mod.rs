@@ -4,12 +4,15 @@ mod assignments;
 mod commit_per_record;
 pub(super) mod evidence;
 pub(super) mod idle_consumers;
+mod idleness;
 mod inconsistent_assignors;
 mod non_member_commits;
 mod poll_timeout;
 mod rebalance_loop;
 mod rebalance_wait;
 mod session_timeout;
+
+pub(super) use idleness::release_bystanders;
 
 use super::{Detector, incident::Incident, traffic::Traffic};
 use crate::analysis::history::groups::GroupAnalysis;

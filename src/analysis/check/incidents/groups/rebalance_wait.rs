@@ -6,7 +6,7 @@ use super::evidence::{
     REBALANCE_NOTICE, consequences, departure, library, scope, sender, session_timeout_setting,
     silence, static_membership,
 };
-use super::session_timeout::may_have_other_coordinator;
+use super::{idleness::Idleness, session_timeout::may_have_other_coordinator};
 use crate::analysis::check::{
     Who,
     evidence::{Evidence, FieldRef},
@@ -36,6 +36,7 @@ pub(super) fn incident(
     let timed_out: HashSet<usize> =
         analysis.poll_timeouts.iter().map(|timeout| timeout.member).chain(evicted).collect();
     let mut waits = analysis.waits(traffic.index);
+    let mut idleness = Idleness::default();
     waits.retain(|wait| {
         let is_silence =
             matches!(wait.holdup, Holdup::Session | Holdup::Takeover | Holdup::Vanished(_));
@@ -45,7 +46,11 @@ pub(super) fn incident(
             || (is_silence && (has_moved || analysis.is_in_loop(wait.period.end)));
         let is_harmful = match &wait.holdup {
             Holdup::Vanished(partitions) => {
-                has_kept_coordinator(traffic, analysis, wait)
+                let has_stopped = |member| {
+                    traffic.history.reach().served.has_all_brokers()
+                        && idleness.stops_at(traffic, member, wait.period.start)
+                };
+                (has_kept_coordinator(traffic, analysis, wait) || member.is_some_and(has_stopped))
                     && has_grown(traffic, partitions, wait)
             }
             _ => true,

@@ -284,8 +284,8 @@ pub(super) fn remedy(fault: FailureMode) -> &'static str {
              that refuses connections on its behalf, then check its listener and its log"
         }
         FailureMode::Listener => {
-            "it kept serving older connections, so check its listener, and any firewall or proxy in \
-             front of it"
+            "an older connection outlived the failure, so the broker kept running: check its listener, \
+             and any firewall or proxy in front of it"
         }
         FailureMode::Host => {
             "its host does not answer, and the cluster lost it too, so check that host and its \

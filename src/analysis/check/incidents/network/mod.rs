@@ -16,7 +16,6 @@ mod other_hosts;
 mod security_mismatch;
 mod slow_brokers;
 mod slow_transfer;
-mod transfer_time;
 
 use super::{Detector, incident::Incident, traffic::Traffic};
 use connections::Connections;

@@ -10,6 +10,7 @@ mod refusals;
 mod refused_field;
 mod streaks;
 mod throttled;
+mod unanswered_writes;
 mod unknown_topic;
 pub(super) mod wording;
 
@@ -24,5 +25,6 @@ pub(super) const DETECTORS: &[Detector] = &[
     produce_failures::detect,
     producer_fenced::detect,
     throttled::detect,
+    unanswered_writes::detect,
     unknown_topic::detect,
 ];

@@ -24,6 +24,7 @@ use crate::analysis::history::{
     ErrorClass,
     defaults::{BROKER_SESSION_TIMEOUT, DELIVERY_TIMEOUT, MAX_IN_FLIGHT, REQUEST_TIMEOUT},
     error_fates::{Failure, RunEnd},
+    is_redirect,
     periods::{Period, Periods},
     retries::Resolution,
 };
@@ -238,6 +239,7 @@ fn report(
 ) -> Incident {
     let mut other_errors = Vec::new();
     let lasted = longest(&streaks);
+    let n_dropped = count_dropped(traffic, &streaks);
     for streak in &mut streaks {
         // The message belongs to the first failure.
         if streak.failures.first().is_some_and(|first| first.code != code) {
@@ -270,7 +272,7 @@ fn report(
         }
         Verdict::Final => "those records were not written".to_owned(),
         Verdict::Dropped => format!(
-            "writes failed for {}, and unacknowledged records were not sent again",
+            "writes failed for {}, and unacknowledged records were not sent again, {n_dropped} in all",
             duration(lasted)
         ),
         Verdict::Recurring => {
@@ -299,6 +301,9 @@ fn report(
         (Figure::Requests, n_requests as i64),
         (Figure::DurationMs, lasted / MILLISECOND),
     ];
+    if verdict == Verdict::Dropped {
+        incident.figures.push((Figure::Records, n_dropped as i64));
+    }
     if verdict == Verdict::Persistent {
         incident.absences.extend(absence(traffic, &streaks));
     }
@@ -320,12 +325,27 @@ fn report(
             "check the transaction's coordinator, for whose error this code stands".to_owned()
         }
         INVALID_PRODUCER_EPOCH | PRODUCER_FENCED => epoch_advice(library),
+        code if verdict == Verdict::Dropped && is_redirect(code) => {
+            "send those records again, even if the producer reported them as delivered, and check \
+             that its retries and its delivery timeout outlast a change of leader"
+                .to_owned()
+        }
         _ => general_advice(ApiKey::PRODUCE, code, message),
     });
     match refused {
         Some(refused) => incident.with_refused(refused),
         None => incident.with_refused_field(traffic),
     }
+}
+
+/// The refused records without which their producers went on.
+fn count_dropped(traffic: &Traffic<'_>, streaks: &[Streak<'_>]) -> u64 {
+    let abandoned = streaks.iter().filter(|streak| streak.end == RunEnd::Abandoned);
+    let refusals = abandoned.flat_map(|streak| {
+        let ledger = traffic.history.writes().of_client(streak.client);
+        streak.failures.iter().filter_map(move |it| ledger?.refusal(it.n, &streak.target))
+    });
+    refusals.filter(|refusal| refusal.is_last).map(|refusal| refusal.n_records).sum()
 }
 
 /// The ListOffsets requests that were refused for a partition while it lacked replicas. A new leader

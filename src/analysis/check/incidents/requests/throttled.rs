@@ -18,6 +18,7 @@ use crate::analysis::check::{
 use crate::analysis::history::{
     defaults::QUOTA_WINDOW,
     periods::{Period, Periods},
+    waits::throttled_period,
 };
 use crate::protocol::event::{MILLISECOND, counted, duration};
 use crate::protocol::schema::{ApiKey, ApiProperty};
@@ -38,21 +39,9 @@ struct Throttle {
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut by_client: BTreeMap<_, Vec<Throttle>> = BTreeMap::new();
     for exchange in traffic.index.throttled_exchanges() {
-        let Some((response, ms @ 1..)) =
-            exchange.response.zip(traffic.index.throttle_ms(&exchange))
-        else {
-            continue;
-        };
+        let Some(period) = throttled_period(traffic.index, &exchange) else { continue };
         let mut client = traffic.client(&exchange);
         client.address = client.address.filter(|_| client.id.is_empty());
-        let nanos = i64::from(ms) * MILLISECOND;
-        // Before KIP-219 the delay precedes the response; since then it follows.
-        let start = if traffic.index.latency_net(&exchange) == exchange.latency() {
-            response.time
-        } else {
-            response.time.saturating_sub(nanos)
-        };
-        let period = Period::new(start, start.saturating_add(nanos));
         by_client
             .entry((client, traffic.cluster(&exchange)))
             .or_default()
@@ -72,7 +61,7 @@ fn report(
     throttles.sort_by_key(|throttle| throttle.period.start);
     // Delays on parallel connections and pipelined requests overlap, and count once.
     let throttled: Periods = throttles.iter().map(|throttle| throttle.period).collect();
-    let delay = throttled.within(Period::ALWAYS).map(Period::length).fold(0, i64::saturating_add);
+    let delay = throttled.length();
     let mut by_api: BTreeMap<(&str, ApiKey), i64> = BTreeMap::new();
     for Throttle { exchange, period } in &throttles {
         let total = by_api.entry((api_name(exchange), exchange.api_key())).or_default();

@@ -1,8 +1,8 @@
 //! `duplicate-writes`: a producer without idempotence retries a batch that was already stored.
 //!
 //! One case is reported, since it repeats data. The retry has the keys and values of a batch that
-//! got no response, a timeout, NOT_LEADER_OR_FOLLOWER, or an acknowledgement on a connection that
-//! the producer then replaced. The retry is acknowledged, and the first attempt was acknowledged, appears in a Fetch
+//! got no response, a timeout, NOT_LEADER_OR_FOLLOWER, or an acknowledgement that its producer
+//! missed or discarded. The retry is acknowledged, and the first attempt was acknowledged, appears in a Fetch
 //! response, or fills a hole between acknowledged offsets.
 
 use std::collections::BTreeMap;
@@ -74,7 +74,7 @@ fn incident(
         format!("the retry stores the records of offset {offset} again at {}", retry.offset);
     evidence.name(
         retry.n,
-        example.partition,
+        example.retry_partition,
         Shown::Own(FieldRef::response(&["BaseOffset"])),
         detail,
     );
@@ -87,17 +87,23 @@ fn incident(
         (None, None) => "got no response".to_owned(),
         (None, Some(_)) => "was acknowledged".to_owned(),
     };
+    let places = match (example.partition.index, example.retry_partition.index) {
+        (own, other) if own == other => {
+            format!("offsets {offset} and {} of partition {own}", retry.offset)
+        }
+        (own, other) => format!(
+            "offset {offset} of partition {own} and offset {} of partition {other}",
+            retry.offset
+        ),
+    };
     incident.bound = if offsets.may_lack_duplicates { "at least " } else { "" };
     incident.summary = format!(
         "stored {}{} twice: {} sent a stored batch again {}, without a producer id; the first \
-         {outcome} and is at offsets {} and {} of partition {}",
+         {outcome} and is at {places}",
         incident.bound,
         counted(records as usize, "record"),
         clients(duplicates.iter().map(|duplicate| traffic.client(&duplicate.first))),
         times(duplicates.len()),
-        offset,
-        retry.offset,
-        example.partition.index,
     );
     let library = traffic.library_of(&incident);
     incident.advice = match library {

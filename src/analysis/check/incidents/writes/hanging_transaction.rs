@@ -1,9 +1,10 @@
 //! `hanging-transaction`: the last stable offset is stuck while the high watermark advances.
 //!
 //! The offset must be stuck for the default `transaction.timeout.ms` of 60 s, unless the producer
-//! is still active within its own timeout. If the producer has disconnected or is unusually silent,
-//! 10 s are enough. After 10 s it is a note if such a transaction has ended since, or if one that began
-//! before the capture blocks a consumer.
+//! is still active within its own timeout. If the producer has abandoned its transaction, 10 s are
+//! enough: it sent nothing and awaited nothing for that long, and did not end the transaction itself.
+//! After 10 s it is a note if that blocked no captured consumer and has ended since, or if a
+//! transaction that began before the capture blocks one.
 
 use std::{
     cell::OnceCell,
@@ -25,9 +26,11 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::history::{
+    ClientActivity,
     defaults::{TRANSACTION_CLEANUP_INTERVAL, TRANSACTION_TIMEOUT},
     fields::Fields,
     offsets::{ClientKey, Log, Offsets, Replica, Watermarks},
+    periods::Period,
     transactions::{Outcome, Transaction, Transactional},
 };
 use crate::protocol::event::{MILLISECOND, Severity, Text, duration};
@@ -73,6 +76,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let offsets = traffic.history.offsets();
     let timelines = OnceCell::new();
     let mut producers = ProducerCache::default();
+    let mut activities = HashMap::default();
     let mut by_subject: BTreeMap<_, Vec<Stall<'_>>> = BTreeMap::new();
     for (&replica, log) in &offsets.logs {
         for mut stall in stalls(traffic, &mut producers, replica, log) {
@@ -83,7 +87,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                     .get(&(connection, id))
                     .copied()
             });
-            let Some(severity) = judge(traffic, &mut stall, timeline) else {
+            let Some(severity) = judge(traffic, &mut stall, timeline, &mut activities) else {
                 continue;
             };
             stall.is_minor = severity == Severity::Note;
@@ -213,13 +217,15 @@ fn batches(partition: &Fields) -> impl Iterator<Item = &Fields> {
 }
 
 /// How severe a stall is; `None` if its transaction is merely long. Also records its producer's timeout and
-/// whether the producer disconnected.
+/// whether the producer disconnected. `activities` caches those of the producers by connection.
 fn judge(
     traffic: &Traffic<'_>,
     stall: &mut Stall<'_>,
     timeline: Option<&Transactional>,
+    activities: &mut HashMap<u32, ClientActivity>,
 ) -> Option<Severity> {
     let stuck = stall.duration();
+    let is_blocking = stall.watermarks.iter().any(|it| blocked_fetch(traffic, it).is_some());
     let found = timeline.zip(stall.producer.produce).and_then(|(timeline, produce)| {
         let holds = |transaction: &&Transaction| {
             (transaction.first..=transaction.last).contains(&produce.n)
@@ -231,8 +237,6 @@ fn judge(
             return Some(Severity::Warning);
         }
         let is_unknown = stall.is_from_before && stall.producer.produce.is_none();
-        let mut responses = stall.watermarks.iter();
-        let is_blocking = responses.any(|watermarks| blocked_fetch(traffic, watermarks).is_some());
         return (is_unknown && is_blocking).then_some(Severity::Note);
     };
     stall.producer.timeout_ms = timeline.timeout_ms;
@@ -251,18 +255,29 @@ fn judge(
     let is_unusual =
         |nanos| longest_committed.is_some_and(|longest| nanos / UNUSUAL_FACTOR >= longest);
     let has_given_up = stall.producer.has_disconnected || is_unusual(silent);
-    let is_abandoned =
+    let is_left_open =
         transaction.outcome == Outcome::Open && has_given_up && silent >= ABANDONED_TIMEOUT;
     let is_taken_over = matches!(transaction.outcome, Outcome::Fenced | Outcome::Replaced);
     // A long transaction is legitimate while its producer stays active and within the timeout that it
     // declared.
     let is_expired = is_taken_over || is_overdue || silent >= TRANSACTION_TIMEOUT;
-    if stuck >= TRANSACTION_TIMEOUT && is_expired
-        || is_abandoned && (!stall.is_resolved || stuck >= TRANSACTION_TIMEOUT)
-    {
+    if stuck >= TRANSACTION_TIMEOUT && (is_expired || is_left_open) {
         return Some(Severity::Warning);
     }
-    (stall.is_resolved && (is_abandoned || is_taken_over || is_unusual(stuck)))
+    let history = &traffic.history;
+    let mut is_idle = || {
+        let host = traffic.endings.connection(produce.connection)?.host();
+        let activity = activities.entry(produce.connection).or_insert_with(|| {
+            ClientActivity::of(history, host, |it| timeline.connections.contains(&it.n))
+        });
+        let period = Period::new(produce.time(), stall.last.time);
+        Some(activity.longest_idle(history, period) >= ABANDONED_TIMEOUT)
+    };
+    let is_unfinished = is_left_open || is_taken_over;
+    if is_unfinished && (is_blocking || !stall.is_resolved) && is_idle() == Some(true) {
+        return Some(Severity::Warning);
+    }
+    (is_left_open || stall.is_resolved && (is_taken_over || is_unusual(stuck)))
         .then_some(Severity::Note)
 }
 

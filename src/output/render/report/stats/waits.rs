@@ -13,7 +13,8 @@ use super::{
 };
 use crate::analysis::history::{
     ExchangeFilter,
-    waits::{RequestClass, Wait, WaitPart},
+    periods::{Period, Periods},
+    waits::{RequestClass, Wait, WaitPart, throttled_period},
 };
 use crate::analysis::stats::{Latencies, Losses};
 use crate::output::render::merged;
@@ -23,7 +24,9 @@ use crate::source::session::{Endpoint, Exchange, Index, Precision, Session};
 const NOTE: &str = "Answered exchanges only. The parts are shares of the wait; p50, p99 and max \
     are broker time. Replicated: Produce with acks=all, offset commits and transaction requests.";
 
-const TAIL_NOTE: &str = "The slowest are ranked without their intended wait.";
+const TAIL_NOTE: &str = "The slowest 1% have no intended wait.";
+
+const QUOTA_NOTE: &str = "Quota: how long a quota held back any client, also between its requests.";
 
 /// A row with fewer exchanges has too few in its slowest 1%.
 const MIN_FOR_TAIL: usize = 200;
@@ -41,8 +44,10 @@ struct Totals {
     /// The number of each exchange, after its wait without the intended part.
     exchanges: Vec<(i64, u32)>,
     all: Sums,
-    /// Those of the slowest 1%.
+    /// Those of the slowest 1%, without their intended part.
     tail: Option<Sums>,
+    /// When a response had told its client to hold back.
+    throttled: Vec<Period>,
     broker: Latencies,
     /// The longest broker time of a request that depends on no other node.
     max_local: Option<i64>,
@@ -69,11 +74,13 @@ pub(crate) fn waits_table(
     let mut columns = vec![address_column("server", 0), text_column("requests", 10, 0)];
     columns.extend([("exchanges", 10), ("wait", 1)].map(figure));
     columns.extend(WaitPart::ALL.map(|(_, name, _)| figure((name, 2))));
-    columns.extend([("p50", 3), ("p99", 9), ("max", 3)].map(figure));
+    columns.extend([("quota", 2), ("p50", 3), ("p99", 9), ("max", 3)].map(figure));
     let totals = totals(session, index, keep);
     let has_marks = totals.values().any(|totals| totals.precision.is_partial());
     let has_tails = totals.values().any(|totals| totals.tail.is_some());
-    let text = if has_tails { format!("{NOTE} {TAIL_NOTE}") } else { NOTE.to_owned() };
+    let has_quota = totals.values().any(|totals| !totals.throttled.is_empty());
+    let notes = [Some(NOTE), has_tails.then_some(TAIL_NOTE), has_quota.then_some(QUOTA_NOTE)];
+    let text = Vec::from_iter(notes.into_iter().flatten()).join(" ");
     AccountTable {
         noun: "row",
         columns,
@@ -112,9 +119,9 @@ fn totals(
         let class = RequestClass::of(session, &exchange);
         let key = (request.destination, class == RequestClass::Replicated);
         let totals = rows.entry(key).or_default();
-        let unintended = wait.total() - wait.part(WaitPart::Intended).unwrap_or(0);
-        totals.exchanges.push((unintended, exchange.n));
+        totals.exchanges.push((wait.without_intended().total(), exchange.n));
         totals.all.add(&wait);
+        totals.throttled.extend(throttled_period(index, &exchange));
         if let Some(nanos) = wait.part(WaitPart::Broker) {
             totals.broker.add(nanos);
             let local = (class == RequestClass::Local).then_some(nanos);
@@ -127,7 +134,7 @@ fn totals(
             totals.exchanges.select_nth_unstable_by_key(n_slowest, |&it| Reverse(it));
         let slowest = slowest.iter().filter_map(|&(_, n)| counted(index.exchange(n as usize)?));
         let tail = totals.tail.insert(Sums::default());
-        slowest.filter_map(wait_of).for_each(|wait| tail.add(&wait));
+        slowest.filter_map(wait_of).for_each(|wait| tail.add(&wait.without_intended()));
     }
     let losses = Losses::of(index);
     for exchange in losses.affected_exchanges().filter(|exchange| keep(exchange)) {
@@ -202,7 +209,15 @@ impl Sums {
     }
 }
 
-fn summary(Totals { all, tail, broker, count_precision, precision, .. }: &Totals) -> String {
+impl Totals {
+    /// Throttle times on parallel connections overlap, and count once.
+    fn quota(&self) -> i64 {
+        Periods::from_iter(self.throttled.iter().copied()).length()
+    }
+}
+
+fn summary(totals: &Totals) -> String {
+    let Totals { all, tail, broker, count_precision, precision, .. } = totals;
     let (mark, exchanges) = (precision.mark(), counted(all.n_exchanges, "exchange"));
     let mut text =
         format!("{}{exchanges} waited {mark}{}", count_precision.mark(), duration(all.total()));
@@ -213,22 +228,28 @@ fn summary(Totals { all, tail, broker, count_precision, precision, .. }: &Totals
         let [p50, p99, max] = [broker.p50, broker.p99, broker.max].map(latency);
         text += &format!("; broker time p50 {mark}{p50}, p99 {mark}{p99}, max {mark}{max}");
     }
+    if let quota @ 1.. = totals.quota() {
+        text += &format!("; a quota held back clients for {}", duration(quota));
+    }
     text.extend(tail.map(|tail| format!("; slowest 1%: {}", tail.shares_text(mark))));
     text
 }
 
 fn row(((server, is_write), totals): ((Endpoint, bool), Totals)) -> AccountRow {
+    let quota = totals.quota();
     let Totals { exchanges, all, tail, broker, count_precision, precision, .. } = totals;
     let requests = class_name(is_write);
     let cells_of = |server, requests, sums: Sums| {
         [vec![text(server), text(requests)], sums.cells(count_precision, precision)].concat()
     };
     let mut cells = cells_of(server.to_string(), requests, all);
+    cells.push(TableCell::number(if quota > 0 { duration(quota) } else { String::new() }, quota));
     let picked = broker.quantiles().map_or([None; 3], |it| [it.p50, it.p99, it.max].map(Some));
     let cell = |nanos| TableCell::number(latency(nanos), nanos).marked(precision);
     cells.extend(picked.map(|nanos| nanos.map_or_else(TableCell::missing, cell)));
     let json = json!({"type": "waits", "server": server.to_string(), "requests": requests,
-        "exchanges": all.n_exchanges, "broker_ms": latency_json(broker.quantiles())});
+        "exchanges": all.n_exchanges, "broker_ms": latency_json(broker.quantiles()),
+        "throttled_ms": quota as f64 / 1e6});
     let slowest = tail.map(|tail| merged(json!({"exchanges": tail.n_exchanges}), tail.json()));
     let json = merged(merged(json, all.json()), json!({"slowest": slowest}));
     AccountRow {

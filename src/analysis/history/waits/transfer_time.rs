@@ -3,14 +3,21 @@
 //! The segments are replayed as the sender saw them: an ACK takes effect one round trip to the sender
 //! after it was captured. Time that the capture point cannot explain is assigned to no cause.
 
-use std::{collections::VecDeque, ops::ControlFlow};
+use std::{
+    collections::{BTreeMap, BTreeSet, VecDeque},
+    ops::ControlFlow,
+};
 
-use super::connections::TcpConnection;
-use crate::analysis::check::incidents::traffic::Traffic;
-use crate::analysis::history::periods::Period;
-use crate::protocol::event::MILLISECOND;
+use super::transfers::Transfer;
+use crate::analysis::history::{
+    capture_gaps::has_dropped,
+    periods::{Period, Periods, periods_by_key},
+};
+use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::schema::Direction;
-use crate::source::session::{Handshake, Message, TcpFlags, Window};
+use crate::source::session::{
+    End, Handshake, Index, Session, TcpFlags, TcpSegment, Timeline, Window,
+};
 
 /// The largest window scale (RFC 7323 section 2.3).
 const MAX_WINDOW_SHIFT: u32 = 14;
@@ -31,7 +38,7 @@ const PAUSE_FACTOR: i64 = 10;
 
 /// What kept a sender from sending.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Cause {
+pub(crate) enum Limit {
     /// Nothing was in flight, and the window was open.
     SenderIdle,
     /// The data in flight filled the window, which is too small for the round trip.
@@ -44,18 +51,22 @@ pub(super) enum Cause {
 
 /// The nanoseconds of a transfer by cause.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct TransferTime {
-    parts: [i64; Cause::ALL.len()],
+pub(crate) struct TransferTime {
+    parts: [i64; Limit::ALL.len()],
     total: i64,
     /// Whether the window was near 64 KiB, which it cannot exceed without scaling (RFC 7323 section 2.2).
-    pub(super) lacks_scaling: bool,
+    pub(crate) lacks_scaling: bool,
 }
 
-/// What the handshake shows, if it was captured.
+/// The segments of one direction of a connection that bear on its transfers.
 #[derive(Default)]
-struct Opening {
+struct Flow {
+    periods: Periods,
+    /// The data and acknowledgments in `periods`, and the last acknowledgment before each.
+    events: Vec<Event>,
+    syn_time: Option<i64>,
     /// The time that the receiver took to acknowledge the sender's SYN, before any queue had built up.
-    delay: Option<i64>,
+    handshake: Option<i64>,
     mss: Option<u16>,
     lacks_scaling: bool,
 }
@@ -83,35 +94,65 @@ struct Vantage {
     min_pause: Option<i64>,
 }
 
-impl Cause {
-    const ALL: [Cause; 4] =
-        [Cause::SenderIdle, Cause::WindowFull, Cause::WindowClosed, Cause::Loss];
+impl Limit {
+    const ALL: [Limit; 4] =
+        [Limit::SenderIdle, Limit::WindowFull, Limit::WindowClosed, Limit::Loss];
 }
 
 impl TransferTime {
-    /// Splits the time from the first to the last byte of a `message` that was sent in `direction`.
-    pub(super) fn of(
-        traffic: &Traffic<'_>,
-        connection: &TcpConnection<'_>,
-        message: &Message,
-        direction: Direction,
-    ) -> TransferTime {
-        let period = Period::new(message.time, message.last_time);
-        let mut split = TransferTime { total: period.length(), ..TransferTime::default() };
+    /// Splits the time of each transfer from its first to its last byte. This reads the packets again,
+    /// up to the end of the last.
+    pub(crate) fn of_all(
+        session: &Session,
+        index: &Index,
+        transfers: &[Transfer],
+        stop: &dyn Fn() -> bool,
+    ) -> Vec<TransferTime> {
+        let Some(end) = transfers.iter().map(|transfer| transfer.period().end).max() else {
+            return Vec::new();
+        };
+        let key = |connection: u32, direction| (connection, direction == Direction::Request);
+        let periods = transfers.iter().map(|it| (key(it.connection, it.direction), it.period()));
+        let flows = periods_by_key(periods).into_iter();
+        let mut flows = BTreeMap::from_iter(
+            flows.map(|(key, periods)| (key, Flow { periods, ..Flow::default() })),
+        );
+        let connections = BTreeSet::from_iter(transfers.iter().map(|it| it.connection));
+        session.visit_segments(index, connections, stop, &mut |segment| {
+            if segment.packet.is_some_and(|packet| packet.time > end) {
+                return ControlFlow::Break(());
+            }
+            for direction in [Direction::Request, Direction::Response] {
+                if let Some(flow) = flows.get_mut(&key(segment.connection, direction)) {
+                    flow.add(&segment, segment.direction == direction);
+                }
+            }
+            ControlFlow::Continue(())
+        });
+        let time_of = |it: &Transfer| {
+            TransferTime::of(index, it, flows.get(&key(it.connection, it.direction))?)
+        };
+        transfers.iter().map(|transfer| time_of(transfer).unwrap_or_default()).collect()
+    }
+
+    fn of(index: &Index, transfer: &Transfer, flow: &Flow) -> Option<TransferTime> {
+        let (period, tcp) = (transfer.period(), index.timeline(transfer.connection)?);
         // A segment that only the capture dropped would pass for a pause, or for a full window.
-        if connection.has_dropped(period) {
-            return split;
+        if has_dropped(tcp, period) {
+            return None;
         }
-        let (mut events, opening) = events(traffic, connection, period, direction);
-        let vantage =
-            Vantage::of(connection, direction, opening.delay.filter(|&delay| delay > 0), &events);
+        let client = index.connection(transfer.connection)?.client_end();
+        let sender = if transfer.direction == Direction::Request { client } else { client.other() };
+        let mut split = TransferTime { total: period.length(), ..TransferTime::default() };
+        let mut events = flow.events_in(period);
+        let vantage = Vantage::of(tcp, sender, flow.handshake.filter(|&delay| delay > 0), &events);
         for event in &mut events {
             if matches!(event.kind, EventKind::Ack { .. }) {
                 event.time = event.time.saturating_add(vantage.to_sender);
             }
         }
         events.sort_by_key(|event| event.time);
-        let mut sender = Sender::new(vantage, infer_shift(&events), opening.mss);
+        let mut sender = Sender::new(vantage, infer_shift(&events), flow.mss);
         let mut now = period.start;
         for event in events {
             let time = event.time.clamp(now, period.end);
@@ -120,67 +161,75 @@ impl TransferTime {
             now = time;
         }
         sender.settle(&mut split);
-        split.lacks_scaling = opening.lacks_scaling && sender.max_window > i64::from(u16::MAX / 2);
-        split
+        split.lacks_scaling = flow.lacks_scaling && sender.max_window > i64::from(u16::MAX / 2);
+        Some(split)
     }
 
-    pub(super) fn part(&self, cause: Cause) -> i64 {
+    pub(crate) fn part(&self, cause: Limit) -> i64 {
         self.parts.get(cause as usize).copied().unwrap_or(0)
     }
 
     /// The cause with the most time, unless more time has no known cause.
-    pub(super) fn largest(&self) -> Option<Cause> {
+    pub(crate) fn largest(&self) -> Option<Limit> {
         let unexplained = self.total - self.parts.iter().sum::<i64>();
-        let largest = Cause::ALL.into_iter().max_by_key(|&cause| self.part(cause));
+        let largest = Limit::ALL.into_iter().max_by_key(|&cause| self.part(cause));
         largest.filter(|&cause| self.part(cause) > unexplained)
     }
 
-    fn add(&mut self, cause: Cause, nanos: i64) {
+    /// A sentence such as `Its response of 52.4 MB moved at 1.77 MB/s; the client's receive window was
+    /// full for 23 s`.
+    pub(crate) fn summary(&self, transfer: &Transfer) -> String {
+        let (facts, (sender, receiver)) = (transfer.facts(), transfer.parties());
+        let Some(limit) = self.largest() else {
+            return facts;
+        };
+        let what = match limit {
+            Limit::SenderIdle => format!("the {sender} sent nothing into an open window"),
+            Limit::WindowFull => format!("the {receiver}'s receive window was full"),
+            Limit::WindowClosed => format!("the {receiver}'s receive window was closed"),
+            Limit::Loss => "lost segments were being retransmitted".to_owned(),
+        };
+        format!("{facts}; {what} for {}", duration(self.part(limit)))
+    }
+
+    fn add(&mut self, cause: Limit, nanos: i64) {
         if let Some(part) = self.parts.get_mut(cause as usize) {
             *part += nanos;
         }
     }
 }
 
-/// The data and acknowledgments in `period`, after the last acknowledgment before it.
-fn events(
-    traffic: &Traffic<'_>,
-    connection: &TcpConnection<'_>,
-    period: Period,
-    direction: Direction,
-) -> (Vec<Event>, Opening) {
-    let mut events = Vec::new();
-    let (mut syn_time, mut opening) = (None, Opening::default());
-    traffic.session.visit_segments(traffic.index, [connection.n], &|| false, &mut |segment| {
-        let (Some(packet), analysis) = (segment.packet, &segment.analysis) else {
-            return ControlFlow::Continue(());
-        };
+impl Flow {
+    fn add(&mut self, segment: &TcpSegment, is_of_sender: bool) {
+        let (Some(packet), analysis) = (segment.packet, &segment.analysis) else { return };
         let time = packet.time;
-        if time > period.end {
-            return ControlFlow::Break(());
-        }
         if let Some(offer) = analysis.offer {
-            opening.mss = opening.mss.into_iter().chain(offer.mss).min();
-            opening.lacks_scaling |= offer.shift.is_none();
+            self.mss = self.mss.into_iter().chain(offer.mss).min();
+            self.lacks_scaling |= offer.shift.is_none();
         }
-        if segment.direction != direction {
-            if time < period.start {
-                events.clear();
+        if !is_of_sender {
+            let Some((ack, window)) = analysis.ack.zip(analysis.window) else { return };
+            self.handshake = self.handshake.or(self.syn_time.map(|syn_time| time - syn_time));
+            if !self.periods.contains(time) {
+                self.events.pop_if(|last| !self.periods.contains(last.time));
             }
-            let ack = analysis.ack.zip(analysis.window);
-            opening.delay = opening.delay.or(ack.and(syn_time).map(|syn_time| time - syn_time));
-            events.extend(
-                ack.map(|(ack, window)| Event { time, kind: EventKind::Ack { ack, window } }),
-            );
+            self.events.push(Event { time, kind: EventKind::Ack { ack, window } });
         } else if packet.flags.has(TcpFlags::SYN) {
-            syn_time.get_or_insert(time);
-        } else if time >= period.start && analysis.len > 0 {
+            self.syn_time.get_or_insert(time);
+        } else if analysis.len > 0 && self.periods.contains(time) {
             let (seq, end) = (analysis.seq, analysis.seq + analysis.len as i64);
-            events.push(Event { time, kind: EventKind::Data { seq, end } });
+            self.events.push(Event { time, kind: EventKind::Data { seq, end } });
         }
-        ControlFlow::Continue(())
-    });
-    (events, opening)
+    }
+
+    /// The events in `period`, after the last acknowledgment before it.
+    fn events_in(&self, period: Period) -> Vec<Event> {
+        let n_earlier = self.events.partition_point(|event| event.time < period.start);
+        let (earlier, later) = self.events.split_at(n_earlier);
+        let ack = earlier.iter().rfind(|event| matches!(event.kind, EventKind::Ack { .. }));
+        let own = later.iter().take_while(|event| event.time <= period.end);
+        ack.into_iter().chain(own).copied().collect()
+    }
 }
 
 /// The receiver's window scale, if the handshake is missing but the sender's segments show it.
@@ -204,19 +253,11 @@ fn infer_shift(events: &[Event]) -> Option<u32> {
 }
 
 impl Vantage {
-    fn of(
-        connection: &TcpConnection<'_>,
-        direction: Direction,
-        handshake: Option<i64>,
-        events: &[Event],
-    ) -> Vantage {
-        let client = connection.info.client_end();
-        let sender = if direction == Direction::Request { client } else { client.other() };
-        let (by_receiver, by_sender) =
-            (connection.tcp.acks.of(sender), connection.tcp.acks.of(sender.other()));
+    fn of(tcp: &Timeline, sender: End, handshake: Option<i64>, events: &[Event]) -> Vantage {
+        let (by_receiver, by_sender) = (tcp.acks.of(sender), tcp.acks.of(sender.other()));
         let to_receiver = by_receiver.fastest.into_iter().chain(handshake).min().unwrap_or(0);
         // A handshake that took no measurable time leaves no sample.
-        let has_handshake = connection.tcp.handshake == Handshake::Completed;
+        let has_handshake = tcp.handshake == Handshake::Completed;
         let at_most = by_sender.fastest.or(has_handshake.then_some(0));
         // The factor allows for the jitter between two ends on one host.
         let is_near_sender = at_most.is_some_and(|at_most| at_most <= 3 * to_receiver);
@@ -281,22 +322,22 @@ impl Sender {
         let segment_len = self.mss.min(self.max_window / 2).max(SEGMENT_LEN);
         let Some(&(_, oldest)) = self.in_flight.front() else {
             if self.window.is_some_and(|window| window < segment_len) {
-                split.add(Cause::WindowClosed, nanos);
+                split.add(Limit::WindowClosed, nanos);
             } else {
-                self.unsettled.add(Cause::SenderIdle, nanos);
+                self.unsettled.add(Limit::SenderIdle, nanos);
                 self.unsettled.total += nanos;
             }
             return;
         };
         if self.recovery_end.is_some() {
-            return split.add(Cause::Loss, nanos);
+            return split.add(Limit::Loss, nanos);
         }
         self.unsettled.total += nanos;
         let outstanding = self.next.saturating_sub(self.acked);
         if self.window.is_some_and(|window| window - outstanding < segment_len.max(window / 10)) {
             // A later acknowledgment was held up by a queue, which a larger window would only lengthen.
             let due = oldest + 2 * self.vantage.round_trip() + MILLISECOND;
-            self.unsettled.add(Cause::WindowFull, if period.end <= due { nanos } else { 0 });
+            self.unsettled.add(Limit::WindowFull, if period.end <= due { nanos } else { 0 });
         }
     }
 
@@ -331,7 +372,7 @@ impl Sender {
                 let min_delay = MIN_RETRANSMISSION_DELAY.max(self.vantage.round_trip() / 2);
                 let is_late = original.is_some_and(|&(_, sent)| event.time - sent >= min_delay);
                 if is_late && seq >= self.acked {
-                    split.add(Cause::Loss, std::mem::take(&mut self.unsettled).total);
+                    split.add(Limit::Loss, std::mem::take(&mut self.unsettled).total);
                     self.recovery_end = Some(self.next);
                 }
             }
@@ -341,10 +382,10 @@ impl Sender {
     /// Assigns the time since the last progress.
     fn settle(&mut self, split: &mut TransferTime) {
         let unsettled = std::mem::take(&mut self.unsettled);
-        split.add(Cause::WindowFull, unsettled.part(Cause::WindowFull));
-        let pause = unsettled.part(Cause::SenderIdle);
+        split.add(Limit::WindowFull, unsettled.part(Limit::WindowFull));
+        let pause = unsettled.part(Limit::SenderIdle);
         if self.vantage.min_pause.is_some_and(|min| pause > min) {
-            split.add(Cause::SenderIdle, pause);
+            split.add(Limit::SenderIdle, pause);
         }
     }
 }

@@ -16,7 +16,7 @@ use crate::source::session::Exchange;
 use crate::source::session::results::Target;
 
 /// What became of a producer's records. Each is counted once, however often it was sent.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Fates {
     /// Acknowledged and not known to have been discarded, or stored as their sequence numbers prove.
     pub(crate) n_written: u64,
@@ -34,30 +34,38 @@ impl Fates {
     }
 }
 
+/// The account of one producer.
 #[derive(Default)]
 pub(crate) struct WriteLedger {
+    /// Without the `abandoned` attempts.
     fates: Fates,
     /// The unacknowledged attempts whose retry is still to be added.
     retried: HashMap<Attempt, Unacknowledged>,
     /// Those that have no retry.
     abandoned: Vec<Unacknowledged>,
+    /// The same by the exchange and partition of their last refusal.
+    refusals: HashMap<(u32, Target), Refusal>,
     /// The errors of requests whose records cannot be read.
     untraced: BTreeSet<i16>,
     incomparable: HashSet<u32>,
-    /// The numbers of the exchanges with a response.
-    answered: Vec<u32>,
+    /// The numbers of the exchanges with a response, in time order.
+    pub(super) answered: Vec<u32>,
+    /// Whether the capture lacks a part of any request.
+    pub(crate) has_cut_requests: bool,
 }
 
-/// The refused records that were not seen to be acknowledged.
-pub(super) struct Leftovers {
-    /// By the exchange and partition of their last refusal: whether that was also their last attempt.
-    pub(super) is_refused: HashMap<(u32, Target), bool>,
-    /// The exchanges whose records cannot be read, have been redacted or were too many to follow.
-    pub(super) incomparable: HashSet<u32>,
+/// Refused records that were not seen to be acknowledged.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Refusal {
+    pub(crate) n_records: u64,
+    /// Whether the refusal was also their last attempt.
+    pub(crate) is_last: bool,
 }
 
 /// An attempt to write a record.
 struct Unacknowledged {
+    /// Its exchange and partition.
+    place: (u32, Target),
     /// When the record was first sent.
     since: i64,
     /// When the attempt was rejected.
@@ -72,14 +80,17 @@ struct Unacknowledged {
 
 impl WriteLedger {
     /// Adds a Produce request. They must be in time order.
-    pub(crate) fn add(&mut self, history: &History<'_>, exchange: &Exchange) {
+    pub(super) fn add(&mut self, history: &History<'_>, exchange: &Exchange) {
+        self.has_cut_requests |= exchange.request.is_none_or(|it| !it.is_fully_captured());
         if exchange.response.is_some() {
             self.answered.push(exchange.n);
         } else if !exchange.answered {
             self.fates.n_unknown += u64::from(exchange.records);
             return;
         }
-        if exchange.is_accepted() {
+        if exchange.is_accepted()
+            && !(exchange.is_fully_captured() && history.retries().is_repeated(exchange.n))
+        {
             self.fates.n_written += u64::from(exchange.records);
             return;
         }
@@ -99,7 +110,8 @@ impl WriteLedger {
         let earlier = retries.predecessor(attempt).and_then(|it| self.retried.remove(&it));
         let error = match record.outcome {
             Some(Outcome::Acknowledged | Outcome::Failed(DUPLICATE_SEQUENCE_NUMBER)) => {
-                self.fates.n_written += 1;
+                // A record that was stored again counts with its retry.
+                self.fates.n_written += u64::from(retries.stored_retry(attempt).is_none());
                 return;
             }
             Some(Outcome::Failed(code)) => Some(code),
@@ -113,6 +125,7 @@ impl WriteLedger {
         let target = Target { topic: from.topic.clone(), partition: from.partition };
         let has_timed_out = error.is_none_or(|code| code == REQUEST_TIMED_OUT);
         let unacknowledged = Unacknowledged {
+            place: (exchange.n, target.clone()),
             sequence: if has_timed_out { Sequence::of(record) } else { None },
             since: earlier.as_ref().map_or(exchange.time(), |earlier| earlier.since),
             rejected: error.and(exchange.response).map(|response| response.time),
@@ -134,39 +147,52 @@ impl WriteLedger {
     }
 
     /// Counts the abandoned attempts as written that later acknowledgements prove to be stored.
-    fn settle_timeouts(&mut self, history: &History<'_>) {
+    pub(super) fn settle(&mut self, history: &History<'_>) {
         let timeouts = self.abandoned.iter().filter_map(|attempt| attempt.sequence.as_ref());
         let sequences = Sequences::around(history, &self.answered, timeouts);
         let stored = self.abandoned.extract_if(.., |attempt| {
             attempt.sequence.as_ref().is_some_and(|it| sequences.is_stored(history, it))
         });
         self.fates.n_written += stored.count() as u64;
+        for attempt in &self.abandoned {
+            if let Some(place) = attempt.refusal.clone() {
+                let refusal = self.refusals.entry(place).or_default();
+                refusal.n_records += 1;
+                refusal.is_last = attempt.rejected.is_some();
+            }
+        }
     }
 
     /// Corrects the counts for a batch that was added as written, but not stored.
-    pub(crate) fn add_repeated_ack(&mut self, ack: &RepeatedAck) {
+    pub(super) fn add_repeated_ack(&mut self, ack: &RepeatedAck) {
         let n_records = u64::from(ack.header.records_count.unsigned_abs());
         self.fates.n_written = self.fates.n_written.saturating_sub(n_records);
         self.fates.n_lost += ack.n_lost as u64;
     }
 
-    pub(super) fn leftovers(mut self, history: &History<'_>) -> Leftovers {
-        self.settle_timeouts(history);
-        let attempts = self.abandoned.into_iter();
-        let is_refused =
-            attempts.filter_map(|it| Some((it.refusal?, it.rejected.is_some()))).collect();
-        Leftovers { is_refused, incomparable: self.incomparable }
+    /// What is left of the records that exchange `n` had refused in a partition.
+    pub(crate) fn refusal(&self, n: u32, target: &Target) -> Option<Refusal> {
+        self.refusals.get(&(n, target.clone())).copied()
+    }
+
+    /// Whether the records of exchange `n` cannot be read, have been redacted or were too many to follow.
+    pub(crate) fn is_incomparable(&self, n: u32) -> bool {
+        self.incomparable.contains(&n)
+    }
+
+    /// The exchange and partition of each record whose last attempt has no response, in time order.
+    pub(super) fn unanswered(&self) -> impl Iterator<Item = &(u32, Target)> {
+        self.abandoned.iter().filter(|it| it.rejected.is_none()).map(|it| &it.place)
     }
 
     /// Returns the fates, and the errors after which some record was not acknowledged.
     /// `shows_retry` says whether the capture would have the retry after an error.
-    pub(crate) fn finish(
-        mut self,
-        history: &History<'_>,
+    pub(crate) fn fates(
+        &self,
         capture_end: i64,
         shows_retry: impl Fn(i16) -> bool,
     ) -> (Fates, BTreeSet<i16>) {
-        self.settle_timeouts(history);
+        let (mut fates, mut unhealed) = (self.fates.clone(), self.untraced.clone());
         let lasts_until = |attempt: &Unacknowledged, time: i64| {
             time.saturating_sub(attempt.since) >= Resolution::Unresolved.min_duration()
         };
@@ -182,12 +208,12 @@ impl WriteLedger {
             let is_overdue = lasts_until(attempt, capture_end);
             let rejection = attempt.rejected.and(attempt.error);
             if rejection.is_some_and(|code| !is_retried(code) || is_overdue && shows_retry(code)) {
-                self.fates.n_refused += 1;
+                fates.n_refused += 1;
             } else {
-                self.fates.n_unknown += 1;
+                fates.n_unknown += 1;
             }
-            self.untraced.extend(attempt.error);
+            unhealed.extend(attempt.error);
         }
-        (self.fates, self.untraced)
+        (fates, unhealed)
     }
 }
