@@ -130,7 +130,7 @@ pub(super) enum RecordReply {
     /// The number of records searched so far.
     Searching(usize),
     Searched(Hits),
-    Fields(RowFields),
+    Fields(Box<RowFields>),
 }
 
 #[derive(Debug)]

@@ -64,7 +64,7 @@ enum FieldsLoad {
     Idle,
     Wanted(RecordId),
     Running(u64),
-    Loaded(RowFields),
+    Loaded(Box<RowFields>),
 }
 
 // Opening and closing.
@@ -290,7 +290,7 @@ impl RecordLists {
     /// The selected record in full. Until that is loaded, `action` is deferred.
     pub(super) fn fields_for(&mut self, action: Action) -> Option<RowFields> {
         if let FieldsLoad::Loaded(fields) = std::mem::take(&mut self.fields) {
-            return Some(fields);
+            return Some(*fields);
         }
         let id = self.selected_for(action)?.location?.id;
         (self.deferred, self.fields) = (Some(action), FieldsLoad::Wanted(id));

@@ -271,7 +271,7 @@ fn read_records(
             scan(reader, &selection, state, &mut |part| send(RecordReply::Scanned(Box::new(part))));
         }
         RecordRequest::Rows(ids) => send(RecordReply::Rows(reader.rows(&ids))),
-        RecordRequest::Fields(id) => send(RecordReply::Fields(reader.fields(id))),
+        RecordRequest::Fields(id) => send(RecordReply::Fields(Box::new(reader.fields(id)))),
         RecordRequest::Search(index, pattern) => {
             let found = reader.search(&index, &pattern, &mut |n| send(RecordReply::Searching(n)));
             send(RecordReply::Searched(found));

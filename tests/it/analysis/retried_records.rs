@@ -146,3 +146,111 @@ fn a_retry_after_a_long_outage_has_the_mark() {
     produce(&mut traffic, 0, batch(&[1], 5), Some(json!({})));
     assert_eq!(marks(&traffic), [false, true]);
 }
+
+#[test]
+fn retries_follow_the_library() {
+    for (name, n_duplicated, n_retries) in [
+        ("js-leader", 4, 9),
+        ("js-keyless", 1, 1),
+        ("js-backoff", 1, 1),
+        ("no-retries", 0, 0),
+        ("with-retries", 1, 1),
+    ] {
+        let path = format!("tests/data/retries/{name}.pcap.zst");
+        let findings = lines(&kafscope(&["check", "--json", "--all", &path], ""));
+        let symptoms = findings.iter().filter_map(|it| it["symptoms"].as_array()).flatten();
+        let all = findings.iter().chain(symptoms).filter(|it| it["kind"] == "duplicate-writes");
+        let n_found: u64 = all.map(|it| it["figures"]["records"].as_u64().unwrap()).sum();
+        let marked = kafscope(&["records", &path, "--json", "--filter", "retry"], "");
+        assert_eq!((n_found, marked.stdout.lines().count()), (n_duplicated, n_retries), "{name}");
+    }
+    let report = kafscope(&["check", "tests/data/retries/js-leader.pcap.zst"], "").stdout;
+    assert!(report.contains("wrote 189 records"), "{report}");
+}
+
+#[test]
+fn a_weak_match_is_a_retry_only_for_a_library_that_makes_it() {
+    // The client id, the partition of the equal record with a new timestamp, and whether it is a retry.
+    for (client, partition, is_retry) in [
+        ("kafkajs", 1, true),
+        ("shop", 1, false),
+        ("shop", 0, true),
+        ("sarama", 0, true),
+        ("rdkafka", 0, false),
+    ] {
+        let mut traffic = Traffic::new();
+        for (partition, timestamp, code) in [(0, 5, 19), (partition, 6, 0)] {
+            let request = json!({"Acks": -1, "TopicData": [{"Name": "orders", "PartitionData": [
+                {"Index": partition, "Records": [batch(&[1], timestamp)]}]}]});
+            let response = json!({"Responses": [{"Name": "orders", "PartitionResponses": [
+                {"Index": partition, "ErrorCode": code}]}]});
+            traffic.exchange(1, client, ("Produce", 7), &request, &response);
+        }
+        assert_eq!(marks(&traffic), [false, is_retry], "{client} {partition}");
+    }
+}
+
+fn n_possibly_lost(traffic: &Traffic) -> u64 {
+    let findings = traffic.json(&["check"]);
+    let symptoms = findings.iter().filter_map(|it| it["symptoms"].as_array()).flatten();
+    let failures = findings.iter().chain(symptoms).filter(|it| it["kind"] == "produce-failures");
+    failures.map(|it| it["figures"]["records"].as_u64().unwrap()).sum()
+}
+
+fn only_records_that_were_given_up_are_possibly_lost(n_rounds: u64) {
+    for seed in 0..n_rounds {
+        let (mut random, mut traffic) = (Random(seed), Traffic::new());
+        let (mut n_given_up, mut end) = (0, 0);
+        let mut write = |traffic: &mut Traffic, batch: Json| {
+            let n_records = batch["records"].as_array().unwrap().len();
+            produce(traffic, 0, batch.clone(), Some(json!({"BaseOffset": end})));
+            end += n_records;
+        };
+        for round in 1..8 {
+            let values = Vec::from_iter((0..=random.below(3)).map(|nth| 10 * round + nth));
+            let unanswered = batch(&values, traffic.now / 1_000);
+            produce(&mut traffic, 0, unanswered.clone(), None);
+            match random.below(3) {
+                0 => write(&mut traffic, unanswered),
+                1 => {
+                    let response = json!({"Responses": [{"Topic": "orders", "Partitions": [
+                        {"Records": [unanswered]}]}]});
+                    traffic.exchange(2, "reader", ("Fetch", 12), &json!({}), &response);
+                }
+                _ => n_given_up += values.len() as u64,
+            }
+            let next = batch(&[10 * round + 9], traffic.now / 1_000);
+            write(&mut traffic, next);
+        }
+        traffic.wait(3 * SECOND);
+        write(&mut traffic, batch(&[0], 5));
+        // The capture ends before this one can be sent again.
+        produce(&mut traffic, 0, batch(&[1], 6), None);
+        assert_eq!(n_possibly_lost(&traffic), n_given_up, "seed {seed}");
+    }
+}
+
+property!(only_records_that_were_given_up_are_possibly_lost, quick: 2, slow: 20);
+
+#[test]
+fn a_retry_may_be_in_a_gap_or_at_another_broker() {
+    let n_lost = |between: &dyn Fn(&mut Traffic)| {
+        let mut traffic = Traffic::new();
+        produce(&mut traffic, 0, batch(&[1], 5), None);
+        metadata(&mut traffic, 1);
+        between(&mut traffic);
+        for nth in 0..20 {
+            produce(&mut traffic, 0, batch(&[2 + nth], 6), Some(json!({"BaseOffset": nth})));
+        }
+        n_possibly_lost(&traffic)
+    };
+    assert_eq!(n_lost(&|_| {}), 1);
+    assert_eq!(n_lost(&|traffic| traffic.lose(1, Direction::Request, 120)), 0);
+    let away = |traffic: &mut Traffic| {
+        let brokers =
+            [1, 2].map(|id| json!({"NodeId": id, "Host": format!("10.0.1.{id}"), "Port": 9092}));
+        traffic.exchange(1, "shop", ("Metadata", 9), &json!({}), &json!({"Brokers": brokers}));
+        traffic.wait(20 * SECOND);
+    };
+    assert_eq!(n_lost(&away), 0);
+}

@@ -1,5 +1,6 @@
 //! How `show`, the TUI and `stats` report where the time went.
 
+use kafscope::internals::schema::Direction;
 use serde_json::{Value as Json, json};
 
 use crate::support::{
@@ -135,4 +136,56 @@ fn the_chart_draws_what_it_is_sorted_by_in_time_order() {
         let last = bars.iter().rfind(|&&len| len > 0);
         assert_eq!(bars.first() > last, is_first_longer, "{text}");
     }
+}
+
+#[test]
+fn the_table_has_the_time_for_which_a_quota_held_back_a_client() {
+    let mut net = Network::new();
+    let mut socket = net.connect(1, 9092);
+    let mut response = metadata(&[1], 1);
+    response["ThrottleTimeMs"] = json!(700);
+    for _ in 0..3 {
+        net.exchange(&mut socket, METADATA, &response);
+        net.wait(800);
+    }
+    assert_eq!(waits_row(&net)["throttled_ms"], 2100.0);
+    let text = kafscope(&["stats", "-", "--by", "waits"], &net.file).stdout;
+    assert!(text.contains("quota") && text.contains("2.1 s"), "{text}");
+}
+
+#[test]
+fn the_tail_has_no_intended_wait() {
+    let mut net = Network::new();
+    let mut socket = net.connect(1, 9092);
+    for _ in 0..200 {
+        let [request, response] = net.encode(("Fetch", 12), &json!({"MaxWaitMs": 500}), &json!({}));
+        net.packet(&mut socket, CLIENT, ".", &request);
+        net.wait(530);
+        net.packet(&mut socket, SERVER, ".", &response);
+    }
+    let tail = &waits_row(&net)["slowest"];
+    assert_eq!((&tail["wait_ms"], &tail["wait_intended_ms"]), (&json!(60.0), &json!(0.0)));
+}
+
+#[test]
+fn a_slow_transfer_is_explained_alike_by_check_show_and_the_whole_row() {
+    let path = "tests/data/network/small-window-consumer.pcap.zst";
+    let findings = lines(&kafscope(&["check", "--json", path], ""));
+    let finding = findings.iter().find(|it| it["kind"] == "long-wait").unwrap();
+    let n = finding["evidence"][finding["primary"].as_u64().unwrap() as usize]["n"].to_string();
+    let shown = kafscope(&["show", path, &n, "--wide", "--only", "tree"], "").stdout;
+    let sentence = shown.lines().nth(1).unwrap().trim_end_matches('.');
+    assert!(sentence.contains("the client's receive window was full"), "{sentence}");
+    assert!(finding["message"].as_str().unwrap().contains(sentence), "{finding}");
+
+    let mut traffic = Traffic::new();
+    let pending = traffic.ask(1, "app", METADATA, &json!({}));
+    traffic.answer(&pending, &json!({}));
+    let mut net = Network::new();
+    let [request, _] = net.frames(METADATA, &metadata(&[1], 1));
+    traffic.send(1, Direction::Request, &request[..9]);
+    traffic.wait(2_000_000);
+    traffic.send(1, Direction::Request, &request[9..]);
+    traffic.send(1, Direction::Response, &[0, 0, 0, 4, 0, 0, 0, 1]);
+    Tui::open(&traffic, 80, 24).press("jv").line("Its request of");
 }

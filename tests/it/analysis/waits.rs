@@ -11,6 +11,7 @@ use crate::support::{
     network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata},
     program::kafscope,
     random::Random,
+    sweep::property,
 };
 
 const PARTS: &str = "sending network queue throttle intended broker unknown receiving";
@@ -327,3 +328,62 @@ fn a_leader_change_in_another_cluster_excuses_no_wait() {
     answer(&mut net, &mut sockets[0], 6_000, &response);
     net.only("slow-broker");
 }
+
+/// The milliseconds of a part of the wait in a row of [`waits`].
+fn part(row: &Json, name: &str) -> u64 {
+    row[format!("wait_{name}_ms")].as_f64().unwrap_or(0.0).round() as u64
+}
+
+/// The path is seen to work until a second request is acknowledged. A third is retransmitted in vain.
+fn a_blocked_path_is_not_the_time_of_the_broker(n_rounds: u64) {
+    for seed in 0..n_rounds {
+        let mut random = Random(seed);
+        let [working, unseen, blocked] = [(); 3].map(|()| 300 + random.below(9_000) as u64);
+        let mut net = Network::new();
+        let mut socket = connect(&mut net, 1);
+        let first = produce(&mut net, &mut socket, -1);
+        net.wait(working);
+        produce(&mut net, &mut socket, -1);
+        net.wait(unseen);
+        let [third, _] = net.frames(METADATA, &metadata(&[1], 1));
+        let unacknowledged = socket;
+        for pause in [blocked, 0] {
+            socket = unacknowledged;
+            net.packet(&mut socket, CLIENT, ".", &third);
+            net.wait(pause);
+        }
+        net.packet(&mut socket, SERVER, ".", &first);
+        let parts = ["broker", "unknown", "network"].map(|name| part(&waits(&net.file)[1], name));
+        assert_eq!(parts, [working + 2, unseen, blocked + 2], "seed {seed}");
+    }
+}
+
+property!(a_blocked_path_is_not_the_time_of_the_broker, quick: 2, slow: 30);
+
+/// Every tenth request has a bare ACK, and the others are acknowledged by their responses.
+fn a_delay_belongs_to_the_network_only_if_bare_acks_are_late(n_rounds: u64) {
+    for seed in 0..n_rounds {
+        let mut random = Random(seed);
+        let (delay, is_in_path) = (12 + random.below(20) as u64, seed % 2 == 0);
+        let mut net = Network::new();
+        let mut socket = connect(&mut net, 1);
+        let mut expected = Vec::new();
+        for nth in 0..120 {
+            let added = if (40..80).contains(&nth) { delay } else { 0 };
+            let [network, broker] = if is_in_path { [2 + added, 1] } else { [2, 1 + added] };
+            let response = net.ask(&mut socket, METADATA, &metadata(&[1], 1));
+            net.wait(network);
+            if nth % 10 == 9 {
+                net.packet(&mut socket, SERVER, ".", &[]);
+            }
+            answer(&mut net, &mut socket, broker, &response);
+            net.wait(100);
+            expected.push([network, broker]);
+        }
+        let rows = waits(&net.file);
+        let found = rows.iter().skip(1).map(|row| ["network", "broker"].map(|it| part(row, it)));
+        assert_eq!(Vec::from_iter(found), expected, "seed {seed}");
+    }
+}
+
+property!(a_delay_belongs_to_the_network_only_if_bare_acks_are_late, quick: 2, slow: 20);

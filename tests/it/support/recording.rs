@@ -92,7 +92,12 @@ impl Recording {
     }
 
     pub(crate) fn of_pcap(file: &[u8]) -> Recording {
-        let mut rest = file.strip_prefix(FILE_HEADER).unwrap();
+        Recording::try_of_pcap(file).unwrap()
+    }
+
+    /// `None` for a capture with another header.
+    pub(crate) fn try_of_pcap(file: &[u8]) -> Option<Recording> {
+        let mut rest = file.strip_prefix(FILE_HEADER)?;
         let mut packets = Vec::new();
         while let Some((header, data)) = rest.split_first_chunk::<16>() {
             let [seconds, micros, len, original_len] =
@@ -101,7 +106,7 @@ impl Recording {
             packets.push(Packet { time, frame: data[..len as usize].to_vec(), original_len });
             rest = &data[len as usize..];
         }
-        Recording { packets }
+        Some(Recording { packets })
     }
 
     pub(crate) fn to_pcap(&self) -> Vec<u8> {

@@ -1,6 +1,10 @@
 //! A cause comes before its effect, and a later fault hides nothing.
 
-use std::{collections::BTreeSet, fs, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+    time::Duration,
+};
 
 use jiff::Timestamp;
 use serde_json::Value as Json;
@@ -103,6 +107,11 @@ fn each_fault_is_one_warning_with_its_own_cause() {
         ("lost-response", &["network-stall"]),
         ("queued-expiry", &["broker-unavailable"]),
         ("late-restart", &[]),
+        ("blocked-commit", &["network-stall"]),
+        ("frozen-member", &["broker-unavailable", "session-timeout"]),
+        ("stale-ack", &["broker-unavailable", "rebalance-wait"]),
+        ("killed-producer", &["broker-unavailable", "hanging-transaction"]),
+        ("given-up", &["broker-unavailable"]),
     ] {
         let found = warnings(&read(&format!("two-faults/{name}")));
         let kinds = Vec::from_iter(found.iter().map(|it| it["kind"].as_str().unwrap()));
@@ -119,6 +128,10 @@ fn a_symptom_says_what_the_packets_show() {
         ("hung-fetch", "until one fails with FENCED_LEADER_EPOCH", "fetches fail with"),
         ("queued-expiry", "sent a request in time", "use a client library"),
         ("early-response", "note [unexpected-response]", "symptom:  [unexpected-response]"),
+        ("frozen-member", "an older connection outlived", "kept serving"),
+        ("stale-ack", "stopped answering", "duplicate"),
+        ("given-up", "1 record possibly lost", "every retry succeeded"),
+        ("late-commit", "[transaction-timeout]", "two producers"),
     ] {
         let report = report(name);
         assert!(report.contains(truth) && !report.contains(falsehood), "{name}: {report}");
@@ -185,4 +198,58 @@ fn a_later_fault_of_the_same_hosts_explains_nothing_earlier() {
         n_symptoms += assert_causes_come_first(&both, &format!("{names:?}, {pause:?}"));
     }
     assert!(n_symptoms > 0);
+}
+
+/// The kinds of incident that the manual lists as warnings.
+fn kinds_of_warning() -> BTreeSet<String> {
+    let manual = fs::read_to_string("docs/FINDINGS.md").unwrap();
+    let (_, tables) = manual.split_once("### Connecting").unwrap();
+    let (tables, _) = tables.split_once("### Notes").unwrap();
+    let kinds = tables.lines().filter_map(|line| line.strip_prefix("| `")?.split_once('`'));
+    kinds.map(|(kind, _)| kind.to_owned()).collect()
+}
+
+/// The recordings of Ethernet frames, by each kind of warning that they have.
+fn recordings_by_warning() -> BTreeMap<String, Vec<(String, Recording)>> {
+    let mut by_kind: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for folder in ["incidents", "faults", "two-faults", "offsets", "network"] {
+        for path in glob::glob(&format!("tests/data/{folder}/*.pcap.zst")).unwrap().flatten() {
+            let file = zstd::decode_all(fs::File::open(&path).unwrap()).unwrap();
+            let Some(recording) = Recording::try_of_pcap(&file) else { continue };
+            for kind in warned_kinds(&recording) {
+                by_kind
+                    .entry(kind)
+                    .or_default()
+                    .push((path.display().to_string(), recording.clone()));
+            }
+        }
+    }
+    by_kind
+}
+
+fn warned_kinds(recording: &Recording) -> BTreeSet<String> {
+    warnings(recording).iter().map(|it| it["kind"].as_str().unwrap().to_owned()).collect()
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_later_fault_hides_no_kind_of_warning() {
+    let (mut random, mut by_kind) = (Random(13), recordings_by_warning());
+    let mut hidden = Vec::new();
+    for kind in kinds_of_warning() {
+        let Some(recordings) = by_kind.remove(&kind) else {
+            hidden.push(format!("no recording has {kind}"));
+            continue;
+        };
+        for (name, first) in sweep::sample(recordings, 2, &mut random) {
+            let later = OF_BROKERS[random.below(OF_BROKERS.len())];
+            let pause = Duration::from_millis(random.below(5_000) as u64);
+            let end = first.packets.last().unwrap().time.max(read(later).packets[0].time);
+            let both = warnings(&in_sequence([first, read(later)], pause));
+            if !both.iter().any(|it| it["kind"] == kind && time(&it["periods"][0][0]) <= end) {
+                hidden.push(format!("{later} after {pause:?} hides {kind} of {name}"));
+            }
+        }
+    }
+    assert!(hidden.is_empty(), "{hidden:#?}");
 }

@@ -52,6 +52,6 @@ fn incident(traffic: &Traffic<'_>, batches: &[&PossiblyLost]) -> Incident {
             (Figure::FailedRequests, evidence.len() as i64),
             (Figure::Records, n_records as i64),
         ],
-        ..Incident::new(IncidentKind::ProduceFailures, named("topic", topics.into_iter()), evidence)
+        ..Incident::new(IncidentKind::ProduceFailures, named("topic", topics), evidence)
     }
 }
