@@ -30,19 +30,28 @@ const POLL_INTERVAL: Duration = Duration::from_millis(2);
 /// Maximum total length of the replies.
 const MAX_REPLY_LEN: usize = 256;
 
+/// Parts of `TERM` that show a terminal to have at least 256 colours.
+const CAPABLE_TERMS: [&str; 7] =
+    ["256color", "direct", "ghostty", "kitty", "alacritty", "foot", "wezterm"];
+
 /// The `chosen` theme, or else the one that suits the terminal, which must already be in raw mode.
 pub(super) fn detect(chosen: Option<Theme>) -> (Theme, TerminalColours) {
     let term = env::var("TERM").unwrap_or_default();
-    let colours = env::var_os("COLORTERM").is_some_and(|value| !value.is_empty());
-    if !colours && !term.contains("256color") {
+    let is_set = |name| env::var_os(name).is_some_and(|value| !value.is_empty());
+    // SSH passes on only TERM, and Windows Terminal sets neither that nor COLORTERM.
+    let has_256_colours = is_set("COLORTERM")
+        || is_set("WT_SESSION")
+        || CAPABLE_TERMS.iter().any(|part| term.contains(part));
+    if !has_256_colours {
         return (chosen.unwrap_or(Theme::Sixteen), TerminalColours::default());
     }
-    let stated = env::var("COLORFGBG").ok().as_deref().and_then(is_light_colorfgbg);
-    let has_24_bits = anstyle_query::truecolor();
-    let is_needed = has_24_bits || chosen.is_none() && stated.is_none();
-    let reply = if is_needed { query_terminal().ok() } else { None };
+    // GNU screen passes COLORTERM on, but reads the parts of a 24-bit colour as attributes.
+    let has_24_bits = anstyle_query::truecolor() && !is_set("STY");
+    let reply = if has_24_bits || chosen.is_none() { query_terminal().ok() } else { None };
     let background = reply.and_then(|reply| reported_background(&reply));
-    let theme = chosen.unwrap_or(theme_for(stated.or(background.map(is_light))));
+    // COLORFGBG is set once, and so outlives a change of the terminal's colours.
+    let stated = || is_light_colorfgbg(&env::var("COLORFGBG").ok()?);
+    let theme = chosen.unwrap_or_else(|| theme_for(background.map(is_light).or_else(stated)));
     (theme, TerminalColours { has_24_bits, background })
 }
 
@@ -61,12 +70,16 @@ fn query_terminal() -> io::Result<Vec<u8>> {
     crossterm::event::poll(POLL_INTERVAL)?;
     let mut terminal = platform::open_terminal()?;
     terminal.write_all(QUERY)?;
-    let deadline = Instant::now() + TIMEOUT;
+    let mut deadline = Instant::now() + TIMEOUT;
     let mut reply = Vec::new();
     let mut byte = [0];
     while Instant::now() < deadline && reply.len() < MAX_REPLY_LEN && !is_complete(&reply) {
         match terminal.read(&mut byte) {
-            Ok(1) => reply.extend(byte),
+            Ok(1) => {
+                reply.extend(byte);
+                // The rest of a reply that has begun would be read as keys.
+                deadline = deadline.max(Instant::now() + TIMEOUT / 5);
+            }
             Ok(_) => break,
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => thread::sleep(POLL_INTERVAL),
             Err(error) => return Err(error),

@@ -32,6 +32,9 @@ const PASTE_GAP: Duration = Duration::from_millis(100);
 /// A shorter paste was not split into pieces.
 const MIN_PIECE_CHARS: usize = 512;
 
+/// The longest reply with a colour, `11;rgba:ffff/ffff/ffff/ffff`, is shorter.
+const MAX_REPLY_CHARS: usize = 40;
+
 /// Events that have been read but not yet handled.
 #[derive(Default)]
 pub(super) struct Input {
@@ -80,6 +83,10 @@ impl Input {
                 timeout = timeout.min(gap.max(BURST_GAP));
                 continue;
             };
+            if is_key(&event, ']', KeyModifiers::ALT) && event::poll(BURST_GAP)? {
+                skip_reply()?;
+                continue;
+            }
             let Some(c) = character(&event) else {
                 self.lookahead = Some(event);
                 break;
@@ -94,6 +101,27 @@ impl Input {
         }
         Ok(())
     }
+}
+
+/// Discards the rest of a late reply to the query for the background. crossterm reads its `ESC ]` as
+/// Alt-], and its end as Ctrl-g or Alt-backslash.
+fn skip_reply() -> io::Result<()> {
+    for _ in 0..MAX_REPLY_CHARS {
+        if !event::poll(PASTE_GAP)? {
+            break;
+        }
+        let event = event::read()?;
+        if is_key(&event, 'g', KeyModifiers::CONTROL) || is_key(&event, '\\', KeyModifiers::ALT) {
+            break;
+        }
+    }
+    Ok(())
+}
+
+fn is_key(event: &Event, c: char, modifiers: KeyModifiers) -> bool {
+    event
+        .as_key_press_event()
+        .is_some_and(|key| (key.code, key.modifiers) == (KeyCode::Char(c), modifiers))
 }
 
 /// Turns the key events of the Windows console into those of a terminal.
