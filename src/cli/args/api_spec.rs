@@ -57,6 +57,23 @@ fn version(api: ApiKey, requested: Option<i16>) -> anyhow::Result<i16> {
     }
 }
 
+/// Like [`directions`], unless the API in `spec` is named by one side, such as `FetchResponse`.
+pub(in crate::cli) fn named_directions(
+    spec: &str,
+    request: bool,
+    response: bool,
+) -> anyhow::Result<&'static [Direction]> {
+    let name = spec.split_once(':').map_or(spec, |(name, _)| name);
+    match (Direction::in_name(name), request, response) {
+        (Some(Direction::Request), _, true) => Err(anyhow!("{name} is not a response")),
+        (Some(Direction::Response), true, _) => Err(anyhow!("{name} is not a request")),
+        (Some(named), ..) => {
+            Ok(directions(named == Direction::Request, named == Direction::Response))
+        }
+        (None, ..) => Ok(directions(request, response)),
+    }
+}
+
 /// The directions selected by `--request` and `--response`.
 pub(in crate::cli) fn directions(request: bool, response: bool) -> &'static [Direction] {
     match (request, response) {

@@ -26,7 +26,8 @@ impl VersionArg {
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct LayoutArgs {
-    /// API by name or key; or RecordBatch or types, for their encodings
+    /// API by name or key, or one side such as FetchResponse; a structure such as
+    /// ConsumerProtocolAssignment; or RecordBatch or types, for their encodings
     #[arg(value_name = "API")]
     pub api: String,
 

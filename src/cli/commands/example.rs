@@ -20,7 +20,8 @@ pub(super) fn run(args: &ExampleArgs, output: &mut Output) -> anyhow::Result<Out
     let cut = screen::truncation(args.wide);
     let palette = output.palette();
     let mut text = String::new();
-    for (idx, &direction) in api_spec::directions(args.request, args.response).iter().enumerate() {
+    let directions = api_spec::named_directions(&args.api, args.request, args.response)?;
+    for (idx, &direction) in directions.iter().enumerate() {
         let Some(plan) = catalogue.api_plan(api, direction, version) else {
             continue;
         };

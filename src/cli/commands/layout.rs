@@ -1,4 +1,4 @@
-//! `layout`: prints the documented layout of one version of an API, or the page of an encoding.
+//! `layout`: prints the documented layout of one version of an API or a structure, or the page of an encoding.
 
 use std::fmt::Write;
 
@@ -11,7 +11,7 @@ use crate::cli::{
     support::{output::Output, screen},
 };
 use crate::output::render::{
-    Palette, Prose, WireBoxes,
+    Palette, Prose, StructureLayout, WireBoxes,
     encodings::{Encoding, batch_diagram, batch_tree},
     fitted_grid, fitted_width, notations, object_tree, reflowed, schema_text, smallest_tree, wire,
 };
@@ -21,6 +21,10 @@ pub(super) fn run(args: &LayoutArgs, output: &mut Output) -> anyhow::Result<Outc
     if let Some(encoding) = Encoding::named(&args.api) {
         return encoding_page(encoding, args, output);
     }
+    let (name, version) = api_spec::split_version(&args.api, args.version.get())?;
+    if ApiKey::parse(name).is_none() && StructureLayout::exists(name) {
+        return structure_page(StructureLayout::named(name, version)?, args, output);
+    }
     let found = api_spec::api_and_version(&args.api, args.version.get());
     let (api, version) = found.map_err(|error| match Encoding::about(&args.api).next() {
         Some(page) if ApiKey::parse(&args.api).is_none() => {
@@ -28,7 +32,7 @@ pub(super) fn run(args: &LayoutArgs, output: &mut Output) -> anyhow::Result<Outc
         }
         _ => error,
     })?;
-    let directions = api_spec::directions(args.request, args.response);
+    let directions = api_spec::named_directions(&args.api, args.request, args.response)?;
     let cut = screen::truncation(args.wide);
     let palette = output.palette();
     let mut text = String::new();
@@ -86,6 +90,39 @@ fn encoding_page(
         }
         (Encoding::RecordBatch, _) => bail!("{name} has only the parts tree, grid, hex and wire"),
         (Encoding::Types, _) => bail!("{name} has no parts; remove --only"),
+    }
+    output.text(text)?;
+    Ok(Outcome::Success)
+}
+
+fn structure_page(
+    layout: StructureLayout,
+    args: &LayoutArgs,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    let name = layout.plan.name;
+    if args.request || args.response {
+        bail!("{name} is not an API, so it has no request or response");
+    }
+    let (cut, palette) = (screen::truncation(args.wide), output.palette());
+    let mut text = String::new();
+    match args.only {
+        None => reflowed(&mut text, cut, |out| {
+            let mut page = String::new();
+            layout.page(&mut page, cut, boxes(palette), palette)?;
+            out.write_str(&page)
+        })?,
+        Some(LayoutPart::Tree) => {
+            object_tree(&mut text, &layout.tree(), Wording::Sample, cut, palette)?
+        }
+        Some(LayoutPart::Grid) => fitted_grid(&mut text, &layout.tree(), cut, palette)?,
+        Some(LayoutPart::Hex) => writeln!(text, "{}", hex(&layout.tree().masked_frame()))?,
+        Some(LayoutPart::Wire) => layout.wire(&mut text, boxes(palette), palette)?,
+        Some(LayoutPart::Notation) => notations(&mut text, layout.plan, palette)?,
+        Some(LayoutPart::Schema) => text = schema_text(Catalogue::current(), name),
+        Some(LayoutPart::About | LayoutPart::History) => {
+            bail!("{name} is not an API, so it has neither the part about nor history")
+        }
     }
     output.text(text)?;
     Ok(Outcome::Success)

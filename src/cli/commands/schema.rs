@@ -8,7 +8,7 @@ use crate::cli::{
     args::{SchemaArgs, api_spec},
     support::output::Output,
 };
-use crate::output::render::{definition_text, schema_notation, schema_text};
+use crate::output::render::{StructureLayout, definition_text, schema_notation, schema_text};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, narrowed, nearest};
 use crate::text::paste::structure_spec::is_records;
 
@@ -26,6 +26,11 @@ pub(super) fn run(args: &SchemaArgs, output: &mut Output) -> anyhow::Result<Outc
             && !definition.ever.contains(version)
         {
             return Err(anyhow!("{name} has versions {}, not {version}", definition.ever));
+        }
+        if let Some(prefix) = StructureLayout::named(&name, None).ok().and_then(|it| it.prefix()) {
+            output.note(&format!(
+                "{name} starts with its {prefix} as an int16; `kafscope layout {name}` shows it"
+            ));
         }
         if args.notation {
             let version = version.unwrap_or(definition.newest());

@@ -3,7 +3,7 @@
 use std::fmt::{self, Write};
 
 use super::map::{ApiEntry, RECORD_FORMAT, SiteMap};
-use crate::output::render::Markup;
+use crate::output::render::{Markup, embedded_content};
 use crate::protocol::schema::{
     Catalogue, Direction, FieldContent, FieldPlan, Plan, StructPlan, TypePlan,
 };
@@ -43,7 +43,7 @@ fn list(out: &mut String, map: &SiteMap, fields: Vec<(String, Content)>) -> fmt:
                 write!(out, "<a href=\"{RECORD_FORMAT}\">record batches</a>")?;
             }
             Content::Inside(kind) => {
-                let (description, names) = describe(kind);
+                let (description, names) = embedded_content(kind);
                 write!(out, "{description}")?;
                 if matches!(kind, FieldContent::MetadataLog) {
                     write!(out, ", as <a href=\"{RECORD_FORMAT}\">record batches</a>")?;
@@ -97,44 +97,6 @@ fn content(field: &FieldPlan) -> Option<Content> {
     }
 }
 
-/// Returns a description of the embedded content and the names of its possible definitions.
-fn describe(kind: FieldContent) -> (&'static str, &'static [&'static str]) {
-    match kind {
-        FieldContent::Subscription => (
-            "the member's subscription metadata",
-            &["ConsumerProtocolSubscription", "ConnectProtocolMetadata"],
-        ),
-        FieldContent::Assignment => (
-            "the member's assignment",
-            &["ConsumerProtocolAssignment", "ConnectProtocolAssignment"],
-        ),
-        FieldContent::SubscriptionUserData => (
-            "assignor-specific user data",
-            &[
-                "StickyAssignorUserData",
-                "CooperativeStickyAssignorUserData",
-                "SubscriptionInfoData",
-            ],
-        ),
-        FieldContent::AssignmentUserData => {
-            ("assignor-specific user data", &["StreamsAssignmentInfo"])
-        }
-        FieldContent::Allocation => (
-            "the worker's previous assignment, prefixed with its version",
-            &["ConnectProtocolAssignment"],
-        ),
-        FieldContent::Request => ("a request with its header but no size prefix", &[]),
-        FieldContent::Response => ("a response with its header but no size prefix", &[]),
-        FieldContent::Principal => (
-            "the principal that sent the forwarded request, prefixed with its version",
-            &["DefaultPrincipalData"],
-        ),
-        FieldContent::Sasl => ("a SASL token", &[]),
-        FieldContent::Telemetry => ("compressed OpenTelemetry metrics", &[]),
-        FieldContent::MetadataLog => ("a chunk of a metadata log snapshot", &[]),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -150,7 +112,7 @@ mod tests {
             FieldContent::Allocation,
             FieldContent::Principal,
         ] {
-            let (_, names) = describe(kind);
+            let (_, names) = embedded_content(kind);
             assert!(!names.is_empty());
             for name in names {
                 assert!(map.structure(name).is_some(), "{name}");

@@ -13,7 +13,7 @@ use crate::message::tree::{Builder, Tree};
 use crate::output::render::{
     MessageSection, WireDiagram, framed_tree,
     html::{code, reference_message, wire},
-    tagged_schema_notation, value_notation,
+    schema_notation, value_notation,
 };
 use crate::protocol::decode::{StructurePrefix, structure};
 use crate::protocol::encode::{body, example, example_frame};
@@ -35,7 +35,7 @@ pub(super) fn notation(
     embedded_fields(out, map, plan)?;
     let value = example(plan);
     let mut text = String::new();
-    tagged_schema_notation(&mut text, plan)?;
+    schema_notation(&mut text, plan)?;
     writeln!(
         out,
         "<h3>Schema and example</h3>\n<div class=\"pair\"><div><h4>Fields and types (? marks \

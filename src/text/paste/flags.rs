@@ -100,7 +100,7 @@ pub(crate) fn api(name: &str) -> Result<ApiKey, FlagError> {
         let names = ApiKey::all().filter_map(ApiKey::name);
         FlagError(match nearest(name, names) {
             _ if Catalogue::current().definition(name).is_some() => {
-                format!("{name} is a structure, not an API; `kafscope schema {name}` shows it")
+                format!("{name} is a structure, not an API; `kafscope layout {name}` shows it")
             }
             Some(near) => format!("{name}: unknown API name or key; did you mean {near}?"),
             None => format!("{name}: unknown API name or key; `kafscope apis` lists them"),

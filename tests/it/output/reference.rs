@@ -50,16 +50,25 @@ fn an_unknown_layout_is_a_one_line_error() {
     }
 }
 
-/// The reference has no indentation and does not mark tagged fields; a note below the diagram lists
-/// those.
+/// The lines of the documented diagram, with its tagged field marked and where it is sent.
+fn documented_diagram() -> Vec<String> {
+    let documented = golden("create-topics-response-v7.wire");
+    let mut lines = Vec::from_iter(documented.lines().map(str::to_owned));
+    let field = lines.iter().position(|line| line.starts_with("TopicConfigErrorCode")).unwrap();
+    let field = lines.remove(field);
+    let configs = lines.iter().position(|line| line.starts_with("Configs")).unwrap();
+    lines.insert(configs + 2, format!("{field} · tag 0"));
+    lines
+}
+
+/// The reference has no indentation.
 #[test]
 fn the_wire_diagram_matches_the_reference() {
     let run =
         kafscope(&["layout", "CreateTopics", "--version", "7", "--response", "--only", "wire"], "");
     let (diagram, notes) = run.stdout.split_once("\n\n").unwrap();
     let lines: Vec<&str> = diagram.lines().map(str::trim_start).collect();
-    let documented = golden("create-topics-response-v7.wire");
-    assert_eq!(lines, documented.lines().collect::<Vec<_>>());
+    assert_eq!(lines, documented_diagram());
     assert_eq!(
         notes,
         "TopicConfigErrorCode of CreatableTopicResult is a tagged field (tag 0), sent \
@@ -71,7 +80,10 @@ fn the_wire_diagram_matches_the_reference() {
 fn the_schema_notation_matches_the_reference() {
     let args = ["schema", "CreateTopicsResponse:7", "--notation"];
     let run = kafscope(&args, "");
-    let documented = golden("create-topics-response-v7.notation");
+    // The reference has the tagged field where it is defined, and does not mark it.
+    let documented = golden("create-topics-response-v7.notation")
+        .replace("      \"TopicConfigErrorCode\": int16,\n", "")
+        .replace("}]?\n", "}]?,\n      \"TopicConfigErrorCode\": (tag 0) int16\n");
     assert_eq!(run.stdout, format!("CreateTopicsResponse v7\n{documented}"));
 }
 
@@ -84,12 +96,11 @@ fn a_page_starts_with_the_purpose_and_labels_nested_structs() {
     let diagram = diagram.split("\n\n").next().unwrap();
     for nested in [
         "\ntagged var\nEach element of Topics:\n  Name ",
-        "\n  tagged var\n  Each element of Configs:\n    Name ",
+        " · tag 0\n  Each element of Configs:\n    Name ",
     ] {
         assert!(diagram.contains(nested), "{diagram}");
     }
     let rows = diagram.lines().map(str::trim_start);
     let rows: Vec<&str> = rows.filter(|row| !row.ends_with(':')).collect();
-    let documented = golden("create-topics-response-v7.wire");
-    assert_eq!(rows, documented.lines().collect::<Vec<_>>());
+    assert_eq!(rows, documented_diagram());
 }

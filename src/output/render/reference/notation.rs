@@ -1,12 +1,14 @@
 //! The compact notation of a message: a JSON-like object with a type or value for each field.
 //!
-//! A trailing `?` marks a nullable type. An example has values in place of the types, so the two
+//! A trailing `?` marks a nullable type. Tagged fields are last, as on the wire, and have a mark such
+//! as `(tag 0)`. An example has values in place of the types, so the two
 //! line up.
 
 use std::fmt::{self, Write};
 
 use serde_json::Value as Json;
 
+use super::embedded::structures_in;
 use crate::output::render::text::{Palette, compact_json};
 use crate::protocol::encode::example;
 use crate::protocol::schema::{FieldPlan, Plan, StructPlan, TypePlan};
@@ -26,12 +28,6 @@ pub fn schema_notation(out: &mut impl Write, plan: &'static Plan) -> fmt::Result
     writeln!(out)
 }
 
-/// Like [`schema_notation`], with a mark such as `(tag 0)` before the type of each tagged field.
-pub(crate) fn tagged_schema_notation(out: &mut impl Write, plan: &'static Plan) -> fmt::Result {
-    structure(out, &plan.body, None, Style { marks_tags: true, ..TOP })?;
-    writeln!(out)
-}
-
 /// Writes `value`, a body keyed by field name, in the same layout.
 pub fn value_notation(out: &mut impl Write, plan: &'static Plan, value: &Json) -> fmt::Result {
     structure(out, &plan.body, Some(value), TOP)?;
@@ -43,15 +39,14 @@ pub fn value_notation(out: &mut impl Write, plan: &'static Plan, value: &Json) -
 struct Style {
     fields_indent: usize,
     brace_indent: usize,
-    marks_tags: bool,
 }
 
-const TOP: Style = Style { fields_indent: 2, brace_indent: 0, marks_tags: false };
+const TOP: Style = Style { fields_indent: 2, brace_indent: 0 };
 
 impl Style {
     /// The style of a nested struct.
     fn inner(self) -> Style {
-        Style { fields_indent: self.fields_indent + 4, brace_indent: self.fields_indent, ..self }
+        Style { fields_indent: self.fields_indent + 4, brace_indent: self.fields_indent }
     }
 }
 
@@ -61,16 +56,15 @@ fn structure(
     value: Option<&Json>,
     style: Style,
 ) -> fmt::Result {
-    let mut fields = plan.in_order();
+    let mut fields = plan.as_sent();
     // An example omits tagged fields that have their default value.
     fields.retain(|(field, _)| value.is_none_or(|value| value.get(field.node.name).is_some()));
     writeln!(out, "{{")?;
     for (idx, &(plan, tag)) in fields.iter().enumerate() {
         let name = plan.node.name;
         write!(out, "{:width$}\"{name}\": ", "", width = style.fields_indent)?;
-        if style.marks_tags
-            && let Some(tag) = tag
-        {
+        // An example stays valid JSON.
+        if let (Some(tag), None) = (tag, value) {
             write!(out, "(tag {tag}) ")?;
         }
         let value = value.and_then(|value| value.get(name));
@@ -116,10 +110,13 @@ fn field(
         (ty, None) => write!(out, "{}", ty.name())?,
         (_, Some(value)) => out.write_str(&compact_json(value))?,
     }
-    match value {
-        None if plan.nullable => write!(out, "?"),
-        _ => Ok(()),
+    if value.is_some() {
+        return Ok(());
     }
+    if plan.nullable {
+        write!(out, "?")?;
+    }
+    structures_in(plan).first().map_or(Ok(()), |name| write!(out, " ({name})"))
 }
 
 #[cfg(test)]

@@ -1,8 +1,10 @@
 //! The format-independent content of a wire diagram: the header and structs of a message, with the
 //! type and size of each field.
 //!
-//! Nested structs follow their parent, and `?` marks a nullable field.
+//! Fields are in wire order, so the tagged ones are last. Nested structs follow their parent, and
+//! `?` marks a nullable field.
 
+use super::embedded::{self, nested_struct};
 use crate::protocol::event::Section;
 use crate::protocol::schema::{
     ApiKey, Catalogue, Direction, FieldPlan, Kind, Plan, StructPlan, TypePlan,
@@ -38,17 +40,15 @@ pub struct WireField {
     pub ty: String,
 }
 
-/// Where a struct's tagged fields are placed.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum FieldOrder {
-    /// Where they are defined, with a final `tagged` that stands for their encoding.
-    Definition,
-    /// Last, after their count.
-    Wire,
-}
+/// The name and type of the field that stands for the count of a struct's tagged fields.
+type TagCount = (&'static str, &'static str);
+
+/// As the documented list has it.
+const LISTED_TAGS: TagCount = ("tagged", "var");
+const SENT_TAGS: TagCount = ("tagged_fields", "uvarint");
 
 impl WireDiagram {
-    /// The fields of a request or response and its header in definition order, for the plain list.
+    /// The fields of a request or response and its header, for the plain list.
     /// `None` if the version does not exist.
     pub fn of_message(
         catalogue: &'static Catalogue,
@@ -56,17 +56,17 @@ impl WireDiagram {
         direction: Direction,
         version: i16,
     ) -> Option<WireDiagram> {
-        WireDiagram::message(catalogue, api, direction, version, FieldOrder::Definition)
+        WireDiagram::message(catalogue, api, direction, version, LISTED_TAGS)
     }
 
-    /// Like [`WireDiagram::of_message`], but in wire order, for drawing as boxes.
+    /// Like [`WireDiagram::of_message`], with the names of the tree, for drawing as boxes.
     pub(crate) fn of_message_as_sent(
         catalogue: &'static Catalogue,
         api: ApiKey,
         direction: Direction,
         version: i16,
     ) -> Option<WireDiagram> {
-        WireDiagram::message(catalogue, api, direction, version, FieldOrder::Wire)
+        WireDiagram::message(catalogue, api, direction, version, SENT_TAGS)
     }
 
     fn message(
@@ -74,7 +74,7 @@ impl WireDiagram {
         api: ApiKey,
         direction: Direction,
         version: i16,
-        order: FieldOrder,
+        tags: TagCount,
     ) -> Option<WireDiagram> {
         let definition = catalogue.api(api, direction)?;
         let plan = catalogue.api_plan(api, direction, version)?;
@@ -83,12 +83,12 @@ impl WireDiagram {
             Direction::Response => response_header_version(definition, version),
         };
         let mut diagram = WireDiagram::default();
-        diagram.header(direction, header, order);
+        diagram.header(direction, header, tags);
         let section = match direction {
             Direction::Request => Section::Request,
             Direction::Response => Section::Response,
         };
-        diagram.body(plan, section, order);
+        diagram.body(plan, section, tags);
         if plan.body.flexible && direction == Direction::Response && header == 0 {
             diagram.remarks.push(
                 "the header is not flexible although the body is, so that clients can read it \
@@ -99,14 +99,14 @@ impl WireDiagram {
         Some(diagram)
     }
 
-    /// The diagram of a standalone structure, in wire order.
+    /// The diagram of a standalone structure.
     pub fn of_structure(plan: &'static Plan) -> WireDiagram {
         let section = match plan.kind {
             Kind::Header => Section::Header,
             _ => Section::Response,
         };
         let mut diagram = WireDiagram::default();
-        diagram.body(plan, section, FieldOrder::Wire);
+        diagram.body(plan, section, SENT_TAGS);
         diagram
     }
 
@@ -130,7 +130,7 @@ impl WireDiagram {
         labels.collect()
     }
 
-    fn header(&mut self, direction: Direction, version: i16, order: FieldOrder) {
+    fn header(&mut self, direction: Direction, version: i16, tags: TagCount) {
         let (name, is_flexible) = match direction {
             Direction::Request => ("Request", version >= 2),
             Direction::Response => ("Response", version >= 1),
@@ -147,7 +147,7 @@ impl WireDiagram {
             add("client_id?", "string");
         }
         if is_flexible {
-            fields.push(WireField::tagged(order));
+            fields.push(WireField::tagged(tags));
         }
         self.groups.push(WireGroup {
             title: Some(format!("{name} Header{suffix}")),
@@ -160,9 +160,9 @@ impl WireDiagram {
         });
     }
 
-    fn body(&mut self, plan: &'static Plan, section: Section, order: FieldOrder) {
+    fn body(&mut self, plan: &'static Plan, section: Section, tags: TagCount) {
         let title = format!("{} v{}", plan.name, plan.version);
-        self.structure(&plan.body, section, 0, Some(title), order);
+        self.structure(&plan.body, section, 0, Some(title), tags);
     }
 
     /// Adds the fields of a struct, then its nested structs.
@@ -172,16 +172,11 @@ impl WireDiagram {
         section: Section,
         depth: usize,
         title: Option<String>,
-        order: FieldOrder,
+        tags: TagCount,
     ) {
-        let mut members = plan.in_order();
-        if order == FieldOrder::Wire {
-            // The sort is stable, and `None` is less than any tag.
-            members.sort_by_key(|&(_, tag)| tag);
-        }
         let mut fields = Vec::new();
         let mut inner = Vec::new();
-        for (field, tag) in members {
+        for (field, tag) in plan.as_sent() {
             let section = match tag {
                 Some(tag) => {
                     self.remarks.push(format!(
@@ -194,7 +189,8 @@ impl WireDiagram {
                 None => section,
             };
             let mut wire_field = WireField::of(field, section);
-            if let (FieldOrder::Wire, Some(tag)) = (order, tag) {
+            self.remarks.extend(embedded::remark(field, plan.name));
+            if let Some(tag) = tag {
                 wire_field.ty = format!("tag {tag}: {}", wire_field.ty);
             }
             fields.push(wire_field);
@@ -203,15 +199,11 @@ impl WireDiagram {
             }
         }
         if plan.flexible {
-            let idx = match order {
-                FieldOrder::Definition => fields.len(),
-                FieldOrder::Wire => plan.fields.len(),
-            };
-            fields.insert(idx, WireField::tagged(order));
+            fields.insert(plan.fields.len(), WireField::tagged(tags));
         }
         self.groups.push(WireGroup { title, name: plan.name, depth, fields });
         for (plan, section) in inner {
-            self.structure(plan, section, depth + 1, None, order);
+            self.structure(plan, section, depth + 1, None, tags);
         }
     }
 }
@@ -237,21 +229,9 @@ impl WireField {
         }
     }
 
-    /// The field that every flexible struct has: all its tagged fields, or their count.
-    fn tagged(order: FieldOrder) -> WireField {
-        match order {
-            FieldOrder::Definition => WireField::new(Section::TaggedFields, "tagged", "var"),
-            FieldOrder::Wire => WireField::new(Section::TaggedFields, "tagged_fields", "uvarint"),
-        }
-    }
-}
-
-/// The struct that a field is, or is an array of.
-pub(super) fn nested_struct(field: &FieldPlan) -> Option<&StructPlan> {
-    match &field.ty {
-        TypePlan::Array(element) => nested_struct(element),
-        TypePlan::Struct(plan) => Some(plan),
-        _ => None,
+    /// The field that every flexible struct has.
+    fn tagged((name, ty): TagCount) -> WireField {
+        WireField::new(Section::TaggedFields, name, ty)
     }
 }
 

@@ -4,7 +4,7 @@
 use std::fmt;
 
 use super::Catalogue;
-use crate::protocol::schema::ApiKey;
+use crate::protocol::schema::{ApiKey, Direction};
 
 impl ApiKey {
     /// Every API key that ever had a definition.
@@ -27,15 +27,17 @@ impl ApiKey {
         if let Ok(key) = text.parse() {
             return ApiKey(key).name().map(|_| ApiKey(key));
         }
-        let bare = ["request", "response"]
-            .iter()
-            .find_map(|suffix| {
-                let at = text.len().checked_sub(suffix.len())?;
-                let tail = text.get(at..)?;
-                tail.eq_ignore_ascii_case(suffix).then(|| text.get(..at))?
-            })
-            .unwrap_or(text);
+        let suffix = Direction::in_name(text).map_or("", Direction::suffix);
+        let bare = text.get(..text.len() - suffix.len())?;
         ApiKey::all().find(|api| api.name().is_some_and(|name| name.eq_ignore_ascii_case(bare)))
+    }
+}
+
+impl Direction {
+    /// The side that a name such as `FetchResponse` ends in, in any case.
+    pub(crate) fn in_name(name: &str) -> Option<Direction> {
+        let name = name.to_ascii_lowercase();
+        [Direction::Request, Direction::Response].into_iter().find(|it| name.ends_with(it.name()))
     }
 }
 

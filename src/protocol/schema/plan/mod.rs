@@ -55,6 +55,15 @@ impl StructPlan {
         self.tagged.iter().find(|&&(known, _)| known == tag).map(|(_, field)| field)
     }
 
+    /// All fields in wire order, each with its tag if it is tagged.
+    #[cfg(feature = "application")]
+    pub(crate) fn as_sent(&self) -> Vec<(&FieldPlan, Option<u32>)> {
+        let mut fields = self.in_order();
+        // The sort is stable, and `None` is less than any tag.
+        fields.sort_by_key(|&(_, tag)| tag);
+        fields
+    }
+
     /// All fields in definition order, each with its tag if it is tagged.
     pub fn in_order(&self) -> Vec<(&FieldPlan, Option<u32>)> {
         let untagged = self.fields.iter().map(|field| (field, None));

@@ -98,7 +98,7 @@ pub(crate) fn has_records(api: ApiKey, version: i16) -> bool {
     fn has(plan: &StructPlan) -> bool {
         plan.in_order().into_iter().any(|(field, _)| {
             matches!(field.ty, TypePlan::Records)
-                || super::wire_diagram::nested_struct(field).is_some_and(has)
+                || super::embedded::nested_struct(field).is_some_and(has)
         })
     }
     let plan = |direction| Catalogue::current().api_plan(api, direction, version);
