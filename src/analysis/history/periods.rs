@@ -104,6 +104,10 @@ impl Periods {
         self.0.iter().map(|period| period.length()).fold(0, i64::saturating_add)
     }
 
+    pub(crate) fn end(&self) -> Option<i64> {
+        self.0.last().map(|period| period.end)
+    }
+
     pub(crate) fn contains(&self, time: i64) -> bool {
         self.within(Period::at(time)).next().is_some()
     }

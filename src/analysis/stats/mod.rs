@@ -19,6 +19,7 @@ mod host_table;
 mod latency;
 mod losses;
 mod partitions;
+mod replication;
 mod row;
 mod segment;
 pub(crate) mod settings;
@@ -42,6 +43,7 @@ pub(crate) use group_offsets::{GroupOffsets, Owner, PartitionOffsets, group_offs
 pub(crate) use latency::{Latencies, MAX_EXACT_LATENCIES, Quantiles};
 pub(crate) use losses::{Losses, Precisions, is_unanswered, undecoded_connections};
 pub(crate) use partitions::{InferredTopics, partition_exchanges, partitions_of};
+pub(crate) use replication::{PartitionTrouble, Replication};
 pub(crate) use row::{Key, Row};
 pub(crate) use segment::SegmentStats;
 pub(crate) use segment::partition_stats;

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, net::IpAddr};
 
-use super::{Tally, attribution::Attribution};
+use super::{Replication, Tally, attribution::Attribution};
 use crate::source::session::{Endpoint, Software};
 
 /// The value by which a row's exchanges are grouped.
@@ -56,6 +56,8 @@ pub(crate) struct Row {
     pub tally: Tally,
     /// For a topic or partition row, what is its own in messages that may name thousands of them.
     pub attribution: Option<Attribution>,
+    /// For a partition row, its brokers if Metadata gave them.
+    pub replication: Option<Replication>,
     /// For a client or host row, its source addresses. `::1` and 127.0.0.1 are one host.
     pub hosts: BTreeSet<IpAddr>,
     /// For a host row, its client ids.
@@ -74,6 +76,7 @@ impl Row {
             key,
             tally,
             attribution: None,
+            replication: None,
             hosts: BTreeSet::new(),
             client_ids: BTreeSet::new(),
             is_proxied: false,

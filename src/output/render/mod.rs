@@ -54,13 +54,13 @@ pub use reference::{
 };
 #[cfg(feature = "application")]
 pub(crate) use reference::{
-    Prose, WireBoxes, api_json, encodings, error_json, flexible_from, header_versions, layout_tree,
-    tagged_schema_notation,
+    Prose, StructureLayout, WireBoxes, api_json, embedded_content, embedded_structures, encodings,
+    error_json, flexible_from, header_versions, layout_tree,
 };
 #[cfg(feature = "application")]
 pub(crate) use report::stats::{
-    AccountTable, Fit, clients, codecs_table, own_settings_table, settings_by_client,
-    settings_table, timeline, transactions_json, transactions_text, values,
+    AccountTable, Fit, clients, codecs_table, own_settings_table, role_settings_table,
+    settings_by_client, settings_table, timeline, transactions_json, transactions_text, values,
 };
 #[cfg(feature = "application")]
 pub(crate) use report::{

@@ -24,6 +24,7 @@ mod offset_flow;
 mod partial_figures;
 mod partition_log;
 mod refusals;
+mod replication;
 mod requests_in_flight;
 mod response_results;
 mod retried_records;

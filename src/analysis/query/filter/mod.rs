@@ -162,6 +162,11 @@ impl Filter {
         self.dependencies.time
     }
 
+    /// The last time that the filter can select, if it limits the time.
+    pub(crate) fn until(&self, session: &Session, index: &Index) -> Option<i64> {
+        self.focus(session, index).window?.end()
+    }
+
     pub(crate) fn focus<'f>(&'f self, session: &'f Session, index: &'f Index) -> Focus<'f> {
         let mut attempts = index.numbered_connections().filter_map(|(_, n)| index.timeline(n));
         let times = index.times().or_else(|| attempts.next().map(|it| (it.start, it.end)));

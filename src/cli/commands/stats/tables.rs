@@ -1,5 +1,7 @@
 //! The tables that `stats --by` selects.
 
+use std::cmp::Reverse;
+
 use super::{Scope, extent};
 use crate::analysis::history::{History, endings::Endings};
 use crate::analysis::stats::{
@@ -62,6 +64,8 @@ pub(super) fn print_tables(
     let buckets = args.buckets.unwrap_or(DEFAULT_BUCKETS);
     let inferred = if args.json { InferredTopics::ById } else { InferredTopics::ByName };
     let mut stats = stats(session, index, keep, by, sort, buckets, inferred);
+    let until = scope.filter.and_then(|filter| filter.until(session, index));
+    stats.add_replication(session, index, until, |topic| scope.shows(topic));
     let (palette, marks, rows) = (output.palette(), screen::marks(), extent(args));
     if args.json {
         output.json(&total_json(&stats))?;
@@ -85,6 +89,7 @@ pub(super) fn print_tables(
         if !args.json {
             if let (None, Some(sort)) = (args.sort, table.by.default_text_sort()) {
                 table.sort(sort);
+                table.rows.sort_by_key(|row| Reverse(row.partition_trouble()));
             }
             output.line("")?;
             let fit = Fit { sort: fit.sort.or(table.by.default_text_sort()), ..fit };

@@ -239,8 +239,8 @@ fn presence(subject: &Subject, names: &Names) -> String {
         Ty::Bool => name.clone(),
         Ty::List(_) => format!("{name}.size() > 0"),
         Ty::Int | Ty::Double => format!("{name} > 0"),
-        // An exchange's `error` is never null.
-        Ty::Text if name == "error" && names.has("errors") => "error != \"\"".to_owned(),
+        // An exchange's `error` also has terms that are no error, such as `no response`.
+        Ty::Text if name == "error" && names.has("errors") => "errors.size() > 0".to_owned(),
         _ => format!("{name} != null"),
     })
 }

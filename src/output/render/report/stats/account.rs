@@ -30,7 +30,7 @@ pub(crate) struct AccountTable {
     pub rows: Vec<AccountRow>,
     /// How to read the table, or what it lacks.
     pub note: Option<String>,
-    /// Whether the last cell is a paragraph, which a terminal shows below the others.
+    /// Whether the last cell is a paragraph. A terminal then shows sections instead of columns.
     pub ends_in_paragraph: bool,
 }
 
@@ -76,16 +76,43 @@ pub(crate) fn account_text(
 ) -> fmt::Result {
     let shown = row_limit.of(table.rows.len());
     let rows = table.rows.iter().take(shown);
-    let lines = rows.flat_map(|row| [&row.cells].into_iter().chain(&row.second_line)).cloned();
-    let columns = match (table.columns.split_last(), fit.width) {
-        (Some((_, others)), LineWidth::Bound(_)) if table.ends_in_paragraph => others,
-        _ => &table.columns,
-    };
-    write_table(out, columns, lines, fit, palette)?;
+    if let (LineWidth::Bound(width), true) = (fit.width, table.ends_in_paragraph) {
+        write_sections(out, rows, width, palette)?;
+    } else {
+        let lines = rows.flat_map(|row| [&row.cells].into_iter().chain(&row.second_line));
+        write_table(out, &table.columns, lines.cloned(), fit, palette)?;
+    }
     if shown < table.rows.len() {
         writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
     }
     let (dim, width) = (palette.dim(), fit.width.columns().saturating_sub(2));
     let mut note = table.note.iter().flat_map(|note| wrap(note, width));
     note.try_for_each(|line| writeln!(out, "  {dim}{line}{dim:#}"))
+}
+
+/// Writes the first cell as a heading, unless it is that of the row before. The other cells of a row
+/// follow in one line, and then its paragraph.
+fn write_sections<'r>(
+    out: &mut impl Write,
+    rows: impl Iterator<Item = &'r AccountRow>,
+    width: usize,
+    palette: Palette,
+) -> fmt::Result {
+    let mut last_heading = None;
+    for row in rows {
+        let [heading, facts @ .., paragraph] = &row.cells[..] else { continue };
+        let is_new = last_heading.replace(&heading.text) != Some(&heading.text);
+        let facts = facts.iter().filter(|cell| cell.has_value()).map(|cell| cell.text.as_str());
+        let parts = [
+            (2, if is_new { heading.text.as_str() } else { "" }, palette.title()),
+            (4, &Vec::from_iter(facts).join("; "), Default::default()),
+            (6, paragraph.text.as_str(), Default::default()),
+        ];
+        for (indent, text, style) in parts.into_iter().filter(|(_, text, _)| !text.is_empty()) {
+            for line in wrap(text, width.saturating_sub(indent)) {
+                writeln!(out, "{:indent$}{style}{line}{style:#}", "")?;
+            }
+        }
+    }
+    Ok(())
 }

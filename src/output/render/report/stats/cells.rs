@@ -32,7 +32,7 @@ impl TableColumn {
 pub(crate) enum Sizing {
     /// Right-aligned and never truncated.
     Number,
-    /// Left-aligned and never truncated.
+    /// Left-aligned. An IPv4 address is never shortened.
     Address,
     /// Left-aligned, and truncated to no fewer than `min` cells.
     Text { min: usize },

@@ -1,5 +1,7 @@
 //! The columns and cells of the statistics tables, for both the CLI and the TUI.
 
+use std::array;
+
 use super::{
     cells::{
         TableCell, TableColumn, Tone, address_column, bytes, count, errors, name, name_list,
@@ -7,12 +9,17 @@ use super::{
     },
     date_time, latency,
 };
-use crate::analysis::model::escape_str;
-use crate::analysis::stats::{Attribution, By, Key, Precisions, Quantiles, Row, Sort, Tally};
+use crate::analysis::model::{escape_str, timestamp};
+use crate::analysis::stats::{
+    Attribution, By, Key, PartitionTrouble, Precisions, Quantiles, Replication, Row, Sort, Tally,
+};
 use crate::protocol::event::Text;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Entity, Precision, Software};
+
+/// The title of the column that says what is wrong with a partition.
+pub(crate) const PARTITION_STATE: &str = "state";
 
 /// The columns that identify a row, in the order of [`key_cells`].
 pub(crate) fn key_columns(by: By) -> Vec<TableColumn> {
@@ -24,7 +31,14 @@ pub(crate) fn key_columns(by: By) -> Vec<TableColumn> {
             address_column("from", 15),
         ],
         By::Topic => vec![text_column("topic", 24, 0)],
-        By::Partition => vec![text_column("partition", 28, 0)],
+        By::Partition => vec![
+            text_column("partition", 28, 0),
+            text_column(PARTITION_STATE, 16, 1),
+            number_column("leader", "leader", 4),
+            text_column("replicas", 8, 6),
+            text_column("ISR", 8, 5),
+            text_column("as of", 8, 10),
+        ],
         By::Connection => vec![
             number_column("conn", "conn", 0),
             address_column("client", 6),
@@ -60,7 +74,11 @@ pub(crate) fn key_cells(row: &Row) -> Vec<TableCell> {
             vec![client_id, text(software_text(software.as_ref())), text(from)]
         }
         Key::Topic(name) => vec![topic(name, "")],
-        Key::Partition(name, partition) => vec![topic(name, &format!("-{partition}"))],
+        Key::Partition(name, partition) => {
+            let brokers = row.replication.as_ref().map(replication_cells);
+            let brokers = brokers.unwrap_or_else(|| array::from_fn(|_| TableCell::missing()));
+            [topic(name, &format!("-{partition}"))].into_iter().chain(brokers).collect()
+        }
         Key::Connection(n) => {
             let ends = row.ends.map(|(client, server)| (client.to_string(), server.to_string()));
             let (client, server) = ends.unzip();
@@ -80,6 +98,22 @@ pub(crate) fn key_cells(row: &Row) -> Vec<TableCell> {
         Key::Time(start) => vec![text(date_time(*start))],
         Key::Id(id) => vec![name(id)],
     }
+}
+
+fn replication_cells(of: &Replication) -> [TableCell; 5] {
+    let nodes = |ids: &[i64]| text(Vec::from_iter(ids.iter().map(i64::to_string)).join(","));
+    let state = of.trouble().map(|trouble| {
+        let tone = if trouble == PartitionTrouble::Offline { Tone::Error } else { Tone::Warning };
+        TableCell::number(trouble.name(), trouble as i64).toned(tone)
+    });
+    let time = timestamp(of.time).strftime("%T").to_string();
+    [
+        state.unwrap_or_else(TableCell::missing),
+        of.leader.map_or_else(TableCell::missing, number),
+        nodes(&of.replicas),
+        nodes(&of.in_sync),
+        TableCell::number(time, of.time).toned(Tone::Dim),
+    ]
 }
 
 /// The escaped name and version of client software.

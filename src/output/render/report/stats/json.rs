@@ -3,7 +3,9 @@
 use serde_json::{Map, Value as Json, json};
 
 use super::{ms, rfc3339};
-use crate::analysis::stats::{Key, Precisions, Quantiles, Row, Stats, Table, Tally};
+use crate::analysis::stats::{
+    Key, PartitionTrouble, Precisions, Quantiles, Replication, Row, Stats, Table, Tally,
+};
 use crate::output::render::text::partial_member;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
@@ -93,6 +95,7 @@ pub(crate) fn row_json(table: &Table, row: &Row) -> Json {
             put("topic", topic.as_ref().into());
             put("partition", (*partition).into());
             put("record_bytes", row.record_bytes().into());
+            put("replication", row.replication.as_ref().map(replication_json).into());
         }
         Key::Connection(n) => {
             put("connection", (*n).into());
@@ -138,6 +141,17 @@ fn start(by: &str) -> Map<String, Json> {
     line.insert("type".into(), "stats".into());
     line.insert("by".into(), by.into());
     line
+}
+
+fn replication_json(of: &Replication) -> Json {
+    json!({
+        "leader": of.leader,
+        "leader_epoch": of.leader_epoch,
+        "replicas": *of.replicas,
+        "isr": *of.in_sync,
+        "state": of.trouble().map(PartitionTrouble::name),
+        "time": rfc3339(of.time),
+    })
 }
 
 /// Name and version, or null.

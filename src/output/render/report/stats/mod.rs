@@ -44,7 +44,9 @@ pub(crate) use json::{row_json, total_json};
 pub(crate) use offsets::offsets_table;
 pub(crate) use segment::partitions_text;
 pub use segment::segment_json;
-pub(crate) use settings::{own_settings_table, settings_by_client, settings_table};
+pub(crate) use settings::{
+    own_settings_table, role_settings_table, settings_by_client, settings_table,
+};
 pub(super) use settings::{setting_json, setting_name, setting_text};
 pub use tables::RowLimit;
 pub(crate) use tables::table_text;

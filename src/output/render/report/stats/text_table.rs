@@ -54,8 +54,7 @@ const MIN_TEXT_WIDTH: usize = 12;
 const INDENT: usize = 2;
 const GAP: &str = "  ";
 
-/// Writes a table of escaped cells, omitting columns that are empty in every row. A cell after the
-/// last column is a paragraph, which is wrapped below its row.
+/// Writes a table of escaped cells, omitting columns that are empty in every row.
 pub(super) fn write_table(
     out: &mut impl Write,
     columns: &[TableColumn],
@@ -77,11 +76,6 @@ pub(super) fn write_table(
     writeln!(out, "  {dim}{}{dim:#}", layout.line(&table.titles(), fit.names))?;
     for row in &rows {
         writeln!(out, "  {}", layout.line(row, fit.names))?;
-        let paragraph = row.get(columns.len()).filter(|cell| cell.has_value());
-        let width = fit.width.columns().saturating_sub(3 * INDENT);
-        for line in paragraph.iter().flat_map(|cell| wrap(&cell.text, width)) {
-            writeln!(out, "      {line}")?;
-        }
     }
     let hidden = Vec::from_iter(layout.hidden.iter().map(|column| column.title));
     let note = format!("too narrow for {}; --wide shows all columns", hidden.join(", "));
@@ -96,7 +90,7 @@ pub(crate) struct TextTable(Vec<(TableColumn, ColumnContent)>);
 /// From this width, the names of the first rank get the room of a key even if that hides a column.
 const MIN_WIDE_TABLE: usize = 150;
 
-/// Longer addresses leave no room for that.
+/// Longer addresses leave no room for that, and are shortened before a column is hidden.
 const MAX_IPV4_WIDTH: usize = "255.255.255.255:65535".len();
 
 /// Takes the index of a column, the column and its widest cell. Returns `None` to leave it out.
@@ -200,7 +194,8 @@ impl TextTable {
             let full = widest.min(max_width).max(title.len());
             let min = match sizing {
                 Sizing::Text { .. } => MIN_TEXT_WIDTH.max(title.len()).min(full),
-                Sizing::Number | Sizing::Address => full,
+                Sizing::Address => MAX_IPV4_WIDTH.min(full),
+                Sizing::Number => full,
             };
             let yields_to =
                 if hide_rank >= FIRST_OPTIONAL_RANK { Growth::Preferred } else { Growth::Min };

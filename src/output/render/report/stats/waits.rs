@@ -70,12 +70,16 @@ pub(crate) fn waits_table(
     index: &Index,
     keep: ExchangeFilter<'_>,
 ) -> AccountTable {
+    let totals = totals(session, index, keep);
+    let sums = totals.values().flat_map(|totals| [Some(totals.all), totals.tail]).flatten();
+    let largest = Vec::from_iter(sums.filter_map(Sums::largest_part));
     let figure = |(title, hide_rank)| number_column(title, title, hide_rank);
     let mut columns = vec![address_column("server", 0), text_column("requests", 10, 0)];
-    columns.extend([("exchanges", 10), ("wait", 1)].map(figure));
-    columns.extend(WaitPart::ALL.map(|(_, name, _)| figure((name, 2))));
-    columns.extend([("quota", 2), ("p50", 3), ("p99", 9), ("max", 3)].map(figure));
-    let totals = totals(session, index, keep);
+    columns.extend([("exchanges", 10), ("wait", 2)].map(figure));
+    // The largest part of a row is its answer.
+    let rank = |part| if largest.contains(&part) { 1 } else { 3 };
+    columns.extend(WaitPart::ALL.map(|(part, name, _)| figure((name, rank(part)))));
+    columns.extend([("quota", 2), ("p50", 4), ("p99", 9), ("max", 4)].map(figure));
     let has_marks = totals.values().any(|totals| totals.precision.is_partial());
     let has_tails = totals.values().any(|totals| totals.tail.is_some());
     let has_quota = totals.values().any(|totals| !totals.throttled.is_empty());
@@ -174,6 +178,11 @@ impl Sums {
 
     fn total(&self) -> i64 {
         self.parts.into_iter().fold(0, i64::saturating_add)
+    }
+
+    fn largest_part(self) -> Option<WaitPart> {
+        let parts = self.parts.into_iter().zip(WaitPart::ALL);
+        parts.max_by_key(|&(nanos, _)| nanos).map(|(_, (part, ..))| part)
     }
 
     /// Such as `12.5% queue, 87.5% broker`.

@@ -4,7 +4,7 @@ pub(crate) use super::{
     account::AccountTable,
     cells,
     codecs::topic_codecs_table,
-    columns::{Figures, RECORD_BYTES, key_cells, key_columns, quantile},
+    columns::{Figures, PARTITION_STATE, RECORD_BYTES, key_cells, key_columns, quantile},
     duration,
     group_table::{GROUP_COLUMNS, Trouble, by_trouble},
     groups::{

@@ -1,8 +1,12 @@
 //! The table of how each client is configured, and the same facts for a client's details.
 
+mod by_role;
+
 use std::collections::BTreeMap;
 
 use serde_json::{Value as Json, json};
+
+pub(crate) use by_role::role_settings_table;
 
 use super::{
     account::{AccountRow, AccountTable},
@@ -91,17 +95,20 @@ pub(crate) fn settings_by_client<'a>(
 }
 
 fn table(clients: Vec<ClientSettings<'_>>, naming: Naming) -> AccountTable {
-    let mut note = NOTE.to_owned();
-    if clients.iter().any(|row| !row.differing.is_empty()) {
-        note += &format!(" {DIFFERS} differs between the connections of a client id.");
-    }
     AccountTable {
         noun: "configuration",
         columns: COLUMNS.to_vec(),
+        note: Some(note(&clients)),
         rows: clients.into_iter().map(|client| row(client, naming)).collect(),
-        note: Some(note),
         ends_in_paragraph: true,
     }
+}
+
+fn note(clients: &[ClientSettings<'_>]) -> String {
+    if clients.iter().all(|row| row.differing.is_empty()) {
+        return NOTE.to_owned();
+    }
+    format!("{NOTE} {DIFFERS} differs between the connections of a client id.")
 }
 
 fn row(client: ClientSettings<'_>, naming: Naming) -> AccountRow {
@@ -200,14 +207,18 @@ pub(crate) fn setting_text(setting: Option<Setting>, stated: &Stated) -> String 
 
 /// What a producer did, which its settings only limit.
 fn observed(config: &Config) -> String {
-    let codecs = config.codecs.iter().map(|&it| if it == "none" { "uncompressed" } else { it });
-    let mut facts = Vec::from_iter([Vec::from_iter(codecs).join(" and ")]);
+    let mut facts = vec![codecs(config)];
     facts.retain(|codecs| !codecs.is_empty());
     facts.extend(records_per_batch(config).map(|mean| format!("{mean:.1} records per batch")));
     if config.max_in_flight > 0 {
         facts.push(format!("up to {} in flight", counted(config.max_in_flight, "request")));
     }
     if facts.is_empty() { String::new() } else { format!("observed: {}", facts.join(", ")) }
+}
+
+fn codecs(config: &Config) -> String {
+    let codecs = config.codecs.iter().map(|&it| if it == "none" { "uncompressed" } else { it });
+    Vec::from_iter(codecs).join(" and ")
 }
 
 fn records_per_batch(Config { batches, .. }: &Config) -> Option<f64> {
