@@ -15,7 +15,7 @@ use std::{
 };
 
 use anyhow::anyhow;
-use clap::FromArgMatches;
+use clap::{FromArgMatches, error::ErrorKind::DisplayHelp};
 
 use crate::analysis::query::QueryError;
 use crate::files::ensure_temporary_directory;
@@ -104,7 +104,8 @@ fn parse(words: &[OsString]) -> Result<Args, ExitCode> {
             return Ok(args);
         }
         Err(error) if !error.use_stderr() => {
-            let _ = error.print();
+            let page = args::main_help_page(words).filter(|_| error.kind() == DisplayHelp);
+            let _ = page.map_or_else(|| error.print(), |mut page| page.print_help());
             return Err(ExitCode::SUCCESS);
         }
         parsed => parsed,

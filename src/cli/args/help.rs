@@ -42,6 +42,18 @@ fn without_proxy_options(command: Command) -> Command {
     })
 }
 
+/// `root` for `kafscope --help`, which has one line for each option, the shared ones too.
+pub(super) fn main_page(root: Command) -> Command {
+    let examples = root.get_after_long_help().map(|text| text.ansi().to_string());
+    let examples = examples.unwrap_or_default().replace("\n\n", "\n");
+    let mut root = root.after_help(examples).mut_args(|arg| {
+        let help = arg.get_help().map(ToString::to_string).unwrap_or_default();
+        arg.help(first_clause(&help).to_owned()).hide_short_help(false)
+    });
+    root.build();
+    root.mut_arg("help", |arg| arg.help("Print help; `kafscope man` has each option in full"))
+}
+
 /// Replaces clap's flat list of commands with groups. Completions and the manual page omit hidden
 /// commands, so they do not use this.
 pub(super) fn group_commands(root: Command) -> Command {

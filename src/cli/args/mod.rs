@@ -27,7 +27,10 @@ pub(super) mod usage_error;
 mod value_schemas;
 pub(super) mod wildcards;
 
-use std::path::{Path, PathBuf};
+use std::{
+    ffi::OsString,
+    path::{Path, PathBuf},
+};
 
 use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
@@ -64,6 +67,14 @@ pub(super) fn command() -> clap::Command {
 /// The same for parsing and `--help`, which lists the commands in groups.
 pub(super) fn parser() -> clap::Command {
     help::group_commands(command())
+}
+
+/// The page of `kafscope --help`, if `words` ask for help and name no command.
+pub(super) fn main_help_page(words: &[OsString]) -> Option<clap::Command> {
+    let root = parser();
+    let has = |wanted: &str| words.iter().skip(1).any(|word| word == wanted);
+    let has_command = root.get_subcommands().any(|command| has(command.get_name()));
+    ((has("--help") || has("help")) && !has_command).then(|| help::main_page(root))
 }
 
 /// Dissects and annotates Kafka protocol traffic, byte by byte.

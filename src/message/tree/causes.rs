@@ -27,7 +27,36 @@ impl Causes {
     }
 }
 
+/// Bytes that the capture lacks are no fault of the message.
+#[cfg(feature = "application")]
+fn is_error(problem: &Problem) -> bool {
+    problem.severity == Severity::Error && problem.code != Code::Gap
+}
+
 impl Tree {
+    /// The most likely diagnosis or else the first error. A wrong checksum comes last, because it
+    /// does not say which byte is wrong.
+    #[cfg(feature = "application")]
+    pub(crate) fn root_cause(&self) -> Option<&NodeProblem> {
+        let mut problems = self.independent_problems().map(|(_, found)| found);
+        let diagnosis = problems.find(|found| found.problem.code == Code::Diagnosis);
+        let errors = self.problems().iter().filter(|found| is_error(&found.problem));
+        diagnosis.or_else(|| errors.min_by_key(|found| found.problem.code == Code::Checksum))
+    }
+
+    /// Each fault of the diagnosis and each error that it leaves, or else the root cause.
+    #[cfg(feature = "application")]
+    pub(crate) fn root_causes(&self) -> Vec<&Problem> {
+        let problems = || self.independent_problems().map(|(_, found)| &found.problem);
+        let mut causes = Vec::from_iter(problems().filter(|it| it.code == Code::Diagnosis));
+        if causes.is_empty() {
+            causes.extend(self.root_cause().map(|found| &found.problem));
+        } else if self.is_recovered() {
+            causes.extend(problems().filter(|it| it.code != Code::Diagnosis && is_error(it)));
+        }
+        causes
+    }
+
     /// The problems without those of well-formed fields that a broker would reject.
     pub(crate) fn decoding_problems(&self) -> impl Iterator<Item = &NodeProblem> {
         self.problems_except(&self.causes.rejections).map(|(_, found)| found)

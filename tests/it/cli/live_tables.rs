@@ -92,3 +92,14 @@ fn records_leave_the_room_to_the_value_and_are_in_time_order() {
         assert!(keyed.contains("customer-4711-emea"), "{screen}");
     }
 }
+
+#[test]
+#[ignore = "slow"]
+fn list_names_the_first_problem_of_a_malformed_message() {
+    let mut terminal = LiveTerminal::start("list", 100, 200);
+    terminal.feed_file(&std::fs::read("samples/malformed.pcap").unwrap());
+    let screen = terminal.wait_for("  request: ");
+    let rows = Vec::from_iter(screen.lines());
+    let at = rows.iter().position(|row| row.starts_with("  request: ")).unwrap();
+    assert!(rows[at - 1].contains("malformed"), "{screen}");
+}

@@ -252,3 +252,25 @@ fn the_manual_describes_every_option_of_every_command() {
         }
     }
 }
+
+#[test]
+fn the_main_page_is_short_and_the_manual_page_has_the_whole_text() {
+    let [help, manual] = ["--help", "man"].map(|word| kafscope(&[word], "").stdout);
+    assert!(help.lines().count() <= 120, "{help}");
+    for option in ["--keylog", "--rotate-size", "--tls-ca", "--schema-registry"] {
+        assert!(help.contains(option), "{option}");
+    }
+    assert!(manual.contains("KAFSCOPE_TLS_CA_PASSWORD"));
+    assert_eq!(kafscope(&["help"], "").stdout, help);
+}
+
+#[test]
+fn a_layout_is_that_of_the_side_or_the_structure_that_is_named() {
+    let layout = |args: &[&str]| kafscope(&[&["layout"], args].concat(), "");
+    assert_eq!(layout(&["FetchResponse"]).stdout, layout(&["Fetch", "--response"]).stdout);
+    assert_eq!(layout(&["FetchResponse", "--request"]).status, 2);
+    let notation = layout(&["SyncGroupResponse", "--only", "notation"]).stdout;
+    assert!(notation.contains("bytes (ConsumerProtocolAssignment)"), "{notation}");
+    let hex = layout(&["ConsumerProtocolAssignment", "1", "--only", "hex"]).stdout;
+    assert!(hex.replace(' ', "").starts_with("0001"), "{hex}");
+}

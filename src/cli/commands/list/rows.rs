@@ -12,15 +12,18 @@ use std::{
 use anyhow::Context;
 use ratatui::crossterm::terminal;
 
-use crate::analysis::model::{ExchangeField, date};
+use crate::analysis::model::{ExchangeField, ExchangeFields, date, escape_str};
 use crate::analysis::query::{Column, Filter, Selection, columns};
 use crate::analysis::stats::Stalls;
 use crate::cli::{
     args::ListArgs,
     support::{capture_notes::unnamed_topic_note, output::Output},
 };
-use crate::output::render::{ColumnLine, ColumnTable, ExchangeJson, ExchangeTable, stalls_text};
+use crate::output::render::{
+    ColumnLine, ColumnTable, ExchangeJson, ExchangeTable, stalls_text, wrap,
+};
 use crate::parallel::write_in_order;
+use crate::protocol::schema::Direction;
 use crate::source::session::{Exchange, Index, Session};
 
 /// Rows formatted per parallel job; small enough for their text to fit in the CPU cache.
@@ -339,7 +342,7 @@ impl RowWriter {
         for exchange in matching {
             self.stalls.add(exchange);
             self.has_omitted_mark |= self.format.omits_mark(exchange);
-            self.format.line(session, index, exchange.n as usize, out);
+            self.write_live_row(session, index, exchange, out);
         }
         Ok(())
     }
@@ -353,7 +356,32 @@ impl RowWriter {
         out: &mut Vec<u8>,
     ) {
         for exchange in exchanges {
-            self.format.line(session, index, exchange.n as usize, out);
+            self.write_live_row(session, index, exchange, out);
+        }
+    }
+
+    /// On a terminal, the first problem of a malformed message follows its row, since no other
+    /// command can open a live input afterwards.
+    fn write_live_row(
+        &mut self,
+        session: &Session,
+        index: &Index,
+        exchange: &Exchange,
+        out: &mut Vec<u8>,
+    ) {
+        self.format.line(session, index, exchange.n as usize, out);
+        let is_table = matches!(self.format, RowFormat::Table(_) | RowFormat::ColumnTable(_));
+        let is_malformed = ExchangeFields { session, index, exchange }.is_malformed();
+        if !(is_malformed && is_table && self.has_marks) {
+            return;
+        }
+        let problem = [Direction::Request, Direction::Response].into_iter().find_map(|side| {
+            let tree = session.problem_tree(exchange, side)?;
+            Some(format!("{}: {}", side.name(), escape_str(&tree.root_cause()?.problem.message)))
+        });
+        let width = self.width.map_or(usize::MAX, |width| width.saturating_sub(2));
+        for line in problem.iter().flat_map(|problem| wrap(problem, width)) {
+            out.extend(format!("  {line}\n").bytes());
         }
     }
 
