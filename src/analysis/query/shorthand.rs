@@ -121,6 +121,20 @@ impl Shorthand {
         (!filter.is_empty()).then(|| Shorthand { word: word.to_owned(), filter })
     }
 
+    /// Expands a `word` that is no filter and no name, but a part of some names, as `*word*`. A part
+    /// of a partition or an address would select others than those that were meant.
+    pub(crate) fn of_part(word: &str, observed: &ObservedValues) -> Option<Shorthand> {
+        let known = KnownNames::All(observed);
+        let is_numeric = word.chars().all(|c| c.is_ascii_digit() || ".:/-".contains(c));
+        let is_other = is_numeric || split_partition(word).is_some() || is_pattern(word);
+        let is_part = !is_other
+            && !has_syntax(word)
+            && Filter::parse(word).is_err()
+            && Shorthand::expand(word, Rows::Exchanges, known).is_none()
+            && similar_names(word, observed).is_some();
+        is_part.then(|| Shorthand::expand(&format!("*{word}*"), Rows::Exchanges, known))?
+    }
+
     /// Expands the word again, within the `filter` that has the earlier expansion.
     ///
     /// # Errors

@@ -11,7 +11,7 @@ use crate::output::render::{ExchangeWait, problem_label};
 use crate::protocol::event::{Problem, Text};
 use crate::tui::{
     layout::Areas,
-    message::{OpenMessage, causes, explain_error},
+    message::{OpenMessage, explain_error},
     shared::Shared,
     widgets::{truncate_start, wrapped_height},
 };
@@ -219,7 +219,7 @@ fn problems(shared: &Shared, message: &OpenMessage, areas: &Areas) -> Vec<Part> 
             && (span.covers(location) || location.contains(span.buffer, message.byte))
             && (found.node == id || tree.value(id).is_some())
     });
-    let mut causes = causes(tree);
+    let mut causes = tree.root_causes();
     let here = message.current_problem().or(here).map(|found| &found.problem);
     let here = here.filter(|&problem| !causes.contains(&problem));
     if !areas.notes.is_empty() {

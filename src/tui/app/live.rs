@@ -60,6 +60,12 @@ impl App {
         let Some(provisional) = provisional.filter(|it| filter.contains(&it.filter)) else {
             return Effect::None;
         };
+        if let Some(part) = self.shared.completer.expand_part(&provisional.word, self.input_state())
+        {
+            let resolved = filter.replacen(&provisional.filter, &part.filter, 1);
+            self.shared.list.scope.shorthand = part;
+            return self.shared.list.set_query(self.shared.list.with_filter(resolved));
+        }
         match provisional.update(filter, Rows::Exchanges, self.shared.completer.names()) {
             Ok(resolved) => {
                 if *filter == provisional.filter {

@@ -24,7 +24,7 @@ mod update;
 
 use super::{
     Bookmarks, Config, Effect, History, TerminalColours, Theme,
-    layout::{LayoutContent, ListShare, ScreenLayout},
+    layout::{LayoutContent, ListShare, ScreenLayout, WholePair},
     message::{cause_lines, note_lines},
     shared::Shared,
     source::tables::model::TableId,
@@ -181,16 +181,24 @@ impl App {
         // Panes under a table or the records have their usual sizes.
         let uncovered = self.views.under_text().panes(&self.shared);
         let is_fitted = uncovered.is_some_and(|it| it.is_fitted);
+        let (beside, stacked) = match uncovered.and_then(|it| it.whole_pair) {
+            Some(WholePair::Beside(rows)) => (Some(rows), None),
+            Some(WholePair::Stacked(rows)) => (None, Some(rows)),
+            None => (None, None),
+        };
+        let tree_rows = || beside.map_or_else(|| panes.tree_rows(width), |rows| rows.tree);
+        let grid_rows = || beside.map(|rows| rows.grid).or_else(|| panes.grid_rows());
         let areas = layout.areas(LayoutContent {
             list_len: content.list_len,
             list_share: uncovered.map_or(ListShare::Normal, |it| it.list_share),
             cause_rows: tree.map_or(0, |tree| cause_lines(tree, width).len()),
             note_rows: notes.take(height.into()).count(),
-            tree_rows: is_fitted.then(|| panes.tree_rows(width)),
+            tree_rows: is_fitted.then(tree_rows),
             optional_tree_rows: panes.optional_tree_rows(width),
             grid_width: panes.grid_width(),
-            grid_rows: if is_fitted { panes.grid_rows() } else { None },
+            grid_rows: if is_fitted { grid_rows() } else { None },
             is_paired: content.is_paired,
+            stacked,
             active_side: panes.active_side(),
         });
         Frame {

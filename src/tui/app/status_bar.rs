@@ -16,7 +16,6 @@ use crate::protocol::event::{Severity, Text, counted};
 use crate::tui::{
     Pane, Side,
     keys::Action,
-    message::root_cause,
     views::{Frame, RecordsView},
     widgets::{draw_wrapped, text_at},
 };
@@ -110,7 +109,7 @@ fn flag_reason(app: &App, width: usize) -> Option<Part> {
     let shared = &app.shared;
     let citation = app.citation().filter(|it| it.finding.severity > Severity::Note)?;
     let finding = &citation.finding;
-    let is_stated = shared.panes.message().is_some_and(|it| root_cause(&it.tree).is_some());
+    let is_stated = shared.panes.message().is_some_and(|it| it.tree.root_cause().is_some());
     if is_stated && [Kind::Malformed, Kind::Checksum].map(Kind::name).contains(&finding.kind) {
         return None;
     }

@@ -5,10 +5,11 @@ use ratatui::crossterm::event::{KeyCode, KeyEvent};
 use super::{App, hints};
 use crate::analysis::query::{Filter, QueryError, RecordFilter, Sort, shorthand::Shorthand};
 use crate::tui::{
-    Effect, Pane, Query, Step, Target, Task,
+    Effect, Pane, Query, Side, Step, Target, Task,
     export::RowFormat,
     keys::Action,
     prompt::{Command, PromptEvent, PromptKind, parse_command},
+    reference::{LayoutId, MessageLayout},
     shared::{NO_MESSAGE, Notice},
     source::BATCH_COLUMNS,
     suggest::unknown_name,
@@ -255,13 +256,15 @@ impl App {
             }
             Command::Filter(word) => {
                 let early = self.shared.completer.expand_early(&word, self.input_state());
-                let filter = match &early {
-                    Some(shorthand) => shorthand.filter.clone(),
-                    None => self.shared.completer.expand_name(&word)?,
+                let part = || self.shared.completer.expand_part(&word, self.input_state());
+                let shorthand = match early.clone().or_else(part) {
+                    Some(shorthand) => shorthand,
+                    None => Shorthand { filter: self.shared.completer.expand_name(&word)?, word },
                 };
                 self.shared.live.look_up_later(early);
-                let effect = self.apply_query(self.shared.list.with_filter(filter.clone()))?;
-                self.shared.list.scope.shorthand = Shorthand { word, filter };
+                let query = self.shared.list.with_filter(shorthand.filter.clone());
+                let effect = self.apply_query(query)?;
+                self.shared.list.scope.shorthand = shorthand;
                 self.shared.layers.filter = Some(self.views.place());
                 // End the earlier search, so that Esc removes the new filter first.
                 self.shared.end_search();
@@ -278,6 +281,10 @@ impl App {
             Command::Offset(at) | Command::ByteOffset(at) => self.go_to_offset(at)?,
             Command::Path(path) => self.go_to_path(&path)?,
             Command::Show(view) => self.open_page(view),
+            Command::ShowResponse(api, version) => {
+                let response = MessageLayout::new(api, version, Side::Response);
+                self.open_layout(LayoutId::Message(response), None)
+            }
             Command::Table(id) => self.open_table(id),
             Command::Compare(indexes) => {
                 self.compare_numbers(indexes)?;

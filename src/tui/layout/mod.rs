@@ -79,8 +79,33 @@ pub(super) struct LayoutContent {
     pub optional_tree_rows: usize,
     /// Whether request and response are both shown.
     pub is_paired: bool,
+    /// The rows of the request and of the response, if one is above the other.
+    pub stacked: Option<[MessageRows; 2]>,
     /// The side that the keys apply to.
     pub active_side: Side,
+}
+
+/// The rows in which the tree and the grid of a message are whole.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct MessageRows {
+    pub tree: usize,
+    pub grid: usize,
+}
+
+/// How a request and its response fit on the screen whole.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum WholePair {
+    /// The request above the response.
+    Stacked([MessageRows; 2]),
+    /// Side by side, each in these rows.
+    Beside(MessageRows),
+}
+
+impl MessageRows {
+    /// The heights of the tree and of the grid, with their titles.
+    fn heights(self) -> [usize; 2] {
+        [self.tree + TREE_HEADER_ROWS, self.grid + GRID_HEADER_ROWS]
+    }
 }
 
 /// How much of the screen the part above the message gets.
@@ -88,8 +113,8 @@ pub(super) struct LayoutContent {
 pub(super) enum ListShare {
     /// No row: a single message needs no list.
     Nothing,
-    /// One row, which cannot have the focus.
-    Heading,
+    /// This many rows, which cannot have the focus.
+    Heading(u16),
     /// Nearly half while it has the focus.
     Normal,
     /// More than half while it has the focus; a short screen then has the grid without the tree.
@@ -176,6 +201,30 @@ impl ScreenLayout {
         self.side_by_side != Some(false) && self.size.0 >= MIN_PAIR_WIDTH && !self.zoomed
     }
 
+    /// How both messages of a pair fit whole below `heading_rows`, if they do and the user has not
+    /// declined that. `rows_at` gives their rows at a width.
+    pub(super) fn whole_pair(
+        &self,
+        heading_rows: u16,
+        rows_at: impl Fn(u16) -> Option<[MessageRows; 2]>,
+    ) -> Option<WholePair> {
+        if self.side_by_side == Some(false) || self.zoomed {
+            return None;
+        }
+        let (screen, width) = (self.screen(), self.size.0);
+        let (status, hints) = areas::bar_heights(screen.height);
+        let room = usize::from(screen.height.saturating_sub(heading_rows + status + hints));
+        let fits =
+            |all: &[MessageRows]| all.iter().flat_map(|it| it.heights()).sum::<usize>() <= room;
+        let stacked = rows_at(width)?;
+        if fits(&stacked) {
+            return Some(WholePair::Stacked(stacked));
+        }
+        let [left, right] = rows_at(width.saturating_sub(1) / 2)?;
+        let rows = MessageRows { tree: left.tree.max(right.tree), grid: left.grid.max(right.grid) };
+        (width >= MIN_PAIR_WIDTH && fits(&[rows])).then_some(WholePair::Beside(rows))
+    }
+
     /// The user's choice, or else whether both trees of a pair would keep their columns.
     pub(super) fn wants_pair(&self) -> bool {
         self.side_by_side.unwrap_or(self.size.0 > 2 * FULL_TREE_WIDTH)
@@ -223,7 +272,7 @@ impl ScreenLayout {
     /// Moves the vertical divider right (`direction` 1) or left (-1). Returns false if there is
     /// none.
     pub(super) fn move_vertical_divider(&mut self, areas: &Areas, direction: i32) -> bool {
-        let divider = if !areas.other.is_empty() {
+        let divider = if areas.is_side_by_side() {
             Divider::BetweenTrees
         } else if areas.grid.x > areas.tree.x {
             Divider::LeftOfGrid
@@ -268,6 +317,10 @@ impl ScreenLayout {
 impl Divider {
     /// The divider at a screen position: a pane's title bar, or the gap to its left.
     pub(super) fn at(areas: &Areas, at: Position) -> Option<Divider> {
+        // The panes of a stacked pair have the heights of their contents.
+        if !areas.other.is_empty() && !areas.is_side_by_side() {
+            return None;
+        }
         let on_title = |area: Rect| !area.is_empty() && at.y == area.y && area.contains(at);
         let on_left = |area: Rect| {
             area.x > 0 && at.x + 1 == area.x && (area.y..area.bottom()).contains(&at.y)

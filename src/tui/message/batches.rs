@@ -5,11 +5,7 @@
 
 use std::sync::Arc;
 
-use super::{
-    faults::{Faults, root_cause},
-    leaf_index::LeafIndex,
-    open_message::OpenMessage,
-};
+use super::{faults::Faults, leaf_index::LeafIndex, open_message::OpenMessage};
 use crate::message::tree::{Batch, NodeId, Renumbering};
 use crate::protocol::wire::{BufferId, Span};
 
@@ -34,7 +30,7 @@ impl OpenMessage {
 
     /// Opens the batch of the root cause, so that its row can be marked.
     pub(super) fn open_faulty_batch(&mut self) {
-        if let Some(id) = root_cause(&self.tree).map(|cause| cause.node) {
+        if let Some(id) = self.tree.root_cause().map(|cause| cause.node) {
             self.open_batch(id);
         }
     }
@@ -86,7 +82,7 @@ impl OpenMessage {
         let tree = Arc::clone(&self.tree);
         let around = |id| tree.batch_around(id);
         let is_open = |batch: &&Batch| batch.is_open;
-        let pinned = [Some(self.selected()), root_cause(&tree).map(|cause| cause.node)];
+        let pinned = [Some(self.selected()), tree.root_cause().map(|cause| cause.node)];
         let pinned = pinned.into_iter().flatten().filter_map(around).filter(is_open);
         let at = |&at: &usize| tree.batch_at(Span::new(BufferId::FRAME, at, at));
         let recent =

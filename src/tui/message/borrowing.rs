@@ -33,7 +33,21 @@ impl MessagePanes {
         if let Some(((_, side), other)) = &mut self.other {
             std::mem::swap(&mut self.active, other);
             std::mem::swap(&mut self.pair_side, side);
+            self.edit_cursor = None;
         }
+    }
+
+    /// Closes the messages of [`Self::open_pair`] or a single pasted one, and returns them with their
+    /// places.
+    pub(crate) fn take_pair(&mut self) -> [(Side, Option<OpenMessage>); 2] {
+        let (side, other) = (std::mem::take(&mut self.pair_side), self.other.take());
+        [(side, self.take_pasted()), (side.other(), other.and_then(|(_, message)| message))]
+    }
+
+    /// The messages of [`Self::open_pair`], in that order.
+    pub(super) fn ordered_pair(&self) -> Option<[&OpenMessage; 2]> {
+        let (active, other) = (self.active.as_ref()?, self.other.as_ref()?.1.as_ref()?);
+        Some(if self.pair_side == Side::Response { [other, active] } else { [active, other] })
     }
 
     /// The messages of [`Self::open_pair`], in that order.

@@ -13,7 +13,11 @@ use super::{
     tree_window::{TreeWindow, deserves_line, n_comment_lines, wants_spare_lines},
 };
 use crate::analysis::model::Wording;
-use crate::tui::{Pane, Side, layout::Areas, widgets::DrawContext};
+use crate::tui::{
+    Pane, Side,
+    layout::{Areas, MessageRows},
+    widgets::DrawContext,
+};
 
 /// Cells by which one key press scrolls the tree horizontally.
 const HSCROLL_STEP: usize = 8;
@@ -24,44 +28,54 @@ impl MessagePanes {
         self.message().map(draw_grid::max_rows)
     }
 
-    /// The rows that the active tree needs to be whole, however it is folded. A layout is not whole
-    /// without its descriptions.
+    /// The rows that the active tree needs to be whole.
     pub(crate) fn tree_rows(&self, width: u16) -> usize {
+        self.message().map_or(0, |message| self.rows_of(message, width))
+    }
+
+    /// The rows that each message of [`Self::open_pair`] needs to be whole.
+    pub(crate) fn pair_rows(&self, width: u16) -> Option<[MessageRows; 2]> {
+        let rows =
+            |it| MessageRows { tree: self.rows_of(it, width), grid: draw_grid::max_rows(it) };
+        Some(self.ordered_pair()?.map(rows))
+    }
+
+    /// The rows of a tree, however it is folded. A layout is not whole without its descriptions.
+    fn rows_of(&self, message: &OpenMessage, width: u16) -> usize {
         let options = &self.tree_options;
-        self.message().map_or(0, |message| {
-            let n_descriptions = if options.describes_below {
-                message.max_rows
-            } else if message.unedited_wording == Wording::Sample {
-                self.description_rows(width)
-            } else {
-                0
-            };
-            // Each fault may need a line for its remark.
+        let n_descriptions = if options.describes_below {
             message.max_rows
-                + n_descriptions
-                + message.n_first_faults
-                + n_comment_lines(options, message, width)
-        })
+        } else if message.unedited_wording == Wording::Sample {
+            self.description_rows(message, width)
+        } else {
+            0
+        };
+        // Each fault may need a line for its remark.
+        message.max_rows
+            + n_descriptions
+            + message.n_first_faults
+            + n_comment_lines(options, message, width)
     }
 
     /// The further rows that a pasted tree can fill with descriptions.
     pub(crate) fn optional_tree_rows(&self, width: u16) -> usize {
-        let is_paste = self.message().is_some_and(|it| it.unedited_wording != Wording::Sample);
-        if is_paste && !self.tree_options.describes_below {
-            self.description_rows(width)
-        } else {
-            0
+        let paste = self.message().filter(|it| it.unedited_wording != Wording::Sample);
+        match paste {
+            Some(paste) if !self.tree_options.describes_below => {
+                self.description_rows(paste, width)
+            }
+            _ => 0,
         }
     }
 
     /// The descriptions that have no column. They are counted once, so that no edit moves the grid.
-    fn description_rows(&self, width: u16) -> usize {
-        let message = self.message().filter(|it| wants_spare_lines(&self.tree_options, it, width));
-        message.map_or(0, |message| {
-            *message.n_descriptions.get_or_init(|| {
-                let nodes = message.tree.nodes().take(MAX_MEASURED_NODES);
-                nodes.filter(|&id| deserves_line(message, id)).count()
-            })
+    fn description_rows(&self, message: &OpenMessage, width: u16) -> usize {
+        if !wants_spare_lines(&self.tree_options, message, width) {
+            return 0;
+        }
+        *message.n_descriptions.get_or_init(|| {
+            let nodes = message.tree.nodes().take(MAX_MEASURED_NODES);
+            nodes.filter(|&id| deserves_line(message, id)).count()
         })
     }
 

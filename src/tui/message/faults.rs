@@ -5,7 +5,7 @@ use ratatui::style::Style;
 use super::{leaf_index::LeafIndex, open_message::OpenMessage};
 use crate::analysis::model::MisreadRegion;
 use crate::message::tree::{NodeId, NodeProblem, Tree};
-use crate::protocol::event::{Code, Problem, Role, Severity};
+use crate::protocol::event::{Problem, Role};
 use crate::protocol::wire::{BufferId, Span};
 use crate::tui::theme::Theme;
 
@@ -22,7 +22,7 @@ pub(super) struct Faults {
 
 impl Faults {
     pub(super) fn of(tree: &Tree, leaves: &LeafIndex) -> Faults {
-        let Some(cause) = root_cause(tree) else {
+        let Some(cause) = tree.root_cause() else {
             return Faults::default();
         };
         if !tree.is_recovered() {
@@ -30,7 +30,7 @@ impl Faults {
             let rows = Vec::from_iter(leaves.at(tree, span.buffer, span.at));
             return Faults { rows, spans: vec![span], misread: MisreadRegion::of(tree) };
         }
-        let blamed = causes(tree).into_iter().filter_map(|Problem { span, .. }| {
+        let blamed = tree.root_causes().into_iter().filter_map(|Problem { span, .. }| {
             let id = leaves.at(tree, span.buffer, span.at)?;
             (tree.span(id) == *span && tree.fault(id).is_none()).then_some((id, *span))
         });
@@ -50,32 +50,6 @@ impl Faults {
         let key = |span: &Span| (span.buffer, span.end(), span.at);
         self.spans.binary_search_by_key(&(buffer, at, at), key).is_ok()
     }
-}
-
-/// The most likely diagnosis or else the first error. A wrong checksum comes last, because it does
-/// not say which byte is wrong.
-pub(crate) fn root_cause(tree: &Tree) -> Option<&NodeProblem> {
-    let mut problems = tree.independent_problems().map(|(_, found)| found);
-    let diagnosis = problems.find(|found| found.problem.code == Code::Diagnosis);
-    let errors = tree.problems().iter().filter(|found| is_error(&found.problem));
-    diagnosis.or_else(|| errors.min_by_key(|found| found.problem.code == Code::Checksum))
-}
-
-/// Each fault of the diagnosis and each error that it leaves, or else the root cause.
-pub(crate) fn causes(tree: &Tree) -> Vec<&Problem> {
-    let problems = || tree.independent_problems().map(|(_, found)| &found.problem);
-    let mut causes = Vec::from_iter(problems().filter(|it| it.code == Code::Diagnosis));
-    if causes.is_empty() {
-        causes.extend(root_cause(tree).map(|found| &found.problem));
-    } else if tree.is_recovered() {
-        causes.extend(problems().filter(|it| it.code != Code::Diagnosis && is_error(it)));
-    }
-    causes
-}
-
-/// Bytes that the capture lacks are no fault of the message.
-fn is_error(problem: &Problem) -> bool {
-    problem.severity == Severity::Error && problem.code != Code::Gap
 }
 
 impl OpenMessage {

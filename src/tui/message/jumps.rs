@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use super::{error_codes::main_error, faults::root_cause, open_message::OpenMessage};
+use super::{error_codes::main_error, open_message::OpenMessage};
 use crate::message::tree::{NodeId, NodeProblem};
 use crate::protocol::event::{Role, Shape};
 use crate::protocol::wire::BufferId;
@@ -106,7 +106,7 @@ impl OpenMessage {
     /// Selects the bytes at fault without making them the selection of later messages. Returns
     /// false if the message is not malformed.
     pub(super) fn select_blamed(&mut self) -> bool {
-        let Some(cause) = root_cause(&self.tree) else {
+        let Some(cause) = self.tree.root_cause() else {
             return false;
         };
         let (id, byte) = self.place_of(cause);

@@ -52,7 +52,6 @@ pub(super) use decode_as::{describe_interpretation, parse_offset};
 pub(super) use edit_buffer::{EditBuffer, SaveMark};
 pub(super) use editing::head;
 pub(super) use error_codes::{ErrorField, explain_error, main_error};
-pub(super) use faults::{causes, root_cause};
 pub(super) use field_query::{field_column, field_filter};
 pub(super) use highlights::Highlights;
 pub(super) use notes::{cause_lines, draw_notes, has_notes, note_lines, notes_view};

@@ -4,7 +4,6 @@
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
-use super::faults::{causes, root_cause};
 use crate::analysis::model::{Truncation, escape_str, escape_unquoted, range_in};
 use crate::message::tree::Tree;
 use crate::output::render::{
@@ -19,7 +18,7 @@ use crate::tui::{
 const LABEL: &str = "note: ";
 
 pub(crate) fn has_notes(tree: &Tree) -> bool {
-    !tree.notes().is_empty() || root_cause(tree).is_some() || !tree.readings().is_empty()
+    !tree.notes().is_empty() || tree.root_cause().is_some() || !tree.readings().is_empty()
 }
 
 /// The faults of `tree` or else its first error, and the readings of a guess. Lines are wrapped to
@@ -38,7 +37,7 @@ pub(crate) fn cause_lines(tree: &Tree, width: u16) -> Vec<(String, Option<Severi
 }
 
 fn fault_lines(tree: &Tree, width: u16) -> impl Iterator<Item = (String, Option<Severity>)> {
-    causes(tree).into_iter().flat_map(move |cause| {
+    tree.root_causes().into_iter().flat_map(move |cause| {
         let (label, severity) = problem_label(tree, cause);
         let text =
             format!("{label} {}: {}", range_in(tree, cause.span), escape_str(&cause.message));

@@ -8,7 +8,6 @@ use ratatui::layout::{Position, Rect};
 use super::{
     cache::{MessageCache, MessageId},
     draw_grid,
-    faults::root_cause,
     folding::FoldMode,
     hex_editor::EditCursor,
     open_message::OpenMessage,
@@ -228,7 +227,7 @@ impl MessagePanes {
     pub(crate) fn prepare_pasted(&self, decoded: DecodedMessage) -> OpenMessage {
         let mut message = self.prepare(decoded);
         message.is_standalone = true;
-        if message.is_at_start || root_cause(&message.tree).is_some() {
+        if message.is_at_start || message.tree.root_cause().is_some() {
             message.select_blamed_or_root();
         }
         message

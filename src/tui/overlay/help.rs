@@ -1,5 +1,5 @@
-//! The help. It opens with the keys of the focused pane, which are its hints, the tabs, common
-//! tasks and the legend. Its search covers the whole key table and the commands too.
+//! The help. It opens with the keys that work on the screen, and the marks that the screen can show.
+//! Its search covers all keys, marks and commands.
 
 use ratatui::{
     crossterm::event::{KeyCode, KeyEvent, KeyModifiers},
@@ -71,7 +71,9 @@ pub(crate) struct Help {
     pub descriptions: &'static [(Hint, &'static str)],
     /// The symbols on the screen and their meanings.
     pub legend: Vec<(&'static str, String)>,
-    /// Whether the common tasks apply.
+    /// Those of the general legends that apply to the screen.
+    legends: Vec<Legend>,
+    /// Whether the tabs and the common tasks apply.
     pub has_capture: bool,
     /// The keys that stand in for those of the key table during a search.
     pub borrowed_keys: Vec<(Action, Key)>,
@@ -106,6 +108,7 @@ impl Help {
             hints,
             descriptions: &[],
             legend: Vec::new(),
+            legends: Vec::new(),
             has_capture: false,
             borrowed_keys: Vec::new(),
             search: String::new(),
@@ -113,6 +116,12 @@ impl Help {
             shows_all: false,
             selected: 0,
         }
+    }
+
+    /// Explains `legends` before those that it has.
+    pub(crate) fn with_legends(mut self, legends: &[Legend]) -> Help {
+        self.legends.splice(..0, legends.iter().copied());
+        self
     }
 
     /// Handles a key. Returns false if it is not for the search.
@@ -209,13 +218,14 @@ impl Help {
         let legend = ("legend", legend.collect());
         let mut topics = topics(ui, available);
         if !self.shows_all {
-            topics.truncate(N_FIRST_TOPICS);
+            topics.truncate(if self.has_capture { N_FIRST_TOPICS } else { 0 });
             let key = ui.keymap.name_of(Action::Search);
-            let description = "list all keys, commands and tips; type to narrow them";
+            let description = "list all keys, marks, commands and tips; type to narrow them";
             let lines = format_entry(&key, KEY_WIDTH + 1, description, available);
             topics.push(("more", vec![Entry { lines, action: None }]));
         }
-        let legends = legend::ALL.iter().map(|&legend| legend_topic(legend, available));
+        let legends = if self.shows_all { legend::ALL } else { &self.legends };
+        let legends = legends.iter().map(|&legend| legend_topic(legend, available));
         let at = if self.shows_all { N_FIRST_TOPICS } else { topics.len() };
         topics.splice(at..at, legends);
         topics.retain(|(heading, _)| self.has_capture || *heading != TASKS_HEADING);

@@ -1,9 +1,9 @@
 //! The marks and the notation that the help explains.
 
 /// A heading, and under it each symbol with its meaning.
-pub(super) type Legend = (&'static str, &'static [(&'static str, &'static str)]);
+pub(crate) type Legend = (&'static str, &'static [(&'static str, &'static str)]);
 
-const LIST: Legend = (
+pub(crate) const LIST: Legend = (
     "legend of the list",
     &[
         ("! 12", "evidence of a warning or error, which the status line names"),
@@ -21,18 +21,20 @@ const LIST: Legend = (
     ],
 );
 
-const TABLES: Legend = (
+pub(crate) const NAMES: Legend = (
     "legend of names and figures",
     &[
         ("…orders…v2", "a shortened name; a filter accepts it, also with * for …"),
         ("orders?", "the name is inferred: the message has only the topic's id"),
         ("app@…7.25", "a client id that hosts share, with the end of the address"),
         ("≥40, ≤40, ~40", "at least, at most or about 40: a part of the data is unknown"),
-        ("50486*", "a TCP window whose scale factor was not captured"),
     ],
 );
 
-const MESSAGE: Legend = (
+pub(crate) const SEGMENTS: Legend =
+    ("legend of the segments", &[("50486*", "a TCP window whose scale factor was not captured")]);
+
+pub(crate) const MESSAGE: Legend = (
     "legend of the tree and the grid",
     &[
         ("[0x001f, 4B]", "the offset and size of a field"),
@@ -45,4 +47,4 @@ const MESSAGE: Legend = (
     ],
 );
 
-pub(super) const ALL: &[Legend] = &[LIST, TABLES, MESSAGE];
+pub(super) const ALL: &[Legend] = &[LIST, NAMES, SEGMENTS, MESSAGE];

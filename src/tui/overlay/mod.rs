@@ -2,7 +2,7 @@
 
 mod field_details;
 mod help;
-mod legend;
+pub(super) mod legend;
 mod row_details;
 
 use std::sync::{Arc, Mutex};
@@ -360,7 +360,7 @@ impl Overlay {
                 let wait = wait.iter();
                 let wait =
                     wait.flat_map(|it| row_details::wait_lines(it, transfer, width, ui.theme));
-                lines.map(|line| (line, Style::new())).chain(wait).collect()
+                wait.chain(lines.map(|line| (line, Style::new()))).collect()
             }
         }
     }

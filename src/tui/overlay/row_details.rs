@@ -40,11 +40,11 @@ pub(super) fn wait_lines(
     // The name of a short last part extends beyond the bar.
     let [bar, names] = wait.bar(width.saturating_sub("receiving".len()));
     let plain = |line| (line, Style::new());
-    let mut lines = Vec::from([String::new(), wait.to_string()].map(plain));
+    let mut lines = vec![plain(wait.to_string())];
     let sentence = transfer.into_iter().flat_map(|text| textwrap::wrap(text, width));
     lines.extend(sentence.map(|line| plain(line.into_owned())));
     lines.extend([(bar, theme.accent()), (names, theme.dim())]);
-    lines.extend(wait.part_lines().map(plain));
+    lines.extend(wait.part_lines().chain([String::new()]).map(plain));
     lines
 }
 

@@ -10,7 +10,7 @@ use std::{collections::HashMap, ops::Range, sync::Arc};
 
 use super::{
     DecodedMessage, PasteRequest, Pattern, RereadRequest, Step,
-    message::{EditBuffer, ErrorField, MessagePanes, OpenMessage, main_error, root_cause},
+    message::{EditBuffer, ErrorField, MessagePanes, OpenMessage, main_error},
     widgets::scroll_to_show,
 };
 use crate::files::base_name;
@@ -213,7 +213,7 @@ impl Pastes {
             messages.clone().find(|&nth| self.current(nth).1.is_some_and(test))
         };
         first_with(|tree| tree.confidence().is_some() && tree.needs_repair())
-            .or_else(|| first_with(|tree| root_cause(tree).is_some()))
+            .or_else(|| first_with(|tree| tree.root_cause().is_some()))
             .or_else(|| first_with(|tree| worst_problem_text(tree).is_some()))
             .or_else(|| first_with(|tree| main_error(tree).is_some_and(|it| !it.is_protocol_step)))
             .or_else(|| first_with(|tree| main_error(tree).is_some()))
@@ -328,7 +328,7 @@ impl Pastes {
 
     /// The error code that the list names for message `nth`. That of a malformed one may be misread.
     fn listed_error(&self, nth: usize) -> Option<ErrorField> {
-        let tree = self.current(nth).1.filter(|tree| root_cause(tree).is_none())?;
+        let tree = self.current(nth).1.filter(|tree| tree.root_cause().is_none())?;
         main_error(tree).filter(|error| !tree.is_hidden(error.id))
     }
 }
@@ -352,7 +352,7 @@ fn is_unrecognised(tree: &Tree) -> bool {
 
 /// The diagnosis, or else the first of the most severe problems, ignoring notes.
 fn worst_problem_text(tree: &Tree) -> Option<String> {
-    if let Some(cause) = root_cause(tree) {
+    if let Some(cause) = tree.root_cause() {
         return Some(cause.problem.message.clone());
     }
     let problems = tree.problems().iter();

@@ -2,7 +2,7 @@
 
 use jiff::{Timestamp, civil::DateTime, tz::Offset};
 
-use crate::output::render::encodings::Encoding;
+use crate::output::render::{StructureLayout, encodings::Encoding};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, nearest};
 use crate::tui::{PageId, Target, Theme, message::parse_offset, source::tables::model::TableId};
@@ -26,6 +26,8 @@ pub(crate) enum Command {
     Sort(String),
     Search(String),
     Show(PageId),
+    /// Shows the layout of the response of this API version.
+    ShowResponse(ApiKey, i16),
     Table(TableId),
     /// Compares two exchanges or pasted messages, by zero-based index.
     Compare([usize; 2]),
@@ -75,6 +77,7 @@ impl Command {
         !matches!(
             self,
             Command::Show(_)
+                | Command::ShowResponse(..)
                 | Command::Table(_)
                 | Command::Compare(_)
                 | Command::CompareWith(_)
@@ -279,8 +282,18 @@ fn layout(text: &str) -> Result<Command, String> {
         return Ok(Command::Show(PageId::Encoding(encoding)));
     }
     let mut words = text.split([':', ' ']).filter(|word| !word.is_empty());
-    let api = api(words.next().unwrap_or_default())?;
+    let name = words.next().unwrap_or_default();
+    if ApiKey::parse(name).is_none() && StructureLayout::exists(name) {
+        let version = words.next().map(|word| word.trim_start_matches(['v', 'V']).parse());
+        let version = version.transpose().map_err(|_| "expected a version, e.g. 1")?;
+        let plan = StructureLayout::named(name, version).map_err(|error| error.to_string())?.plan;
+        return Ok(Command::Show(PageId::Structure(plan.name, plan.version)));
+    }
+    let api = api(name)?;
     let version = version(api, words.next())?;
+    if Direction::in_name(name) == Some(Direction::Response) {
+        return Ok(Command::ShowResponse(api, version));
+    }
     Ok(Command::Show(PageId::Layout(api, version)))
 }
 

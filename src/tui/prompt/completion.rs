@@ -109,6 +109,12 @@ impl Completer {
         similar.map_or_else(|| Ok(word.to_owned()), Err)
     }
 
+    /// The pattern for a `word` that is only a part of some names. On an open input, it may yet turn
+    /// out to be a whole name.
+    pub(crate) fn expand_part(&self, word: &str, input: InputState) -> Option<Shorthand> {
+        Shorthand::of_part(word, &self.observed).filter(|_| input == InputState::Fixed)
+    }
+
     /// What `word` may stand for, if it was entered before the names of the capture were known, or
     /// resembles none of those that an open input has had so far.
     pub(crate) fn expand_early(&self, word: &str, input: InputState) -> Option<Shorthand> {

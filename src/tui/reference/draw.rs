@@ -1,15 +1,16 @@
-//! Draws the line above a layout: its API, the direction and the versions to choose from.
+//! Draws the lines above a layout: its API, the direction, the versions to choose from, and its facts.
 
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::{LayoutId, MessageLayout};
-use crate::output::render::encodings::has_records;
+use crate::output::render::{embedded_structures, encodings::has_records};
 use crate::tui::widgets::{DrawContext, text_at};
 
 const HEADING: &str = "versions";
 
-const RECORDS_POINTER: &str = "  records: see :layout RecordBatch";
+/// Cells between two facts.
+const GAP: u16 = 2;
 
 pub(crate) fn draw_heading(ui: DrawContext<'_>, id: LayoutId, area: Rect, buffer: &mut Buffer) {
     let LayoutId::Message(id) = id else {
@@ -30,9 +31,20 @@ pub(crate) fn draw_heading(ui: DrawContext<'_>, id: LayoutId, area: Rect, buffer
         let style = if version == id.version { Style::new() } else { ui.theme.dim() };
         x = text_at(buffer, area, x, 0, &label(id, version), style);
     }
-    let fits = usize::from(x) + RECORDS_POINTER.len() <= usize::from(area.width);
-    if fits && has_records(id.api, id.version) {
-        text_at(buffer, area, x, 0, RECORDS_POINTER, ui.theme.dim());
+    let pointer = if has_records(id.api, id.version) {
+        Some("records: see :layout RecordBatch".to_owned())
+    } else {
+        let structures = embedded_structures(id.api, id.version);
+        structures.first().map(|name| format!("embedded: see :layout {name}"))
+    };
+    let room = usize::from(area.width.saturating_sub(x + GAP));
+    if let Some(pointer) = pointer.filter(|pointer| pointer.len() <= room) {
+        text_at(buffer, area, x + GAP, 0, &pointer, ui.theme.dim());
+    }
+    let mut x = 1;
+    for (name, value) in id.facts().into_iter().flatten() {
+        x = text_at(buffer, area, x, 1, name, ui.theme.dim());
+        x = text_at(buffer, area, x + 1, 1, &value, Style::new()) + GAP;
     }
 }
 

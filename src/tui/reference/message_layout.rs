@@ -1,13 +1,17 @@
 //! One version of a request or response in the reference.
 
 use super::LayoutPage;
-use crate::output::render::{Palette, WireBoxes, framed_tree, layout_tree, notations, schema_text};
+use crate::output::render::{
+    Palette, WireBoxes, framed_tree, layout_tree, notations, schema_text, smallest_frame,
+};
 use crate::protocol::encode::example_frame;
-use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::protocol::schema::{
+    ApiKey, Catalogue, Direction, request_header_version, response_header_version,
+};
 use crate::tui::{
     DecodedMessage, PageId, PageText, Side,
     message::OpenMessage,
-    source::{record_link, reference_page},
+    source::{content_links, reference_page},
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -64,7 +68,7 @@ impl MessageLayout {
             (LayoutPage::WireDiagram, _) => {
                 let _ = boxes.message(&mut text, self.api, direction, self.version);
                 let mut page = PageText::wrapped(title("wire diagram"), &text, width);
-                page.lines.splice(0..0, record_link(self.api, self.version));
+                page.lines.splice(0..0, content_links(self.api, self.version));
                 page
             }
             (LayoutPage::Schema, Some(plan)) => {
@@ -74,6 +78,29 @@ impl MessageLayout {
                 PageText::plain(title("schema"), &text)
             }
         }
+    }
+
+    /// What the documented page opens with: the key, the flexible versions, the headers and the sizes.
+    pub(super) fn facts(self) -> Option<[(&'static str, String); 4]> {
+        let catalogue = Catalogue::current();
+        let [request, response] = [Direction::Request, Direction::Response].map(|direction| {
+            let definition = catalogue.api(self.api, direction)?;
+            let frame = if self.is_example {
+                example_frame(catalogue, catalogue.api_plan(self.api, direction, self.version)?)
+            } else {
+                smallest_frame(catalogue, self.api, direction, self.version)
+            };
+            Some((definition, frame?.len()))
+        });
+        let ((request, request_len), (response, response_len)) = request.zip(response)?;
+        let request_header = request_header_version(request, self.version);
+        let response_header = response_header_version(response, self.version);
+        Some([
+            ("key", self.api.0.to_string()),
+            ("flexible", request.flexible.to_string()),
+            ("headers", format!("req v{request_header}, resp v{response_header}")),
+            ("sizes", format!("req {request_len} B, resp {response_len} B")),
+        ])
     }
 
     pub(super) fn versions(self) -> Vec<i16> {

@@ -60,6 +60,19 @@ impl LayoutId {
         }
     }
 
+    pub(super) fn side(self) -> Side {
+        self.message().map_or(Side::Request, |it| it.side)
+    }
+
+    pub(super) fn on_side(self, side: Side) -> LayoutId {
+        self.message().map_or(self, |it| LayoutId::Message(MessageLayout { side, ..it }))
+    }
+
+    /// The title, and for a message its facts.
+    pub(super) fn heading_rows(self) -> u16 {
+        1 + u16::from(self.message().is_some())
+    }
+
     pub(super) fn kind(self) -> &'static str {
         if self.message().is_some_and(|it| it.is_example) { "example" } else { "layout" }
     }
@@ -100,23 +113,39 @@ impl LayoutId {
 }
 
 impl EditedLayouts {
-    /// Shows message `id` in `panes`, with any earlier edits.
+    /// Shows message `id` in `panes` with the other side of its API, both with any earlier edits.
     pub(super) fn open(&mut self, id: LayoutId, panes: &mut MessagePanes) {
-        let message = self.0.remove(&id).or_else(|| {
+        let first = self.take(id.on_side(Side::Request), panes);
+        let second = id.message().and_then(|_| self.take(id.on_side(Side::Response), panes));
+        match (first, second) {
+            (Some(request), Some(response)) => {
+                panes.open_pair(request, response);
+                if id.side() == Side::Response {
+                    panes.swap_pair();
+                }
+                panes.apply_pending_jump();
+            }
+            (only, _) => panes.open_pasted(only),
+        }
+    }
+
+    fn take(&mut self, id: LayoutId, panes: &MessagePanes) -> Option<OpenMessage> {
+        self.0.remove(&id).or_else(|| {
             let mut message = panes.prepare_unfolded(id.decode()?);
             message.label = Some(id.kind().to_owned());
             if id.message().is_some_and(|it| !it.is_example) {
                 message.unedited_wording = Wording::Sample;
             }
             Some(message)
-        });
-        panes.open_pasted(message);
+        })
     }
 
-    /// Takes message `id` out of `panes`, and keeps it if it has been edited.
+    /// Takes the messages of `id` out of `panes`, and keeps those that have been edited.
     pub(super) fn close(&mut self, id: LayoutId, panes: &mut MessagePanes) {
-        let edited = panes.take_pasted().filter(|it| !it.is_unmodified());
-        self.0.extend(edited.map(|message| (id, message)));
+        for (side, message) in panes.take_pair() {
+            let edited = message.filter(|it| !it.is_unmodified());
+            self.0.extend(edited.map(|message| (id.on_side(side), message)));
+        }
     }
 
     pub(super) fn has_edits(&self) -> bool {

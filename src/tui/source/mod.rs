@@ -38,7 +38,7 @@ pub(super) use pattern::MAX_MATCHES;
 pub use pattern::{Hit, MatchCount, Matches, Pattern, Skipped};
 pub(crate) use query::SLOWEST_FIRST;
 pub use query::{Query, QueryResult};
-pub(super) use reference_pages::{record_link, reference_page};
+pub(super) use reference_pages::{content_links, reference_page};
 pub(super) use row_info::RowInfo;
 pub(crate) use segments::SegmentSource;
 pub use session::SessionSource;

@@ -13,6 +13,8 @@ pub enum PageId {
     Notes,
     /// The documented layout of one API version.
     Layout(ApiKey, i16),
+    /// One version of a structure that is no message.
+    Structure(&'static str, i16),
     /// The differences between two versions of an API.
     Diff(ApiKey, i16, i16),
     /// One error code.

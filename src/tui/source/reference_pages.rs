@@ -5,7 +5,7 @@ use std::fmt::Write;
 use super::page::{PageId, PageText, TextLine};
 use crate::analysis::model::Truncation;
 use crate::output::render::{
-    Glyphs, Palette, Prose, VersionDiff, WireBoxes,
+    Glyphs, Palette, Prose, StructureLayout, VersionDiff, WireBoxes, embedded_structures,
     encodings::{Encoding, has_records},
     wrap,
 };
@@ -30,9 +30,16 @@ pub(crate) fn reference_page(view: &PageId, width: usize) -> Option<PageText> {
                 Palette::Ansi,
             );
             let mut page = PageText::plain(format!("{api} v{version}"), &text);
-            page.lines.splice(0..0, record_link(api, version));
+            page.lines.splice(0..0, content_links(api, version));
             page.lines.splice(0..0, adjacent_versions(api, version));
             page
+        }
+        PageId::Structure(name, version) => {
+            let (mut text, columns) = (String::new(), PageText::line_width(width));
+            let boxes = WireBoxes { columns, glyphs: Glyphs::Unicode, palette: Palette::Ansi };
+            let layout = StructureLayout::named(name, Some(version)).ok()?;
+            let _ = layout.page(&mut text, Truncation::Fit(columns), Some(boxes), Palette::Ansi);
+            PageText::plain(format!("{name} v{version}"), &text)
         }
         PageId::Diff(api, from, to) => {
             let mut text = String::new();
@@ -51,13 +58,24 @@ pub(crate) fn reference_page(view: &PageId, width: usize) -> Option<PageText> {
     })
 }
 
-/// A link to the format of records, if the API has any.
-pub(crate) fn record_link(api: ApiKey, version: i16) -> Vec<TextLine> {
-    if !has_records(api, version) {
-        return Vec::new();
+/// Links to the format of records and to the structures that the bytes fields of an API hold.
+pub(crate) fn content_links(api: ApiKey, version: i16) -> Vec<TextLine> {
+    let structures = embedded_structures(api, version).into_iter().filter_map(|name| {
+        let version = StructureLayout::named(name, None).ok()?.plan.version;
+        Some(TextLine::to(
+            format!("{name}: an embedded structure"),
+            PageId::Structure(name, version),
+        ))
+    });
+    let mut lines = Vec::from_iter(structures);
+    if has_records(api, version) {
+        let page = PageId::Encoding(Encoding::RecordBatch);
+        lines.push(TextLine::to("RecordBatch: the format of Records", page));
     }
-    let page = PageId::Encoding(Encoding::RecordBatch);
-    vec![TextLine::to("RecordBatch: the format of Records", page), TextLine::default()]
+    if !lines.is_empty() {
+        lines.push(TextLine::default());
+    }
+    lines
 }
 
 /// Links to the adjacent versions of an API and to their diffs.

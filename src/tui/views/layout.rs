@@ -9,7 +9,7 @@ use super::{
     panes,
 };
 use crate::tui::{
-    Pane, Side, Step,
+    Pane, Step,
     comparison::Operand,
     keys::{Action, Hint},
     layout::ListShare,
@@ -32,8 +32,19 @@ impl LayoutView {
         LayoutView { id, loan }
     }
 
+    /// The active message. A click or the key for the next pane can change its side.
+    fn id(&self, shared: &Shared) -> LayoutId {
+        self.id.on_side(shared.panes.active_side())
+    }
+
     /// Shows another message, and keeps the focus and the zoom.
     pub(crate) fn show(&mut self, id: LayoutId, shared: &mut Shared) {
+        if id == self.id.on_side(id.side()) {
+            if id.side() != shared.panes.active_side() {
+                shared.panes.swap_pair();
+            }
+            return;
+        }
         shared.edited_layouts.close(self.id, &mut shared.panes);
         shared.edited_layouts.open(id, &mut shared.panes);
         self.id = id;
@@ -52,7 +63,7 @@ impl View for LayoutView {
     }
 
     fn perform(&mut self, action: Action, shared: &mut Shared, frame: &Frame) -> Option<Response> {
-        if let Some(response) = change(self.id, None, action, shared) {
+        if let Some(response) = change(self.id(shared), None, action, shared) {
             return Some(response);
         }
         match action {
@@ -64,6 +75,12 @@ impl View for LayoutView {
                 match id.changes() {
                     Some(page) => return Some(Response::Page(page)),
                     None => shared.notify(format!("{} has only this version", id.api)),
+                }
+            }
+            Action::BothSides => {
+                shared.layout.side_by_side = frame.content.is_paired.then_some(false);
+                if !frame.content.is_paired && self.panes(shared).is_some_and(|it| !it.is_paired) {
+                    shared.notify("the request and the response do not fit together");
                 }
             }
             Action::NextHit => panes::find_in_message(Step::Forward, shared),
@@ -78,16 +95,19 @@ impl View for LayoutView {
         shared.layout.back().then_some(Response::NONE)
     }
 
-    fn on_mouse(&mut self, input: MouseInput, area: Rect, _: &mut Shared) -> Response {
+    fn on_mouse(&mut self, input: MouseInput, area: Rect, shared: &mut Shared) -> Response {
         let MouseInput::Click { at, .. } = input else {
             return Response::NONE;
         };
-        let chosen = self.id.message().and_then(|id| version_at(id, area, at.x));
+        if at.y != area.y {
+            return Response::NONE;
+        }
+        let chosen = self.id(shared).message().and_then(|id| version_at(id, area, at.x));
         chosen.map_or(Response::NONE, |id| Response::Layout(LayoutId::Message(id), None))
     }
 
     fn hints(&self, shared: &Shared, _: &Frame) -> Vec<Hint> {
-        hints(self.id, shared)
+        hints(self.id(shared), shared)
     }
 
     fn help(&self, shared: &Shared, hints: Vec<Hint>) -> Help {
@@ -95,17 +115,21 @@ impl View for LayoutView {
     }
 
     fn draw(&self, shared: &Shared, frame: &Frame, buffer: &mut Buffer) {
-        draw_heading(shared.draw_context(), self.id, frame.areas.exchanges, buffer);
+        draw_heading(shared.draw_context(), self.id(shared), frame.areas.exchanges, buffer);
     }
 
     fn panes(&self, shared: &Shared) -> Option<PaneContent> {
+        let heading_rows = self.id.heading_rows();
+        let whole_pair =
+            shared.layout.whole_pair(heading_rows, |width| shared.panes.pair_rows(width));
         Some(PaneContent {
             message: None,
-            side: self.id.message().map_or(Side::Request, |it| it.side),
+            side: shared.panes.active_side(),
             is_captured: false,
-            is_paired: false,
+            is_paired: whole_pair.is_some(),
+            whole_pair,
             is_fitted: true,
-            list_share: ListShare::Heading,
+            list_share: ListShare::Heading(heading_rows),
             has_list: false,
             ..PaneContent::of_list(shared)
         })

@@ -19,7 +19,7 @@ use crate::tui::{
     layers::{ChosenSort, Place},
     layout::ListShare,
     message::MessageId,
-    overlay::Help,
+    overlay::{Help, legend},
     prompt::Command,
     shared::Shared,
     source::records::RowFields,
@@ -308,7 +308,12 @@ impl View for LinkedView {
     }
 
     fn help(&self, shared: &Shared, hints: Vec<Hint>) -> Help {
-        panes::help("table", shared, hints)
+        let help = panes::help("table", shared, hints);
+        match self.link {
+            Link::Segments(..) => help.with_legends(&[legend::SEGMENTS]),
+            Link::Comparison(_) => help,
+            _ => help.with_legends(&[legend::NAMES]),
+        }
     }
 
     fn draw(&self, shared: &Shared, frame: &Frame, buffer: &mut Buffer) {
@@ -332,6 +337,7 @@ impl View for LinkedView {
             side,
             is_captured: !is_comparison,
             is_paired: is_comparison && shared.layout.allows_compared_pair(),
+            whole_pair: None,
             is_fitted: false,
             list_len: self.pane.table(&shared.tables).map_or(0, |table| table.len()),
             list_share,

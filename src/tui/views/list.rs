@@ -25,7 +25,7 @@ use crate::tui::{
     layout::LIST_HEADER_ROWS,
     list::{Hidden, ListWidget},
     message::OpenMessage,
-    overlay::Help,
+    overlay::{Help, legend},
     shared::{Notice, Shared},
     source::{records::RowFields, tables::model::SegmentScope},
     tab::Tab,
@@ -175,7 +175,11 @@ impl View for ListView {
         if shared.has_packets() && shared.layout.focus == Pane::Exchanges {
             hints.extend(RARE_KEYS);
         }
-        panes::help(&format!("{} list", shared.list.unit.singular()), shared, hints)
+        let help = panes::help(&format!("{} list", shared.list.unit.singular()), shared, hints);
+        if shared.list.has_batches() {
+            return help;
+        }
+        help.with_legends(&[legend::LIST, legend::NAMES])
     }
 
     fn draw(&self, shared: &Shared, frame: &Frame, buffer: &mut Buffer) {

@@ -31,7 +31,7 @@ use super::{
     export::ListedRows,
     keys::{Action, Hint},
     layers::{ChosenSort, Place},
-    layout::{Areas, ListShare},
+    layout::{Areas, ListShare, WholePair},
     message::MessageId,
     overlay::Help,
     prompt::Command,
@@ -302,8 +302,10 @@ pub(super) struct PaneContent {
     pub side: Side,
     /// Whether the panes show `message`, and not a pasted or made-up one.
     pub is_captured: bool,
-    /// Whether two messages are side by side.
+    /// Whether two messages are shown.
     pub is_paired: bool,
+    /// How they fit, if they are sized to their contents.
+    pub whole_pair: Option<WholePair>,
     /// Whether the panes are sized to the message, which suits one that stands alone.
     pub is_fitted: bool,
     pub list_len: usize,
@@ -323,6 +325,7 @@ impl PaneContent {
             side,
             is_captured: true,
             is_paired: shared.layout.allows_pair() && !shared.list.has_batches(),
+            whole_pair: None,
             is_fitted: false,
             list_len: shared.list.len(),
             list_share: ListShare::Normal,

@@ -7,7 +7,7 @@ use crate::tui::{
     keys::{Action, Hint},
     layout::{ListShare, MIN_PAIR_WIDTH},
     message::{MessageId, OpenMessage, describe_interpretation},
-    overlay::{Help, Overlay},
+    overlay::{Help, Overlay, legend},
     prompt::PromptKind,
     shared::{Notice, Shared},
     widgets::DrawContext,
@@ -237,7 +237,8 @@ pub(super) fn help(list_name: &str, shared: &Shared, hints: Vec<Hint>) -> Help {
         Pane::Tree => "object tree",
         Pane::Grid => "hex grid",
     };
-    Help::new(name, shared.layout.focus, hints)
+    let help = Help::new(name, shared.layout.focus, hints);
+    if shared.panes.message().is_some() { help.with_legends(&[legend::MESSAGE]) } else { help }
 }
 
 /// Message `id` of the input, with its edits if it is open.

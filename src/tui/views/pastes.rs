@@ -28,6 +28,15 @@ use crate::tui::{
 /// On a lower screen, the list of a pasted exchange gives its rows to a diagnosis until it gets the focus.
 const MIN_HEIGHT_FOR_BOTH: u16 = 30;
 
+/// The keys that the help lists, although the hints have no room for them.
+const RARE_KEYS: [Hint; 5] = [
+    (&[Action::Compare], "compare"),
+    (&[Action::Inspect], "inspect"),
+    (&[Action::Undo], "undo"),
+    (&[Action::Tab(Tab::Reference)], "reference"),
+    COMMAND,
+];
+
 /// While it is open, the selected message is in the panes.
 #[derive(Debug)]
 pub(crate) struct PastesView {
@@ -334,7 +343,8 @@ impl View for PastesView {
         hints
     }
 
-    fn help(&self, shared: &Shared, hints: Vec<Hint>) -> Help {
+    fn help(&self, shared: &Shared, mut hints: Vec<Hint>) -> Help {
+        hints.extend(Vec::from_iter(RARE_KEYS.into_iter().filter(|key| !hints.contains(key))));
         panes::help("pasted messages", shared, hints)
     }
 
@@ -355,7 +365,7 @@ impl View for PastesView {
             && layout.enlarged() != Pane::Exchanges
             && self.pastes.is_one_faulty_exchange()
         {
-            ListShare::Heading
+            ListShare::Heading(1)
         } else {
             ListShare::Normal
         };

@@ -13,7 +13,7 @@ use crate::tui::{
     export::ListedRows,
     keys::{Action, Hint},
     layers::{ChosenSort, Place},
-    overlay::Help,
+    overlay::{Help, legend},
     prompt::{Command, PromptKind},
     shared::Shared,
     source::records::{RecordRow, RowFields},
@@ -111,7 +111,7 @@ impl View for RecordsView {
     }
 
     fn help(&self, shared: &Shared, hints: Vec<Hint>) -> Help {
-        Help::new("records tab", self.bound_pane(shared), hints)
+        Help::new("records tab", self.bound_pane(shared), hints).with_legends(&[legend::NAMES])
     }
 
     fn draw(&self, shared: &Shared, frame: &Frame, buffer: &mut Buffer) {

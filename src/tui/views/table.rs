@@ -13,7 +13,7 @@ use crate::tui::{
     export::ListedRows,
     keys::{Action, Hint},
     layers::{ChosenSort, Place},
-    overlay::Help,
+    overlay::{Help, legend},
     prompt::{Command, PromptKind},
     reference::LayoutId,
     shared::Shared,
@@ -218,7 +218,7 @@ impl View for TableView {
         if is_timeline_focused.is_some() {
             help.legend = timeline::help::legend();
         }
-        help
+        if self.tab == Tab::Reference { help } else { help.with_legends(&[legend::NAMES]) }
     }
 
     /// The details of the selected row may run on into the blank rows of the status.

@@ -5,6 +5,7 @@ use kafscope::internals::tui::SessionSource;
 use crate::support::{
     tui_session::Session,
     tui_shop::{shop, source},
+    tui_tree::Tui,
 };
 
 fn after(keys: &str, width: u16) -> Session<SessionSource<'static>> {
@@ -113,4 +114,26 @@ fn the_footer_has_help_filter_and_search_at_every_width() {
             "{screen}"
         );
     }
+}
+
+#[test]
+fn the_help_explains_only_the_marks_of_its_screen() {
+    let help = |keys: &str| {
+        let mut session = Session::on(source(&shop()), 120, 100);
+        session.press(keys);
+        session.screen(120, 100)
+    };
+    let [list, table, segments] = ["?", "4 ?", "K ?"].map(help);
+    assert!(list.contains("sparkline") && !list.contains("TCP window"), "{list}");
+    assert!(table.contains("a shortened name") && !table.contains("sparkline"), "{table}");
+    assert!(segments.contains("TCP window"), "{segments}");
+    assert!(help("4 ? / w i n d o w").contains("TCP window"));
+}
+
+#[test]
+fn the_help_of_a_paste_has_its_rare_keys_and_no_tabs() {
+    let mut tui = Tui::pasted("0000000e002a000200000000000000020100", 120, 100);
+    tui.press("?").line("compare");
+    tui.lacks("common tasks");
+    tui.lacks("sparkline");
 }

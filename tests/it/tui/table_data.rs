@@ -261,3 +261,37 @@ fn the_reference_needs_no_capture() {
     tui.press("q <tab>");
     assert_line(&tui, &["3 UNKNOWN_TOPIC_OR_PARTITION yes"]);
 }
+
+#[test]
+fn the_findings_say_what_the_filter_hides() {
+    let mut tui = open("samples/slow-consumer.pcap.zst");
+    tui.enter("f", "Produce");
+    tui.press("3");
+    assert_line(&tui, &["the filter hides 1 warning"]);
+}
+
+#[test]
+fn a_part_of_a_name_is_applied_as_a_pattern() {
+    let mut tui = open("samples/cluster.pcap.zst");
+    tui.enter("f", "paym");
+    assert_line(&tui, &["*paym*"]);
+    for word in ["aymen-0", "0.0.1"] {
+        let mut tui = open("samples/cluster.pcap.zst");
+        tui.enter("f", word);
+        assert!(!lines(&tui)[0].contains('*'), "{}", tui.screen(80, 24));
+    }
+}
+
+#[test]
+fn each_role_has_a_column_for_each_setting() {
+    let mut tui = open("samples/cluster.pcap.zst");
+    tui.press("4");
+    for _ in 0..8 {
+        tui.press("<tab>");
+    }
+    assert_line(&tui, &["client id", "acks"]);
+    assert_line(&tui, &["checkout", "all"]);
+    tui.press("<tab>");
+    assert_line(&tui, &["client id", "isolation", "max.wait"]);
+    assert_line(&tui, &["billing", "500"]);
+}

@@ -17,6 +17,7 @@ use crate::analysis::check::{Entry, Extent, check_logs};
 use crate::analysis::query::Filter;
 use crate::analysis::stats::timeline::{Selection, Timeline};
 use crate::output::render::{coverage_lines, encrypted_share};
+use crate::protocol::event::{Severity, counted};
 use crate::source::log_segment::BatchIndex;
 use crate::source::session::{Exchange, Index, Session};
 use crate::tui::source::{
@@ -136,7 +137,10 @@ fn of_capture(
         let input = TableInput { filter, ..input };
         match id {
             TableId::Findings if input.is_filtered => {
-                of_findings(&Findings::of(input), input.index)
+                let selected = Findings::of(input);
+                let mut built = of_findings(&selected, input.index);
+                built.data.note = hidden_findings(&Analysis::of(input).findings, &selected);
+                built
             }
             TableId::Findings => {
                 let analysis = Analysis::of(input);
@@ -150,6 +154,18 @@ fn of_capture(
             _ => capture_table(input, id).into(),
         }
     })
+}
+
+/// Says how many errors and warnings of the `whole` capture the `selected` exchanges lack.
+fn hidden_findings(whole: &Findings, selected: &Findings) -> Option<String> {
+    let hidden = [Severity::Error, Severity::Warning].into_iter().filter_map(|severity| {
+        let count =
+            |of: &Findings| of.entries.iter().filter(|it| it.severity() == severity).count();
+        let n_hidden = count(whole).saturating_sub(count(selected));
+        (n_hidden > 0).then(|| counted(n_hidden, severity.name()))
+    });
+    let hidden = Vec::from_iter(hidden);
+    (!hidden.is_empty()).then(|| format!("the filter hides {}", hidden.join(" and ")))
 }
 
 fn of_findings(findings: &Findings, index: &Index) -> BuiltTable {
@@ -229,7 +245,7 @@ fn of_logs(
             let entries: Arc<[Entry]> = found.into_iter().map(Entry::from).collect();
             of_entries(&entries, None, false)
         }
-        TableId::Stats(_) | TableId::Versions | TableId::Settings => {
+        TableId::Stats(_) | TableId::Versions | TableId::Settings(_) => {
             segment_statistics(batches, stop).into()
         }
         _ => placeholder("this view applies only to captures"),

@@ -27,7 +27,7 @@ mod values;
 use crate::analysis::history::ExchangeFilter;
 use crate::analysis::query::Filter;
 use crate::analysis::stats::By;
-use crate::output::render::{settings_table, versions_table};
+use crate::output::render::{role_settings_table, versions_table};
 use crate::source::session::{Index, Session};
 use model::{Detail, Sizing, TableColumn, TableData, TableId, TableRow};
 
@@ -69,8 +69,8 @@ pub(crate) fn capture_table(input: TableInput<'_>, id: &TableId) -> TableData {
         TableId::Versions => {
             topics::account(versions_table(input.session, input.index, input.keep))
         }
-        TableId::Settings => {
-            topics::account(settings_table(input.session, input.index, input.keep))
+        TableId::Settings(role) => {
+            topics::account(role_settings_table(input.session, input.index, input.keep, *role))
         }
         TableId::Topic(name, table) => topics::of_topic(input, name, *table),
         TableId::Groups => groups::groups(input),

@@ -5,7 +5,10 @@
 use std::{ops::Range, sync::Arc};
 
 use super::evidence::EvidenceList;
-use crate::analysis::{check::SegmentRef, stats::By};
+use crate::analysis::{
+    check::SegmentRef,
+    stats::{By, settings::Role},
+};
 use crate::output::render::wording::TextTable;
 use crate::protocol::event::Text;
 use crate::tui::source::{exchanges::Side, page::PageId};
@@ -22,8 +25,8 @@ pub(crate) enum TableId {
     Stats(By),
     /// Which clients use which API versions.
     Versions,
-    /// How each client is configured.
-    Settings,
+    /// How each client with this role is configured.
+    Settings(Role),
     /// What changed in the traffic.
     Changes,
     /// A table about the topic with this name.
@@ -90,7 +93,10 @@ impl TableId {
     }
 
     pub(crate) fn is_statistics(&self) -> bool {
-        matches!(self, TableId::Stats(_) | TableId::Versions | TableId::Settings | TableId::Changes)
+        matches!(
+            self,
+            TableId::Stats(_) | TableId::Versions | TableId::Settings(_) | TableId::Changes
+        )
     }
 
     /// Whether the table is shown above the tree and the grid, which follow its selection.
@@ -116,7 +122,10 @@ impl TableId {
                 ("error", TableId::Stats(By::Error)),
                 ("time", TableId::Stats(By::Time)),
                 ("version", TableId::Versions),
-                ("settings", TableId::Settings),
+                ("producers", TableId::Settings(Role::Producer)),
+                ("consumers", TableId::Settings(Role::Consumer)),
+                ("members", TableId::Settings(Role::Member)),
+                ("others", TableId::Settings(Role::Other)),
                 ("changes", TableId::Changes),
             ],
             TableId::Topic(name, _) => {

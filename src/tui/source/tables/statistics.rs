@@ -74,8 +74,10 @@ pub(super) fn extended(
     mut extend: impl FnMut(&Row, &mut TableRow) -> bool,
 ) -> TableData {
     let (session, index, keep) = (input.session, input.index, input.keep);
-    let stats =
+    let mut stats =
         stats(session, index, keep, by, Sort::Exchanges, TIME_BUCKETS, InferredTopics::ByName);
+    let until = input.filter.and_then(|filter| filter.until(session, index));
+    stats.add_replication(session, index, until, |_| true);
     let stats = Arc::new(stats);
     let mut rows = Vec::new();
     for (table_idx, table) in stats.tables.iter().enumerate() {
@@ -253,6 +255,13 @@ fn subject_details(row: &Row) -> Vec<Detail> {
         Key::Host(_) => {
             let ids = cells::list(row.client_ids.iter().map(|id| Text::name(id)));
             cells::details([("client ids", ids)])
+        }
+        Key::Partition(..) if row.replication.is_some() => {
+            let cells =
+                wording::key_columns(By::Partition).into_iter().zip(wording::key_cells(row));
+            let facts = cells.skip(1).filter(|(_, cell)| cell.has_value());
+            let facts = facts.map(|(column, cell)| format!("{} {}", column.title, cell.text));
+            vec![Detail::new("metadata", Vec::from_iter(facts).join("; "))]
         }
         _ => Vec::new(),
     }

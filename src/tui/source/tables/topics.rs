@@ -10,7 +10,10 @@ use serde_json::{Value as Json, json};
 use super::{
     TableInput,
     cells::{details, list, names, text, text_column},
-    model::{ExchangeSet, RowTarget, RowValues, TableData, TableId, TableRow, TopicTable},
+    model::{
+        Detail, ExchangeSet, RowTarget, RowValues, SortOrder, TableCell, TableData, TableId,
+        TableRow, Tone, TopicTable,
+    },
     statistics::extended,
 };
 use crate::analysis::check;
@@ -118,22 +121,30 @@ fn partitions(input: TableInput<'_>, name: &str) -> TableData {
     let input = TableInput { keep: &keep, ..input };
     let (mut indexes, mut n_counted) = (Vec::new(), 0);
     let columns = wording::key_columns(By::Partition);
+    let state = columns.iter().position(|column| column.title == wording::PARTITION_STATE);
+    let (n_keys, mut has_trouble) = (columns.len(), false);
     let mut data = extended(input, &[By::Topic, By::Partition], columns, |row, shown| {
         shown.target = Some(RowTarget::Filter(topic_filter(name)));
         match &row.key {
             Key::Topic(topic) if **topic == *name => {
-                shown.cells = vec![text("all")];
+                // It stays on top if the rows are sorted by their state.
+                shown.cells = vec![text("all"), TableCell::number("", i64::MAX)];
+                shown.cells.resize(n_keys, TableCell::missing());
                 indexes.push(None);
                 true
             }
             Key::Partition(topic, index) => {
                 n_counted += row.tally.exchanges;
+                has_trouble |= **topic == *name && row.partition_trouble().is_some();
                 indexes.extend((**topic == *name).then_some(Some(*index)));
                 **topic == *name
             }
             _ => false,
         }
     });
+    if has_trouble {
+        data.sort = state.map(|column| SortOrder { column, is_descending: true });
+    }
     if n_counted > MAX_PARTITION_EXCHANGES {
         let note = "too many exchanges to list by partition: a row opens those of the topic";
         data.note = Some(note.to_owned());
@@ -144,7 +155,9 @@ fn partitions(input: TableInput<'_>, name: &str) -> TableData {
         if let Some(index) = index {
             let label = format!("partition {}-{index}", escape_str(name));
             let own = numbers.remove(&(name.into(), index)).unwrap_or_default();
-            row.target = Some(RowTarget::Exchanges(ExchangeSet::of_numbers(label, own)));
+            if !own.is_empty() {
+                row.target = Some(RowTarget::Exchanges(ExchangeSet::of_numbers(label, own)));
+            }
         }
     }
     data
@@ -153,6 +166,7 @@ fn partitions(input: TableInput<'_>, name: &str) -> TableData {
 pub(super) fn account(table: AccountTable) -> TableData {
     let table = table.for_text(|_| true);
     let title = counted(table.rows.len(), table.noun).into();
+    let note = table.note.map(|note| Detail::new("", note).toned(Tone::Dim));
     let rows = table.rows.into_iter().map(|row| {
         let first = row.cells.first().map_or("", |cell| &cell.text);
         let exchanges = ExchangeSet::of_numbers(first, row.exchanges);
@@ -160,7 +174,7 @@ pub(super) fn account(table: AccountTable) -> TableData {
             id: row.id,
             cells: row.cells,
             values: RowValues::new(move || row.json.clone()),
-            details: details(row.details),
+            details: details(row.details).into_iter().chain(note.clone()).collect(),
             target: (!exchanges.members.is_empty()).then_some(RowTarget::Exchanges(exchanges)),
             ..TableRow::default()
         }
@@ -169,7 +183,6 @@ pub(super) fn account(table: AccountTable) -> TableData {
         title,
         columns: table.columns,
         rows: rows.collect(),
-        note: table.note,
         placeholder: format!("the capture shows no {}", table.noun),
         ..TableData::default()
     }

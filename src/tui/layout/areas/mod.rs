@@ -3,10 +3,14 @@
 use ratatui::layout::{Constraint, Layout, Position, Rect};
 
 use super::{
-    FULL_TREE_WIDTH, GRID_HEADER_ROWS, LIST_HEADER_ROWS, LayoutContent, ListShare, Pane,
-    ScreenLayout, TREE_HEADER_ROWS,
+    FULL_TREE_WIDTH, GRID_HEADER_ROWS, LIST_HEADER_ROWS, LayoutContent, ListShare, MessageRows,
+    Pane, ScreenLayout, TREE_HEADER_ROWS,
 };
 use crate::tui::Side;
+
+mod inspector;
+
+use inspector::{INSPECTOR_HEIGHT, inspector_fits_beside, place_inspector};
 
 /// From this width, the widest grid fits beside a tree that keeps its columns.
 const GRID_BESIDE_TREE_WIDTH: u16 = FULL_TREE_WIDTH + 82;
@@ -55,6 +59,10 @@ impl Areas {
         self.other.contains(at) || self.other_grid.contains(at)
     }
 
+    pub(super) fn is_side_by_side(&self) -> bool {
+        !self.other.is_empty() && self.other.x != self.tree.x
+    }
+
     /// The left (request) and right (response) trees.
     pub(super) fn pair(&self) -> (Rect, Rect) {
         match self.active_side {
@@ -87,18 +95,6 @@ const MIN_HEIGHT_BELOW_LARGE_LIST: u16 = 14;
 /// Minimum height of the tree when the grid grows to match the inspector.
 const MIN_TREE_HEIGHT_WITH_INSPECTOR: u16 = 6;
 
-/// Width of the inspector, which shows both byte orders.
-const INSPECTOR_WIDTH: u16 = 56;
-
-/// Beside the grid, it may be as narrow as a UUID and its label.
-const MIN_INSPECTOR_WIDTH: u16 = 42;
-
-/// Height of the inspector: a title and one row per type.
-const INSPECTOR_HEIGHT: u16 = 17;
-
-/// From this width, a pane stays usable while the inspector covers part of it.
-const INSPECTOR_OVERLAP_WIDTH: u16 = INSPECTOR_WIDTH + 20;
-
 /// Minimum width in which the selected field is shown beside the grid.
 const MIN_FIELD_WIDTH: u16 = 32;
 
@@ -110,8 +106,7 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
     let area = layout.screen();
     // A screen this small shows only the focused pane.
     let tiny = area.height < 12 || area.width < 40;
-    let bars = if area.height < 6 { 0 } else { 1 };
-    let status = if area.height >= 20 { 2 } else { bars };
+    let (status, bars) = bar_heights(area.height);
     let notes =
         if layout.zoomed || tiny { 0 } else { notes_height(content, area.height - status - bars) };
     let [main, notes, status, hints] = Layout::vertical([
@@ -145,12 +140,11 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
         Pane::Exchanges => (true, false),
         Pane::Tree | Pane::Grid => (false, true),
     };
-    let rows = match (has_list, has_grid) {
-        _ if content.list_share == ListShare::Nothing => 0,
-        _ if content.list_share == ListShare::Heading => 1,
-        (false, _) => 0,
-        (_, true) => exchanges_rows(layout, content, main, min),
-        (_, false) => exchanges_rows(layout, content, main, MIN_TREE_HEIGHT),
+    let rows = match (content.list_share, has_list, has_grid) {
+        (ListShare::Heading(rows), ..) => rows,
+        (ListShare::Nothing, ..) | (_, false, _) => 0,
+        (.., true) => exchanges_rows(layout, content, main, min),
+        (.., false) => exchanges_rows(layout, content, main, MIN_TREE_HEIGHT),
     };
     let [exchanges, message] =
         Layout::vertical([Constraint::Length(rows), Constraint::Fill(1)]).areas(main);
@@ -163,12 +157,34 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
         place_inspector(layout, content, &mut areas, main);
         return areas;
     }
-    let trees =
-        if has_grid { divide_message(layout, content, message, &mut areas) } else { message };
-    divide_sides(layout, content, trees, &mut areas);
+    if let Some(rows) = content.stacked {
+        stack(rows, message, &mut areas);
+    } else {
+        let trees =
+            if has_grid { divide_message(layout, content, message, &mut areas) } else { message };
+        divide_sides(layout, content, trees, &mut areas);
+    }
     place_inspector(layout, content, &mut areas, main);
     areas.field = beside_bytes(content, areas.grid);
     areas
+}
+
+/// The heights of the status and of the hints on a screen of `height` rows.
+pub(super) fn bar_heights(height: u16) -> (u16, u16) {
+    let hints = u16::from(height >= 6);
+    (if height >= 20 { 2 } else { hints }, hints)
+}
+
+/// Places the request above the response, each as its tree above its grid.
+fn stack(rows: [MessageRows; 2], message: Rect, areas: &mut Areas) {
+    let heights = rows.into_iter().flat_map(MessageRows::heights);
+    let [request_tree, request_grid, response_tree, response_grid] =
+        Layout::vertical(heights.map(|rows| Constraint::Length(saturate(rows)))).areas(message);
+    let mut sides = [(request_tree, request_grid), (response_tree, response_grid)];
+    if areas.active_side == Side::Response {
+        sides.reverse();
+    }
+    [(areas.tree, areas.grid), (areas.other, areas.other_grid)] = sides;
 }
 
 /// The height of the notes within `height` rows. They get a quarter if the tree can spare it, or what
@@ -345,72 +361,6 @@ fn clamp_max_first(min: u16, wanted: u16, max: u16) -> u16 {
     wanted.max(min).min(max)
 }
 
-/// Places the inspector: instead of the inactive grid, beside the grid, below it, or else over
-/// another pane.
-fn place_inspector(layout: &ScreenLayout, content: LayoutContent, areas: &mut Areas, main: Rect) {
-    if !layout.show_inspector {
-        return;
-    }
-    let grid = areas.grid;
-    let needed = content.grid_width;
-    if !areas.other_grid.is_empty() {
-        let column = areas.other.union(areas.other_grid);
-        let max = column.height.saturating_sub(MIN_TREE_HEIGHT);
-        let rows = INSPECTOR_HEIGHT.min(max).max(grid.height);
-        [areas.other, areas.inspector] = split_bottom(column, rows);
-        areas.other_grid = Rect::default();
-    } else if inspector_fits_beside(content, grid) {
-        [areas.grid, areas.inspector] =
-            Layout::horizontal([Constraint::Length(needed), Constraint::Fill(1)])
-                .spacing(1)
-                .areas(grid);
-    } else if grid.height >= INSPECTOR_HEIGHT + 8 {
-        [areas.grid, areas.inspector] = split_bottom(grid, INSPECTOR_HEIGHT);
-    } else if grid.y > main.y && layout.focus != Pane::Grid && main.width < INSPECTOR_OVERLAP_WIDTH
-    {
-        // Do not cover the focused pane.
-        areas.inspector = bottom_right(grid);
-    } else if grid.y > main.y {
-        areas.inspector = bottom_right(Rect { height: grid.y - main.y, ..main });
-    } else if !grid.is_empty() {
-        [areas.grid, areas.inspector] = split_bottom(grid, inspector_height(grid));
-    } else if !areas.exchanges.is_empty() && !areas.tree.is_empty() {
-        areas.inspector = bottom_right(areas.tree);
-    } else {
-        let pane = if areas.tree.is_empty() { &mut areas.exchanges } else { &mut areas.tree };
-        [*pane, areas.inspector] = split_bottom(*pane, inspector_height(*pane));
-    }
-}
-
-/// Whether the inspector fits beside the grid within `area`.
-fn inspector_fits_beside(content: LayoutContent, area: Rect) -> bool {
-    area.width > content.grid_width + MIN_INSPECTOR_WIDTH
-}
-
-/// Splits `rows` rows off the bottom of `pane`.
-fn split_bottom(pane: Rect, rows: u16) -> [Rect; 2] {
-    Layout::vertical([Constraint::Fill(1), Constraint::Length(rows)]).areas(pane)
-}
-
-/// The height of the inspector when it shares the only visible pane.
-fn inspector_height(pane: Rect) -> u16 {
-    let max = pane.height.saturating_sub(MIN_GRID_HEIGHT);
-    // Even a very short pane gives up a quarter of its rows.
-    max.max(pane.height / 4).min(INSPECTOR_HEIGHT)
-}
-
-/// The bottom right corner of `area`, where the inspector hides the least.
-fn bottom_right(area: Rect) -> Rect {
-    let height = area.height.min(INSPECTOR_HEIGHT);
-    let width = area.width.min(INSPECTOR_WIDTH);
-    Rect {
-        x: area.right().saturating_sub(width),
-        y: area.bottom().saturating_sub(height),
-        width,
-        height,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -446,6 +396,7 @@ mod tests {
             grid_width: 76,
             grid_rows: None,
             is_paired: layout.allows_pair(),
+            stacked: None,
             active_side: Side::Request,
         });
         let screen = layout.screen();
