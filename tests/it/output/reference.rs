@@ -55,9 +55,9 @@ fn documented_diagram() -> Vec<String> {
     let documented = golden("create-topics-response-v7.wire");
     let mut lines = Vec::from_iter(documented.lines().map(str::to_owned));
     let field = lines.iter().position(|line| line.starts_with("TopicConfigErrorCode")).unwrap();
-    let field = lines.remove(field);
+    let field = lines.remove(field).replace(" int16", " tag 0: int16");
     let configs = lines.iter().position(|line| line.starts_with("Configs")).unwrap();
-    lines.insert(configs + 2, format!("{field} · tag 0"));
+    lines.insert(configs + 2, field);
     lines
 }
 
@@ -96,7 +96,7 @@ fn a_page_starts_with_the_purpose_and_labels_nested_structs() {
     let diagram = diagram.split("\n\n").next().unwrap();
     for nested in [
         "\ntagged var\nEach element of Topics:\n  Name ",
-        " · tag 0\n  Each element of Configs:\n    Name ",
+        " tag 0: int16 · 2B\n  Each element of Configs:\n    Name ",
     ] {
         assert!(diagram.contains(nested), "{diagram}");
     }
