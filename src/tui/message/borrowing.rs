@@ -1,6 +1,6 @@
 //! Lends the panes to messages other than the selected one, such as the two of a comparison.
 
-use super::{open_message::OpenMessage, panes::MessagePanes};
+use super::{open::open_message::OpenMessage, panes::MessagePanes};
 use crate::tui::Side;
 
 impl MessagePanes {

@@ -4,7 +4,7 @@
 
 use ratatui::layout::{Position, Rect};
 
-use super::{draw_grid, open_message::OpenMessage, panes::MessagePanes};
+use super::{grid::draw_grid, open::open_message::OpenMessage, panes::MessagePanes};
 use crate::protocol::wire::Span;
 use crate::tui::keys::Arrow;
 

@@ -3,14 +3,17 @@
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
-    cache::MessageId,
-    draw_field::{self, FieldText},
-    draw_grid, draw_inspector,
-    draw_tree::{self, TreePane},
-    open_message::OpenMessage,
+    grid::{
+        draw_field::{self, FieldText},
+        draw_grid, draw_inspector,
+    },
+    open::{cache::MessageId, open_message::OpenMessage},
     panes::MessagePanes,
-    tree_lines::MAX_MEASURED_NODES,
-    tree_window::{TreeWindow, deserves_line, n_comment_lines, wants_spare_lines},
+    tree::{
+        draw_tree::{self, TreePane},
+        tree_lines::MAX_MEASURED_NODES,
+        tree_window::{TreeWindow, deserves_line, n_comment_lines, wants_spare_lines},
+    },
 };
 use crate::analysis::model::Wording;
 use crate::tui::{

@@ -4,7 +4,8 @@
 use ratatui::crossterm::event::KeyEvent;
 
 use super::{
-    cache::MessageId, decode_as::decode_as, hex_editor::EditCursor, open_message::OpenMessage,
+    grid::hex_editor::EditCursor,
+    open::{cache::MessageId, decode_as::decode_as, open_message::OpenMessage},
     panes::MessagePanes,
 };
 use crate::message::annotate::Interpretation;

@@ -6,15 +6,15 @@
 use ratatui::layout::{Position, Rect};
 
 use super::{
-    cache::{MessageCache, MessageId},
-    draw_grid,
-    folding::FoldMode,
-    hex_editor::EditCursor,
-    open_message::OpenMessage,
-    pending_jump::PendingJump,
-    side_choice::SideChoice,
-    tree_options::TreeOptions,
-    tree_window::TreeWindow,
+    grid::{draw_grid, hex_editor::EditCursor},
+    open::{
+        cache::{MessageCache, MessageId},
+        folding::FoldMode,
+        open_message::OpenMessage,
+        pending_jump::PendingJump,
+        side_choice::SideChoice,
+    },
+    tree::{tree_options::TreeOptions, tree_window::TreeWindow},
 };
 use crate::message::tree::{NodeId, Secrecy};
 use crate::protocol::wire::Span;

@@ -1,6 +1,6 @@
 //! Finds the tree and grid rows that the scrollbars mark for problems and search matches.
 
-use super::open_message::OpenMessage;
+use super::open::open_message::OpenMessage;
 use crate::message::tree::NodeId;
 use crate::protocol::event::{Code, Problem, Severity};
 use crate::protocol::wire::Span;

@@ -18,11 +18,11 @@ const EXCEPTIONS: &[&str] = &[
     "src/cli/commands/decode.rs",
     "src/tui/export/save.rs",
     // They edit the bytes, or decode them again.
-    "src/tui/message/choosing.rs",
-    "src/tui/message/decode_as.rs",
+    "src/tui/message/open/choosing.rs",
+    "src/tui/message/open/decode_as.rs",
     "src/tui/message/edit_mode.rs",
-    "src/tui/message/editing.rs",
-    "src/tui/message/hex_editor.rs",
+    "src/tui/message/open/editing.rs",
+    "src/tui/message/grid/hex_editor.rs",
     "src/tui/pastes/mod.rs",
     "src/tui/source/paste.rs",
     // It drops the matches in secrets.
