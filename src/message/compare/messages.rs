@@ -186,8 +186,9 @@ impl Comparison<'_> {
             is_array(self.from, from) != is_array(self.to, to) && self.from.is_in_payload(from);
         let values = (self.from.raw_value(from), self.to.raw_value(to));
         let spans = (self.from.span(from), self.to.span(to));
-        if self.from.overlaps_gap(spans.0) || self.to.overlaps_gap(spans.1) {
-            if matches!(values, (None, None)) && !is_deferred {
+        // A deferred batch is compared field by field once it has been opened.
+        if !is_deferred && (self.from.overlaps_gap(spans.0) || self.to.overlaps_gap(spans.1)) {
+            if matches!(values, (None, None)) {
                 self.compounds(from, to);
             }
             return;
@@ -220,19 +221,13 @@ impl Comparison<'_> {
     }
 }
 
-/// Whether a capture gap is within node `id`, or is why it ends.
+/// Whether a capture gap is within node `id`, is why it ends, or may be why it is undecoded.
 fn is_cut(tree: &Tree, id: NodeId) -> bool {
-    if !tree.has_gaps() {
-        return false;
-    }
-    let stops_here = || {
-        let next = tree.after(id);
-        next.is_none_or(|it| {
-            tree.node(it).is_some_and(|node| node.role == Role::Undecoded)
-                && tree.overlaps_gap(tree.span(it))
-        })
+    let is_unread = |id| {
+        tree.node(id).is_some_and(|node| matches!(node.role, Role::Undecoded | Role::NotCaptured))
     };
-    tree.overlaps_gap(tree.span(id)) || tree.raw_value(id).is_none() && stops_here()
+    let stops_here = || tree.raw_value(id).is_none() && tree.after(id).is_none_or(is_unread);
+    tree.has_gaps() && (tree.overlaps_gap(tree.span(id)) || is_unread(id) || stops_here())
 }
 
 /// Whether a checksum does not match its data; `None` for another node, or if that is unknown.

@@ -150,7 +150,7 @@ fn the_table_has_the_time_for_which_a_quota_held_back_a_client() {
     }
     assert_eq!(waits_row(&net)["throttled_ms"], 2100.0);
     let text = kafscope(&["stats", "-", "--by", "waits"], &net.file).stdout;
-    assert!(text.contains("quota") && text.contains("2.1 s"), "{text}");
+    assert!(text.contains("quota") && text.contains("2.10 s"), "{text}");
 }
 
 #[test]
@@ -169,14 +169,14 @@ fn the_tail_has_no_intended_wait() {
 
 #[test]
 fn a_slow_transfer_is_explained_alike_by_check_show_and_the_whole_row() {
-    let path = "tests/data/network/small-window-consumer.pcap.zst";
-    let findings = lines(&kafscope(&["check", "--json", path], ""));
-    let finding = findings.iter().find(|it| it["kind"] == "long-wait").unwrap();
-    let n = finding["evidence"][finding["primary"].as_u64().unwrap() as usize]["n"].to_string();
+    let path = "tests/data/incidents/librdkafka-3.9.2-network-stall-zero-window.pcap.zst";
+    let report = kafscope(&["check", "--wide", path], "").stdout;
+    let slow = kafscope(&["list", "--json", path, "--filter", "wait_receiving_ms > 5000"], "");
+    let n = lines(&slow)[0]["n"].to_string();
     let shown = kafscope(&["show", path, &n, "--wide", "--only", "tree"], "").stdout;
     let sentence = shown.lines().nth(1).unwrap().trim_end_matches('.');
-    assert!(sentence.contains("the client's receive window was full"), "{sentence}");
-    assert!(finding["message"].as_str().unwrap().contains(sentence), "{finding}");
+    assert!(sentence.contains("the client's receive window was closed"), "{sentence}");
+    assert!(report.contains(sentence), "{report}");
 
     let mut traffic = Traffic::new();
     let pending = traffic.ask(1, "app", METADATA, &json!({}));

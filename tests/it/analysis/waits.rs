@@ -347,14 +347,14 @@ fn a_blocked_path_is_not_the_time_of_the_broker(n_rounds: u64) {
         net.wait(unseen);
         let [third, _] = net.frames(METADATA, &metadata(&[1], 1));
         let unacknowledged = socket;
-        for pause in [blocked, 0] {
+        for pause in [blocked, 2] {
             socket = unacknowledged;
             net.packet(&mut socket, CLIENT, ".", &third);
             net.wait(pause);
         }
         net.packet(&mut socket, SERVER, ".", &first);
         let parts = ["broker", "unknown", "network"].map(|name| part(&waits(&net.file)[1], name));
-        assert_eq!(parts, [working + 2, unseen, blocked + 2], "seed {seed}");
+        assert_eq!(parts, [working + 2, unseen, blocked + 4], "seed {seed}");
     }
 }
 

@@ -41,6 +41,7 @@ const DECODER_CALLERS: &[&str] = &[
     "src/analysis/history/offsets/log/fences.rs",
     "src/analysis/history/waits/requests.rs",
     "src/analysis/trouble/routine.rs",
+    "src/source/session/libraries.rs",
     "src/source/session/retrieve/diagnosis.rs",
     "src/source/session/retrieve/validation.rs",
     // They read the names of software, clusters and groups.

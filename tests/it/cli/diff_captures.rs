@@ -83,7 +83,14 @@ fn removed_exchanges_are_reported_by_client_and_api_and_nothing_else_differs(n_r
         for row in removed {
             *expected.entry(format!("{} {}", row["client_id"], row["api"])).or_default() += 1;
         }
-        assert_eq!(unpaired(&listed, &part), expected, "round {round}");
+        // Exchanges that are taken out of a connection leave gaps, as if their packets were dropped.
+        let found = unpaired(&listed, &part);
+        assert!(found.iter().all(|(key, n)| expected.get(key) == Some(n)), "round {round}");
+        let n_undecided = expected.values().sum::<usize>() - found.values().sum::<usize>();
+        assert_eq!(n_undecided == 0, round % 2 == 0, "round {round}");
+        let report = kafscope(&["diff", SAMPLE, part.to_str().unwrap()], "").stdout;
+        let note = format!("not compared: {n_undecided} exchanges whose counterpart");
+        assert_eq!(report.replace('\n', " ").contains(&note), n_undecided > 0, "{report}");
     }
 }
 

@@ -142,7 +142,7 @@ fn recomputed(row: &Json, listed: &[&Json], seconds: f64) -> Json {
             "requests_per_second" => listed.len() as f64 / seconds,
             "records_per_second" => records / seconds,
             "bytes_per_second" => {
-                sum(&|it| number(&it["request_bytes"]) + number(&it["response_bytes"])) / seconds
+                sum(&|it| number(&it["request_size"]) + number(&it["response_size"])) / seconds
             }
             "records_per_batch" | "records_per_request" => records / listed.len() as f64,
             "latency_p50_ms" => {
@@ -179,7 +179,7 @@ fn every_figure_follows_from_the_exchanges_of_its_row(n_rounds: usize) {
                 Write { host, partition, n_records, micros, ..USUAL }.send(traffic);
             }
         });
-        let columns = "n,time,client,records,latency_ms,request_bytes,response_bytes,\
+        let columns = "n,time,client,records,latency_ms,request_size,response_size,\
                        request.body.TopicData[0].PartitionData[0].Index";
         let all = traffic.json(&["list", "--columns", columns]);
         let n_before = N_TICKS / 2 * usize::from(n_hosts);

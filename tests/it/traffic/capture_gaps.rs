@@ -301,12 +301,12 @@ fn tui_never_shows_copies_or_saves_a_gap_as_zeros() {
 }
 
 #[test]
-fn diff_warns_that_a_gap_may_cause_the_difference() {
+fn diff_says_that_it_has_not_compared_a_gap() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("cut.pcap");
     std::fs::write(&path, capture_with_gap()).unwrap();
     for (other, warns) in [("2", true), ("3", false)] {
-        let stderr = kafscope(&["diff", path.to_str().unwrap(), "1", other], "").stderr;
-        assert_eq!(stderr.contains("may explain differences"), warns, "{stderr}");
+        let stdout = kafscope(&["diff", path.to_str().unwrap(), "1", other], "").stdout;
+        assert_eq!(stdout.contains("not compared: the uncaptured bytes"), warns, "{stdout}");
     }
 }

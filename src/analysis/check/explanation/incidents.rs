@@ -121,9 +121,10 @@ pub(super) fn explain(kind: IncidentKind) -> Explanation {
             "Look in the brokers' logs for an election, a truncation or the refused request.",
         ),
         IncidentKind::ProduceFailures => Explanation::new(
-            "The broker rejects batches, permanently or for longer than retries should take. \
-             After NOT_ENOUGH_REPLICAS_AFTER_APPEND or a timeout, their records may be \
-             stored all the same.",
+            "The broker rejects batches, permanently or for longer than retries should take, or a \
+             producer went on without a batch that got no response. After \
+             NOT_ENOUGH_REPLICAS_AFTER_APPEND, a timeout or a closed connection, the records may \
+             be stored all the same.",
             Some("records"),
             "The outcome column has the error of each record.",
         ),

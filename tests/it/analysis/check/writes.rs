@@ -561,7 +561,7 @@ fn only_a_record_that_is_made_before_the_pause_has_lingered() {
 fn the_first_finding_of_a_recording_names_its_harm_and_remedy() {
     let data = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
     for (name, text) in [
-        ("kafkajs-4.4.0-duplicate-writes", "which needs acks=all"),
+        ("kafkajs-4.4.0-duplicate-writes", "which needs acks: -1 in send()"),
         ("kafkago-4.4.0-lost-records-acks-zero", "max.message.bytes"),
         ("java-4.4.0-broker-unavailable-unclean-election", "lost up to 355 records"),
         // The broker acknowledges writes with acks=1 when it wakes, although it has been replaced.
