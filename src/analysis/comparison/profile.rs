@@ -33,8 +33,9 @@ pub(super) struct Profile<'a> {
     pub(super) client_ids: HashSet<&'a str>,
     /// The share of the exchanges that lack bytes or their response.
     pub(super) incomplete_share: f64,
-    /// The host and client endpoint of each connection whose requests are encrypted or not captured.
-    unread: BTreeSet<(IpAddr, Endpoint)>,
+    /// The host and client endpoint of each connection whose requests are encrypted or not captured,
+    /// with whether it lasted for most of the period.
+    unread: BTreeMap<(IpAddr, Endpoint), bool>,
 }
 
 /// The requests of one API from one client id on one host.
@@ -101,13 +102,18 @@ impl<'a> Profile<'a> {
                 n_incomplete += u32::from(is_unanswered || !exchange.is_fully_captured());
             }
         }
-        let ends = |n| Some((index.client_address(n)?, index.connection(n)?.client));
+        let described = |n| {
+            let tcp = index.timeline(n)?;
+            let overlap = side.period.intersection(Period::new(tcp.start, tcp.end)).length();
+            let ends = (index.client_address(n)?, index.connection(n)?.client);
+            Some((ends, overlap >= side.period.length() / 2))
+        };
         Profile {
             side,
             usages,
             client_ids: ids.into_iter().flatten().map(|id| index.name(id)).collect(),
             incomplete_share: f64::from(n_incomplete) / f64::from(n_selected.max(1)),
-            unread: unread.into_iter().filter_map(ends).collect(),
+            unread: unread.into_iter().filter_map(described).collect(),
         }
     }
 
@@ -172,7 +178,8 @@ fn lacks_little(index: &Index, n: u32) -> bool {
 /// For each side, the hosts whose traffic may have moved to connections that cannot be read there.
 pub(super) fn unread_hosts(profiles: &[Profile<'_>; 2]) -> [BTreeSet<IpAddr>; 2] {
     When::BOTH.map(|side| {
-        let own = side.of(profiles).unread.difference(&side.other().of(profiles).unread);
+        let is_usual = |ends| side.other().of(profiles).unread.get(ends) == Some(&true);
+        let own = side.of(profiles).unread.keys().filter(|&ends| !is_usual(ends));
         own.map(|&(host, _)| host).collect()
     })
 }
