@@ -13,8 +13,8 @@ pub(in crate::cli) struct AuxiliaryArgs {
     #[arg(long, value_name = "FILE")]
     pub keylog: Vec<PathBuf>,
 
-    /// Resolve topic ids with the saved output of kafka-topics.sh --describe, or with a broker's
-    /// log directory; may be given several times
+    /// Resolve topic ids to names. Takes the saved output of kafka-topics.sh --describe, or a
+    /// broker's log directory; may be given several times
     #[arg(long = "topic-ids", id = "topic-ids", value_name = "FILE-or-DIR")]
     pub topic_ids: Vec<PathBuf>,
 }

@@ -8,7 +8,7 @@ use crate::traffic::capture::{WindowSize, parse_size};
 #[derive(Clone, Debug, Default, clap::Args)]
 #[command(group(clap::ArgGroup::new("live").multiple(true)))]
 pub(in crate::cli) struct LiveArgs {
-    /// Capture on a network interface, such as lo, eth0 or any, with dumpcap or else tcpdump.
+    /// Capture on a network interface, such as lo, eth0 or any. Uses dumpcap or else tcpdump.
     /// --port becomes the capture filter; without it, all TCP ports except 22 are captured
     #[arg(long, short, value_name = "NAME", group = "live", conflicts_with = "inputs")]
     pub interface: Option<String>,
@@ -28,7 +28,7 @@ pub(in crate::cli) struct LiveArgs {
     #[arg(requires = "live", conflicts_with = "inputs")]
     pub duration: Option<Duration>,
 
-    /// With --interface or --proxy, also write the packets to FILE, which must not exist
+    /// With --interface or --proxy, also write the packets to FILE. It must not exist
     #[arg(long, short, value_name = "FILE", requires = "live")]
     #[arg(conflicts_with = "inputs")]
     pub write: Option<PathBuf>,

@@ -93,7 +93,7 @@ pub(super) struct Args {
     #[command(flatten)]
     pub input: InputArgs,
 
-    /// Keep reading files as they grow, and pick up new files in a directory or pattern
+    /// Keep reading files as they grow. New files in a directory or pattern are picked up too
     #[arg(long, conflicts_with = "live")]
     pub follow: bool,
 
@@ -110,9 +110,9 @@ pub(super) struct Args {
     #[arg(long, global = true, value_name = "WHEN", default_value = "auto")]
     pub color: ColorWhen,
 
-    /// Load message definitions from another Kafka release: a directory of Kafka's JSON files, a
-    /// source checkout or a kafka-clients jar. Built-in definitions that the release does not have
-    /// remain available
+    /// Load message definitions from another Kafka release. Takes a directory of Kafka's JSON
+    /// files, a source checkout or a kafka-clients jar. Built-in definitions that the release does
+    /// not have remain available
     #[arg(long, global = true, value_name = "DIR-or-JAR")]
     pub schemas: Option<PathBuf>,
 

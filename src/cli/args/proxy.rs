@@ -11,14 +11,14 @@ use crate::traffic::proxy::BrokerAddress;
 #[command(group(ArgGroup::new("proxied").args(["proxy", "command_config"]).multiple(true)))]
 #[command(group(ArgGroup::new("identity").args(["tls_cert", "command_config"]).multiple(true)))]
 pub(in crate::cli) struct ProxyArgs {
-    /// Forward a client's connections to these bootstrap servers and their cluster, and capture
-    /// them. Needs no privileges, and sees inside TLS
+    /// Capture a client's connections to these bootstrap servers. They are forwarded, like those to
+    /// the rest of the cluster. Needs no privileges, and sees inside TLS
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', help_heading = HEADING)]
     #[arg(group = "live", conflicts_with_all = OTHER_SOURCES)]
     pub proxy: Vec<BrokerAddress>,
 
-    /// Take the bootstrap servers and TLS settings from the client's Java properties or librdkafka
-    /// configuration. Implies --proxy; flags override it
+    /// Take the servers and TLS settings from the client's configuration. Reads Java properties and
+    /// librdkafka's format. Implies --proxy; flags override it
     #[arg(long, value_name = "FILE", help_heading = HEADING)]
     #[arg(group = "live", conflicts_with_all = OTHER_SOURCES)]
     pub command_config: Option<PathBuf>,
@@ -28,8 +28,8 @@ pub(in crate::cli) struct ProxyArgs {
     #[arg(requires = "proxied", conflicts_with_all = OTHER_SOURCES)]
     pub listen: Option<SocketAddr>,
 
-    /// The host at which the client reaches the proxy, if it is in a container or behind a tunnel
-    /// [default: the address that it has connected to]
+    /// The host at which the client reaches the proxy. Needed if it is in a container or behind a
+    /// tunnel [default: the address that it has connected to]
     #[arg(long, value_name = "HOST", help_heading = HEADING)]
     #[arg(requires = "proxied", conflicts_with_all = OTHER_SOURCES)]
     pub advertise: Option<String>,
@@ -38,14 +38,14 @@ pub(in crate::cli) struct ProxyArgs {
     #[arg(long, requires = "proxied", conflicts_with_all = OTHER_SOURCES, help_heading = HEADING)]
     pub tls: bool,
 
-    /// Verify the brokers with these certificates instead of the system's: PEM, DER, PKCS#12 or
+    /// Verify the brokers with these certificates, not the system's. Takes PEM, DER, PKCS#12 or
     /// JKS, with any password in KAFSCOPE_TLS_CA_PASSWORD. Implies --tls
     #[arg(long, value_name = "FILE", help_heading = HEADING)]
     #[arg(requires = "proxied", conflicts_with_all = OTHER_SOURCES)]
     pub tls_ca: Option<PathBuf>,
 
-    /// A client certificate, in the same formats, with any password in KAFSCOPE_TLS_PASSWORD.
-    /// Implies --tls
+    /// A client certificate, in the formats of --tls-ca. Any password goes in
+    /// KAFSCOPE_TLS_PASSWORD. Implies --tls
     #[arg(long, value_name = "FILE", help_heading = HEADING)]
     #[arg(requires = "proxied", conflicts_with_all = OTHER_SOURCES)]
     pub tls_cert: Option<PathBuf>,
@@ -56,8 +56,8 @@ pub(in crate::cli) struct ProxyArgs {
     #[arg(requires = "identity", conflicts_with_all = OTHER_SOURCES)]
     pub tls_key: Option<PathBuf>,
 
-    /// Expect one of these names in the brokers' certificates instead of their hosts, e.g. through
-    /// a tunnel. Implies --tls
+    /// Expect one of these names in the brokers' certificates. They replace the brokers' hosts,
+    /// e.g. through a tunnel. Implies --tls
     #[arg(long, value_name = "NAME", value_delimiter = ',', value_parser = parse_name)]
     #[arg(requires = "proxied", conflicts_with_all = OTHER_SOURCES, help_heading = HEADING)]
     pub tls_name: Vec<ServerName<'static>>,
@@ -67,7 +67,7 @@ pub(in crate::cli) struct ProxyArgs {
     #[arg(requires = "proxied", conflicts_with_all = OTHER_SOURCES)]
     pub tls_any_name: bool,
 
-    /// Let other users and hosts use the client certificate through the proxy
+    /// Let other users and hosts use the proxy's client certificate
     #[arg(long, requires = "identity", conflicts_with_all = OTHER_SOURCES, help_heading = HEADING)]
     pub any_user: bool,
 }

@@ -20,8 +20,8 @@ pub(super) fn hide_where_unused(root: Command) -> Command {
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct ValueSchemaArgs {
-    /// Decode record values with an .avsc or .proto file, or as json, protobuf (without a schema)
-    /// or bytes; may be given several times
+    /// Decode record values with a schema. Takes an .avsc or .proto file, or json, protobuf
+    /// (without a schema) or bytes; may be given several times
     #[arg(long, global = true, value_name = "[TOPIC=]FILE[:MESSAGE]")]
     pub value_schema: Vec<String>,
 
