@@ -24,7 +24,7 @@ const CHANGED: (i64, i64) = (2, 10 * MILLISECOND);
 const CHANGED_ALONE: (i64, i64) = (4, 25 * MILLISECOND);
 const MIN_SPREAD: usize = 10;
 
-/// One client id on one host, or on all its hosts that only one side has.
+/// One client id on one host, or on all its hosts that have too few waits on a side.
 struct Pair<'u> {
     client: &'u str,
     usages: Usages<'u>,
@@ -46,10 +46,11 @@ pub(super) fn changes<'u>(all: &Usages<'u>, names: &'u ClientNames<'_>) -> Vec<C
 
 fn pairs<'u>(usages: &Usages<'u>, names: &'u ClientNames<'_>) -> Vec<Pair<'u>> {
     let by_host = grouped(usages, |usage| (names.of(usage.client_id), usage.host));
-    // A deployment replaces its pods.
+    // A deployment replaces its pods, and each pod of a large fleet may send only now and then.
     let mut pooled: BTreeMap<(&str, Option<IpAddr>), Vec<&Usages<'u>>> = BTreeMap::new();
     for (&(client, host), own) in &by_host {
-        let host = if When::only(own).is_some() { None } else { host };
+        let n_samples = |side: When| side.of(own).iter().map(|it| it.waits.len()).sum::<usize>();
+        let host = host.filter(|_| When::BOTH.into_iter().all(|it| n_samples(it) >= MIN_SAMPLES));
         pooled.entry((client, host)).or_default().push(own);
     }
     let pairs = pooled.into_iter().filter_map(|((client, _), parts)| {

@@ -286,3 +286,25 @@ fn the_traffic_has_no_direction() {
         2
     );
 }
+
+#[test]
+fn a_client_that_moves_to_tls_has_not_stopped() {
+    for at in ["14:13:31.5", "14:13:32.1", "14:13:32.3", "14:13:33"] {
+        let args = ["diff", "tests/data/partial/moved-to-tls.pcap.zst", "--at", at];
+        let report = kafscope(&args, "").stdout;
+        assert!(report.contains("10.0.0.5") && !report.contains("checkout"), "{report}");
+    }
+}
+
+#[test]
+fn hosts_that_send_little_are_compared_together() {
+    let mut tick = 0;
+    let traffic = minute(|traffic, is_after| {
+        tick += 1;
+        let micros = if is_after { 40_000 } else { 1_000 };
+        Write { host: 1 + (tick % 150) as u8, micros, ..USUAL }.send(traffic);
+    });
+    let rows = changes(&traffic);
+    let slower = rows.iter().find(|it| it["after"]["latency_p50_ms"].is_number()).unwrap();
+    assert_eq!(slower["changed_pairs"], 1, "{slower}");
+}
