@@ -38,7 +38,8 @@ pub(super) fn changes<'u>(all: &Usages<'u>, names: &'u ClientNames<'_>) -> Vec<C
     let mut rows = Vec::new();
     for (api, usages) in grouped(all, |usage| usage.api) {
         let pairs = pairs(&usages, names);
-        rows.extend(When::BOTH.into_iter().filter_map(|slower| row(api, &pairs, slower)));
+        let n_clients = grouped(&usages, |usage| names.of(usage.client_id)).len();
+        rows.extend(When::BOTH.into_iter().filter_map(|it| row(api, &pairs, n_clients, it)));
     }
     rows.sort_by_key(|&(weight, _)| Reverse(weight));
     rows.into_iter().map(|(_, change)| change).collect()
@@ -72,7 +73,8 @@ fn pairs<'u>(usages: &Usages<'u>, names: &'u ClientNames<'_>) -> Vec<Pair<'u>> {
     pairs.collect()
 }
 
-fn row(api: ApiKey, pairs: &[Pair<'_>], slower: When) -> Option<(i64, Change)> {
+/// `n_clients` also counts those that have too few waits for a pair.
+fn row(api: ApiKey, pairs: &[Pair<'_>], n_clients: usize, slower: When) -> Option<(i64, Change)> {
     let mut changed = Vec::from_iter(pairs.iter().filter(|pair| pair.is_slower(slower, CHANGED)));
     if changed.len() * MIN_SPREAD < pairs.len() {
         changed.retain(|pair| pair.is_slower(slower, CHANGED_ALONE));
@@ -94,7 +96,7 @@ fn row(api: ApiKey, pairs: &[Pair<'_>], slower: When) -> Option<(i64, Change)> {
     let hosts =
         changed.iter().flat_map(|pair| hosts(&pair.usages)).filter(|&it| seen_hosts.insert(it));
     let (n_changed, n_compared) = (changed.len(), pairs.len());
-    let is_total = clients.len() > 1 && n_changed == n_compared;
+    let is_total = n_clients > 1 && clients.len() == n_clients && n_changed == n_compared;
     let change = Change {
         clients,
         hosts: hosts.collect(),

@@ -27,7 +27,7 @@ impl App {
         let comments = message.original_comments();
         if is_hidden {
             let key = self.shared.keymap.name_of(Action::Secrets);
-            self.notify(format!("this comment is on a secret, so it shows only with {key}"));
+            self.notify(format!("this message has a secret, so its comments show only with {key}"));
         }
         let Some(id) = id else {
             return Ok(Effect::None);

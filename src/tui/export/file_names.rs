@@ -2,13 +2,52 @@
 
 use std::{
     env,
-    fs::File,
+    fs::{self, File},
     io::Read,
     path::{Path, PathBuf, is_separator},
+    time::SystemTime,
 };
 
 use crate::platform::HOME_VARIABLE;
 use crate::text::paste::saved::{MAX_START_BYTES, is_saved_form};
+
+/// How a message is saved.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum SaveFormat {
+    Bytes,
+    Text,
+    Html,
+}
+
+impl SaveFormat {
+    pub(super) fn of(name: &str) -> Option<SaveFormat> {
+        let extension = Path::new(name).extension()?.to_ascii_lowercase();
+        match extension.to_str()? {
+            "bin" => Some(SaveFormat::Bytes),
+            "txt" => Some(SaveFormat::Text),
+            "html" => Some(SaveFormat::Html),
+            _ => None,
+        }
+    }
+}
+
+/// When the content of a file was last known, which by default is now.
+#[derive(Debug)]
+pub(super) struct LastSeen(SystemTime);
+
+impl Default for LastSeen {
+    fn default() -> Self {
+        LastSeen(SystemTime::now())
+    }
+}
+
+impl LastSeen {
+    /// Whether another window or program has since written the file at `path`.
+    pub(super) fn is_outdated(&self, path: &str) -> bool {
+        let modified = fs::metadata(path).and_then(|file| file.modified());
+        modified.is_ok_and(|time| (self.0..=SystemTime::now()).contains(&time))
+    }
+}
 
 /// Expands a leading `~/`, as a shell would.
 pub(crate) fn expand_home(name: &str) -> String {

@@ -14,7 +14,7 @@ use std::{
 use super::{
     capture::{CaptureChoice, CaptureContent, ListedExchanges, is_capture_name},
     copy::{SECRET_ERROR, write_annotated},
-    file_names::{expand_home, has_saved_pastes, is_pastes_name},
+    file_names::{LastSeen, SaveFormat, expand_home, has_saved_pastes, is_pastes_name},
     rows::{ListedRows, RowFormat, RowsContent},
 };
 use crate::analysis::model::Truncation;
@@ -43,13 +43,6 @@ const PROGRESS_INTERVAL: usize = 1 << 18;
 pub enum Existing {
     Keep,
     Replace,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum SaveFormat {
-    Bytes,
-    Text,
-    Html,
 }
 
 /// A file to write, with a snapshot of its content that later edits and filters do not affect.
@@ -90,6 +83,8 @@ pub(crate) struct Saver {
     last_request: Option<SaveRequest>,
     /// Files that must never be overwritten.
     pub input_files: InputFiles,
+    /// When the file of the pastes was opened or saved here.
+    pastes_seen: LastSeen,
     /// The packets that are being named or saved; `None` for a message.
     pub choice: Option<CaptureChoice>,
     /// The key or value that was chosen last.
@@ -171,6 +166,9 @@ impl Saver {
             (Err(error), _) if !has_saved_pastes(&expand_home(name)) => return Err(error),
             (Err(_), Some(omitted)) => {
                 return Err(format!("{name} would lose {omitted}; show secrets first"));
+            }
+            (Err(_), None) if self.pastes_seen.is_outdated(&expand_home(name)) => {
+                return Err(format!("{name} has changed since it was opened; choose another name"));
             }
             (Err(_), None) => expand_home(name),
         };
@@ -286,6 +284,9 @@ impl Saver {
         let content = self.last_request.as_ref().map(|request| &request.content);
         if let Some(SaveContent::Pastes(file)) = content {
             file.set_saved();
+            if self.last_request.as_ref().is_some_and(|it| self.output_path(&it.name).is_err()) {
+                self.pastes_seen = LastSeen::default();
+            }
             let omitted = file.omitted().map(|omitted| format!(", without {omitted}"));
             return SaveOutcome::Finished(notice + &omitted.unwrap_or_default());
         }
@@ -323,18 +324,6 @@ pub(crate) fn is_savable(name: &str) -> bool {
         || is_pastes_name(name)
         || RowFormat::of(name).is_some()
         || is_capture_name(name)
-}
-
-impl SaveFormat {
-    fn of(name: &str) -> Option<SaveFormat> {
-        let extension = Path::new(name).extension()?.to_ascii_lowercase();
-        match extension.to_str()? {
-            "bin" => Some(SaveFormat::Bytes),
-            "txt" => Some(SaveFormat::Text),
-            "html" => Some(SaveFormat::Html),
-            _ => None,
-        }
-    }
 }
 
 impl SaveRequest {

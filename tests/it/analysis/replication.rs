@@ -56,7 +56,7 @@ fn a_row_has_the_highest_leader_epoch_up_to_the_time() {
         let file = capture(&Vec::from_iter(epochs.iter().map(response)));
         let n_before = 1 + random.below(epochs.len() - 1);
         let exchanges = lines(&run(&file, "list", &["--json"]));
-        let until = exchanges[n_before]["time"].as_str().unwrap();
+        let until = exchanges[n_before]["request"]["time"].as_str().unwrap();
         let rows = lines(&run(&file, "stats", &["--by", "partition", "--json", "--until", until]));
         let highest = *epochs[..n_before].iter().max().unwrap();
         let replication = &rows[1]["replication"];

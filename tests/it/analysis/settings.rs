@@ -139,7 +139,7 @@ fn the_table_marks_the_drift_at_80_columns() {
     produce(&mut traffic, 4, 1, 30_000);
     let mut tui = Tui::open(&traffic, 80, 24);
     tui.press("4 <tab> <tab> <tab> <tab> <tab> <tab> <tab> <tab>");
-    assert!(tui.line("10.0.0.4").contains("*acks=1"), "{}", tui.text());
+    assert!(tui.line("10.0.0.4").contains(" *1 "), "{}", tui.text());
 }
 
 #[test]

@@ -187,5 +187,5 @@ fn a_slow_transfer_is_explained_alike_by_check_show_and_the_whole_row() {
     traffic.wait(2_000_000);
     traffic.send(1, Direction::Request, &request[9..]);
     traffic.send(1, Direction::Response, &[0, 0, 0, 4, 0, 0, 0, 1]);
-    Tui::open(&traffic, 80, 24).press("jv").line("Its request of");
+    Tui::open(&traffic, 80, 24).press("j v").line("Its request of");
 }

@@ -142,7 +142,7 @@ fn recomputed(row: &Json, listed: &[&Json], seconds: f64) -> Json {
             "requests_per_second" => listed.len() as f64 / seconds,
             "records_per_second" => records / seconds,
             "bytes_per_second" => {
-                sum(&|it| number(&it["request_size"]) + number(&it["response_size"])) / seconds
+                sum(&|it| number(&it["request.size"]) + number(&it["response.size"])) / seconds
             }
             "records_per_batch" | "records_per_request" => records / listed.len() as f64,
             "latency_p50_ms" => {

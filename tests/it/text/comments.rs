@@ -78,6 +78,11 @@ fn credentials_in_a_comment_are_masked() {
     for (text, shown) in [
         ("ssl.key.password = two words", "ssl.key.password = ***"),
         ("see https://ops:hunter2@registry/", "see https://***"),
+        ("Authorization: Bearer hunter2", "Authorization: ***"),
+        ("run with --password hunter2", "run with --password ***"),
+        ("private_key: hunter2", "private_key: ***"),
+        ("db.pass=hunter2", "db.pass=***"),
+        ("request_api_key: 12, bypass: no", "request_api_key: 12, bypass: no"),
         ("the password comes later", "the password comes later"),
     ] {
         let paste = with_group_comment(text);
@@ -95,4 +100,13 @@ fn a_saved_file_that_was_damaged_is_an_error_with_its_place() {
         let run = kafscope(&["decode"], text);
         assert!(run.status == 2 && run.stderr.contains(place), "{}", run.stderr);
     }
+}
+
+#[test]
+fn saved_pastes_are_read_from_a_message_that_quotes_them() {
+    let saved = format!("# kafscope pastes 1\n# Heartbeat request v0\n{HEAD}\n{GROUP} # mine\n{TAIL}");
+    let quoted = format!("Hi, this is from 3.9:\n```text\n{saved}\n```\nThanks\n");
+    assert_eq!(comments(&[], &quoted), json!([["GroupId", "mine"]]));
+    let run = kafscope(&["decode"], format!("{quoted}and 0x00, 0x00, 0x00, 0x06\n"));
+    assert!(run.status == 2 && run.stderr.contains("line 10"), "{}", run.stderr);
 }

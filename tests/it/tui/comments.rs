@@ -235,3 +235,31 @@ fn quitting_a_pipe_asks_about_its_comments() {
     terminal.send("qn");
     terminal.wait_for(QUESTION);
 }
+
+#[test]
+fn a_comment_beside_a_secret_is_hidden_at_once() {
+    let mut tui = Tui::pasted(LOGIN, 200, 40);
+    write(tui.run("0x04"), "is correct-horse");
+    tui.lacks("correct-horse");
+    tui.press("s").find("correct-horse");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_window_does_not_replace_the_pastes_that_another_has_saved() {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("work.hex");
+    Tui::pasted(HEARTBEAT, 200, 40).save(&file);
+    let mut windows = [(); 2].map(|()| Terminal::start(&[file.to_str().unwrap()], 200, 40));
+    windows.iter().for_each(|window| drop(window.wait_for("GroupId")));
+    let save = format!(":save {}\r", file.display());
+    for text in ["first", " again"] {
+        windows[0].send(&format!(";{text}\r{save}"));
+        windows[0].wait_for("overwrite?");
+        windows[0].send("y");
+        windows[0].wait("the save", |_| fs::read_to_string(&file).unwrap().contains(text));
+        windows[0].wait_for("saved");
+    }
+    windows[1].send(&format!(";second\r{save}"));
+    windows[1].wait_for("has changed since it was opened");
+}

@@ -1,11 +1,10 @@
 //! The help and the key hints.
 
-use kafscope::internals::tui::SessionSource;
+use kafscope::internals::tui::{EmptySource, Msg, SessionSource};
 
 use crate::support::{
     tui_session::Session,
     tui_shop::{shop, source},
-    tui_tree::Tui,
 };
 
 fn after(keys: &str, width: u16) -> Session<SessionSource<'static>> {
@@ -132,8 +131,10 @@ fn the_help_explains_only_the_marks_of_its_screen() {
 
 #[test]
 fn the_help_of_a_paste_has_its_rare_keys_and_no_tabs() {
-    let mut tui = Tui::pasted("0000000e002a000200000000000000020100", 120, 100);
-    tui.press("?").line("compare");
-    tui.lacks("common tasks");
-    tui.lacks("sparkline");
+    let mut session = Session::on(EmptySource, 120, 100);
+    session.send(Msg::Paste("0000000e002a000200000000000000020100".to_owned()));
+    session.press("?");
+    let help = session.screen(120, 100);
+    assert!(help.contains("compare the two"), "{help}");
+    assert!(!help.contains("common tasks") && !help.contains("sparkline"), "{help}");
 }

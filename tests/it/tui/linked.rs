@@ -32,8 +32,22 @@ fn marked_bytes(tui: &Tui, row: u16) -> Vec<u16> {
 }
 
 #[test]
-fn a_layout_has_every_documented_row_and_byte() {
+fn a_layout_shows_its_facts_and_both_messages_if_they_fit() {
     let mut tui = cluster(200, 50);
+    let facts = tui.run("layout DeleteGroups:2").line("key 42");
+    for fact in ["flexible 2+", "req v2, resp v1", "req 18 B"] {
+        assert!(facts.contains(fact), "{facts}");
+    }
+    tui.find("layout: DeleteGroupsResponse v2");
+    tui.press("r").assert_selected("DeleteGroupsResponse");
+    tui.find("layout: DeleteGroupsRequest v2");
+    tui.resize(120, 40).lacks("layout: DeleteGroupsRequest v2");
+}
+
+#[test]
+fn a_layout_has_every_documented_row_and_byte() {
+    // At this height, each message has the screen to itself.
+    let mut tui = cluster(200, 40);
     for (api, name, version) in [("DeleteTopics", "topics", 6), ("DeleteGroups", "groups", 2)] {
         tui.run(&format!("layout {api}:{version}"));
         for side in ["request", "response"] {

@@ -223,7 +223,7 @@ fn a_cell_gives_up_details_before_names_and_names_before_results() {
 fn a_pasted_error_opens_on_its_code_and_the_help_has_a_legend() {
     let mut tui = Tui::open(&Traffic::new(), 80, 24);
     tui.paste("0000001600000005000000000000000100066f72646572730049").assert_selected("ErrorCode");
-    tui.resize(120, 80).press("?").find("partition 0 at offset 541");
+    tui.resize(120, 80).press("?").find("the offset and size of a field");
 }
 
 #[test]

@@ -5,17 +5,19 @@ use std::{borrow::Cow, sync::LazyLock};
 use regex::bytes::Regex;
 
 use super::{HIDDEN, is_credential_config, regex, urls};
+use crate::protocol::schema::field_names::is_credential_field;
 
-/// A name and the sign that assigns to it.
-static ASSIGNMENT: LazyLock<Regex> = LazyLock::new(|| regex(r#"([\w.-]+)["'`]?\s*[:=]+\s*"#));
+/// A name and the sign that assigns to it, or an option of a command.
+static ASSIGNMENT: LazyLock<Regex> =
+    LazyLock::new(|| regex(r#"([\w.-]+)["'`]?\s*[:=]+\s*|--([\w.-]+)\s+"#));
 
 /// `text` up to its first credential: a value that is assigned to the name of one, or a secret part of
 /// a URL. Prose does not show where a password ends, so the rest is masked too.
 pub(crate) fn masked(text: &str) -> Cow<'_, str> {
     let bytes = text.as_bytes();
     let assigned = ASSIGNMENT.captures_iter(bytes).find_map(|found| {
-        let name = found.get(1)?.as_bytes();
-        (is_credential_config(name) || names_token(name)).then(|| found.get_match().end())
+        let name = found.get(1).or(found.get(2))?.as_bytes();
+        (is_credential_config(name) || names_credential(name)).then(|| found.get_match().end())
     });
     let in_url = urls::secret_ranges(bytes).first().map(|range| range.start);
     match assigned.into_iter().chain(in_url).min().and_then(|at| text.split_at_checked(at)) {
@@ -24,7 +26,11 @@ pub(crate) fn masked(text: &str) -> Cow<'_, str> {
     }
 }
 
-fn names_token(name: &[u8]) -> bool {
-    let name = name.to_ascii_lowercase();
-    [&b"token"[..], b"hmac", b"passwd", b"pwd"].iter().any(|word| name.ends_with(word))
+fn names_credential(name: &[u8]) -> bool {
+    let name = String::from_utf8_lossy(name).to_lowercase();
+    let last_word = name.rsplit(['.', '-', '_']).next().unwrap_or_default();
+    let joined = name.replace(['.', '-', '_'], "");
+    // An API key is a number in the header of every request.
+    ["pass", "pwd", "authorization"].contains(&last_word)
+        || is_credential_field(&joined) && !joined.ends_with("apikey")
 }

@@ -6,8 +6,11 @@ use super::{GAP, MARK, SECRET, SavedType, VERSION};
 use crate::message::tree::{Comment, Place};
 use crate::text::hextext::{self, Gap, LineColumn, ParseError, Part};
 
-/// Enough for the first line in any encoding, after blank lines and the fence of a code block.
-pub(crate) const MAX_START_BYTES: usize = 256;
+/// Enough for the first line in any encoding, after a greeting and the fence of a code block.
+pub(crate) const MAX_START_BYTES: usize = 2048;
+
+/// A line outside the code blocks that has as many digits may hold bytes, and is not passed over.
+const MIN_DIGITS_OF_BYTES: usize = 8;
 
 /// What the file says about one part besides its bytes.
 #[derive(Clone, Debug, Default)]
@@ -56,10 +59,19 @@ fn split_range(text: &str) -> Option<(Place, &str)> {
     Some((place, rest.trim()))
 }
 
-/// The lines of `text` with their numbers, without blank lines and the fences of a code block.
+/// The lines of `text` with their numbers, without blank lines, and without the fences of code blocks
+/// and the prose around them.
 fn lines(text: &str) -> impl Iterator<Item = (u32, &str)> {
-    let lines = (1..).zip(text.trim_start_matches('\u{feff}').lines());
-    lines.filter(|(_, line)| !line.trim().is_empty() && !line.trim_start().starts_with("```"))
+    let is_fence = |line: &str| line.trim_start().starts_with("```");
+    let text = text.trim_start_matches('\u{feff}');
+    let is_quoted = text.lines().any(is_fence) && !text.trim_start().starts_with(MARK);
+    let mut is_outside = is_quoted;
+    (1..).zip(text.lines()).filter(move |(_, line)| {
+        is_outside ^= is_quoted && is_fence(line);
+        let n_digits = || line.bytes().filter(u8::is_ascii_digit).count();
+        let is_prose = is_outside && n_digits() < MIN_DIGITS_OF_BYTES;
+        !is_prose && !is_fence(line) && !line.trim().is_empty()
+    })
 }
 
 /// Whether `input` starts like saved pastes, of any version.

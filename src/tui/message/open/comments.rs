@@ -18,14 +18,14 @@ impl OpenMessage {
     }
 
     /// Writes `text` on the selection, or removes its comment if that is empty. Returns whether the
-    /// comment is on a secret, and so is hidden with it.
+    /// message has a secret, with which the comment is hidden.
     pub(crate) fn write_comment(&mut self, text: &str) -> Result<bool, &'static str> {
         self.comment_to_edit()?;
         let old = self.selected_comment();
         let mut comment =
             Comment::new(old.map_or(self.tree.place(self.selection()), |it| it.place), text);
         comment.is_secret =
-            old.is_some_and(|it| it.is_secret) || self.tree.has_secret_in(self.selection());
+            old.is_some_and(|it| it.is_secret) || self.tree.has_secrets();
         let is_hidden =
             comment.text(self.tree.secrecy()).is_none() && !comment.raw_text().is_empty();
         let edit = self.edit_buffer();

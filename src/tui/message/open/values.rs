@@ -13,7 +13,7 @@ use crate::tui::{RereadRequest, source::redecode_paste};
 impl OpenMessage {
     /// The value of the selected field as the user would type it; empty if it is not offered.
     pub(crate) fn typed_value(&self) -> Result<String, &'static str> {
-        self.check_editable()?;
+        self.check_settable()?;
         Ok(typed_form(&self.tree, self.selected()).unwrap_or_default())
     }
 
@@ -21,12 +21,20 @@ impl OpenMessage {
     /// have followed.
     pub(crate) fn set_value(&mut self, text: &str) -> Result<usize, String> {
         self.check_decoded()?;
-        self.check_editable()?;
+        self.check_settable()?;
         let edits = set_value(&self.tree, self.selected(), text)?;
         self.edit_buffer().make(&edits);
         let enclosing = edits.get(1..).unwrap_or_default();
         self.byte = Edit::len_after(enclosing, self.span().at);
         Ok(enclosing.len())
+    }
+
+    /// The lengths around a value must count bytes that are all there.
+    fn check_settable(&self) -> Result<(), &'static str> {
+        if self.tree.omissions().after.is_some() && self.tree.has_errors() {
+            return Err("no value can be set, because the paste omits the end of this message");
+        }
+        self.check_editable()
     }
 
     /// Whether the message is malformed since bytes were inserted or deleted in the hex editor.

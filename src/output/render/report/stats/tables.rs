@@ -3,6 +3,7 @@
 use std::fmt::{self, Write};
 
 use super::{
+    cells::FIRST_OPTIONAL_RANK,
     chart::{Glyphs, chart},
     columns::{Figures, key_cells, key_columns},
     text_table::{Fit, LineWidth, write_table},
@@ -57,7 +58,13 @@ pub(crate) fn table_text(
     let mut visible = table.rows.iter().take(shown);
     let rows =
         visible.clone().map(|row| Figures::of_row(table.by, row).cells_after(key_cells(row)));
-    let columns = Figures::columns_after(key_columns(table.by), fit.sort);
+    let mut keys = key_columns(table.by);
+    if visible.clone().any(|row| row.partition_trouble().is_some()) {
+        // The brokers of such a partition matter more than its figures.
+        let brokers = keys.iter_mut().filter(|it| (1..FIRST_OPTIONAL_RANK).contains(&it.hide_rank));
+        brokers.for_each(|column| column.hide_rank = 1);
+    }
+    let columns = Figures::columns_after(keys, fit.sort);
     write_table(out, &columns, rows, fit, palette)?;
     if shown < table.rows.len() {
         writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
