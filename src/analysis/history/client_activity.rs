@@ -17,8 +17,8 @@ pub(crate) struct ClientActivity {
 }
 
 impl ClientActivity {
-    /// The activity on the connections from `host` that `is_own` selects. Those without a request may be
-    /// anybody's, so they count too.
+    /// The activity on the connections from `host` that `is_own` selects. Encrypted connections
+    /// and failed attempts to reach a broker may be anybody's, so they count too.
     pub(crate) fn of(
         history: &History<'_>,
         host: IpAddr,
@@ -27,9 +27,10 @@ impl ClientActivity {
         let mut busy = Vec::new();
         for connection in history.endings.connections.iter().filter(|it| it.host() == host) {
             if connection.exchange_numbers.is_empty() {
-                let may_be_to_broker = connection.is_kafka || connection.tcp.last_data.a.is_none();
+                let is_attempt = !connection.is_established()
+                    && history.topology.first_listing(connection.server()).is_some();
                 let lifetime = Period::new(connection.attempt_start(), connection.tcp.end);
-                busy.extend(may_be_to_broker.then_some(lifetime));
+                busy.extend((connection.is_kafka || is_attempt).then_some(lifetime));
             } else if is_own(connection) {
                 busy.extend(connection.exchanges().map(|it| busy_period(connection, &it)));
             }

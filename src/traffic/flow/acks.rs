@@ -33,7 +33,11 @@ pub(crate) struct Acks {
     timed: u32,
     /// When data was last acknowledged.
     last_progress: i64,
+    /// Whether that segment has timed out, and was sent again.
     pub(super) is_retransmitted: bool,
+    /// Whether any data was sent again since, as in a tail loss probe. The acknowledgment may then be
+    /// that of either copy (Karn's algorithm).
+    pub(super) is_ambiguous: bool,
 }
 
 /// A period in which the round trip was longer than at its fastest.
@@ -108,6 +112,7 @@ impl Acks {
         let start = self.outstanding_since.take_if(|_| !seq_precedes(ack, timed))?;
         let delay = time.saturating_sub(start);
         let is_retransmitted = std::mem::take(&mut self.is_retransmitted);
+        let is_ambiguous = std::mem::take(&mut self.is_ambiguous);
         if delay.saturating_sub(self.fastest.unwrap_or(0)) > MAX_ACK_DELAY {
             self.add_late(start, time, is_retransmitted || is_bare);
         }
@@ -121,7 +126,7 @@ impl Acks {
         if let Some((end, sent)) = newest {
             if seq_precedes(ack, end) {
                 self.sent(end, sent);
-            } else if is_bare && !is_retransmitted {
+            } else if is_bare && !is_ambiguous {
                 of_bare = Some(time.saturating_sub(sent));
             }
         }

@@ -388,13 +388,15 @@ impl TimelineRecorder {
         let sender = self.senders.of_mut(from);
         sender.bare_ack = None;
         if sender.next.is_some_and(|next| !seq_precedes(next, end)) {
+            let acks = self.timeline.acks.of_mut(from);
+            acks.is_ambiguous = acks.outstanding_since.is_some();
             // Keep-alive and window probes have one byte.
             if let Some(sent) = last_data
                 && time.saturating_sub(sent) >= MIN_RTO
                 && len > 1
                 && sender.acked.is_some_and(|acked| seq_precedes(acked, end))
             {
-                self.timeline.acks.of_mut(from).is_retransmitted = true;
+                acks.is_retransmitted = true;
                 if sender.acked.is_some_and(|acked| !seq_precedes(acked, segment.seq)) {
                     self.timeline.sizes.of_mut(from).timed_out(len, end);
                 }

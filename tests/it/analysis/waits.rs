@@ -387,3 +387,22 @@ fn a_delay_belongs_to_the_network_only_if_bare_acks_are_late(n_rounds: u64) {
 }
 
 property!(a_delay_belongs_to_the_network_only_if_bare_acks_are_late, quick: 2, slow: 20);
+
+#[test]
+fn the_ack_of_a_tail_loss_probe_is_no_longer_round_trip() {
+    let mut net = Network::new();
+    let mut socket = connect(&mut net, 1);
+    for _ in 0..8 {
+        let [request, response] = net.frames(METADATA, &metadata(&[1], 1));
+        let before = socket;
+        for pause in [10, 2] {
+            socket = before;
+            net.packet(&mut socket, CLIENT, ".", &request);
+            net.wait(pause);
+        }
+        net.packet(&mut socket, SERVER, ".", &[]);
+        answer(&mut net, &mut socket, 6, &response);
+        net.wait(100);
+    }
+    assert_eq!(split(&net), "network 2, broker 16");
+}

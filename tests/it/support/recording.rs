@@ -84,6 +84,12 @@ pub(crate) struct Packet {
     original_len: u32,
 }
 
+impl Packet {
+    pub(crate) fn new(time: Duration, frame: Vec<u8>) -> Packet {
+        Packet { time, original_len: frame.len() as u32, frame }
+    }
+}
+
 impl Recording {
     pub(crate) fn read(name: &str) -> Recording {
         let file =

@@ -104,7 +104,8 @@ fn a_saved_file_that_was_damaged_is_an_error_with_its_place() {
 
 #[test]
 fn saved_pastes_are_read_from_a_message_that_quotes_them() {
-    let saved = format!("# kafscope pastes 1\n# Heartbeat request v0\n{HEAD}\n{GROUP} # mine\n{TAIL}");
+    let saved =
+        format!("# kafscope pastes 1\n# Heartbeat request v0\n{HEAD}\n{GROUP} # mine\n{TAIL}");
     let quoted = format!("Hi, this is from 3.9:\n```text\n{saved}\n```\nThanks\n");
     assert_eq!(comments(&[], &quoted), json!([["GroupId", "mine"]]));
     let run = kafscope(&["decode"], format!("{quoted}and 0x00, 0x00, 0x00, 0x06\n"));

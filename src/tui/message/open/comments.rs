@@ -24,8 +24,7 @@ impl OpenMessage {
         let old = self.selected_comment();
         let mut comment =
             Comment::new(old.map_or(self.tree.place(self.selection()), |it| it.place), text);
-        comment.is_secret =
-            old.is_some_and(|it| it.is_secret) || self.tree.has_secrets();
+        comment.is_secret = old.is_some_and(|it| it.is_secret) || self.tree.has_secrets();
         let is_hidden =
             comment.text(self.tree.secrecy()).is_none() && !comment.raw_text().is_empty();
         let edit = self.edit_buffer();

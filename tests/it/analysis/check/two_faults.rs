@@ -6,11 +6,12 @@ use std::{
     time::Duration,
 };
 
+use etherparse::{PacketBuilder, TcpHeader};
 use jiff::Timestamp;
 use serde_json::Value as Json;
 
 use crate::support::{
-    capture_builder::lines, program::kafscope, random::Random, recording::Recording, sweep,
+    capture_builder::lines, program::kafscope, random::Random, recording::{Packet, Recording}, sweep,
 };
 
 /// Recordings in which a group has a fault of its own.
@@ -129,6 +130,7 @@ fn a_symptom_says_what_the_packets_show() {
         ("queued-expiry", "sent a request in time", "use a client library"),
         ("early-response", "note [unexpected-response]", "symptom:  [unexpected-response]"),
         ("frozen-member", "an older connection outlived", "kept serving"),
+        ("blocked-commit", "held up in TCP", "slow-replication"),
         ("stale-ack", "stopped answering", "duplicate"),
         ("given-up", "1 record possibly lost", "every retry succeeded"),
         ("late-commit", "[transaction-timeout]", "two producers"),
@@ -252,4 +254,30 @@ fn a_later_fault_hides_no_kind_of_warning() {
         }
     }
     assert!(hidden.is_empty(), "{hidden:#?}");
+}
+
+#[test]
+fn an_idle_connection_of_its_host_is_no_sign_that_a_client_lives() {
+    let handshake = |server, port| {
+        [(false, 0, 0x02), (true, 0, 0x12), (false, 1, 0x10)].map(|(is_reply, seq, flags)| {
+            let mut ends = [([10, 1, 0, 11], 61_000), (server, port)];
+            ends.rotate_left(usize::from(is_reply));
+            let mut tcp = TcpHeader::new(ends[0].1, ends[1].1, seq, 65_000);
+            (tcp.syn, tcp.ack) = (flags & 0x02 != 0, flags & 0x10 != 0);
+            tcp.acknowledgment_number = 1;
+            let mut frame = Vec::new();
+            let packet = PacketBuilder::ethernet2([2; 6], [4; 6]).ipv4(ends[0].0, ends[1].0, 64);
+            packet.tcp_header(tcp).write(&mut frame, &[]).unwrap();
+            frame
+        })
+    };
+    for (server, port) in [([10, 2, 1, 2], 9094), ([10, 9, 9, 9], 5432)] {
+        let mut recording = read("two-faults/killed-producer");
+        let [start, end] = [0, recording.packets.len() - 1].map(|at| recording.packets[at].time);
+        let [syn, syn_ack, ack] = handshake(server, port);
+        let opening = [syn, syn_ack, ack.clone()].map(|frame| Packet::new(start, frame));
+        recording.packets.splice(..0, opening);
+        recording.packets.push(Packet::new(end, ack));
+        assert!(warned_kinds(&recording).contains("hanging-transaction"), "{port}");
+    }
 }

@@ -239,7 +239,9 @@ fn report(
 ) -> Incident {
     let mut other_errors = Vec::new();
     let lasted = longest(&streaks);
-    let n_dropped = count_dropped(traffic, &streaks);
+    let is_counted = streaks.iter().all(|streak| streak.end == RunEnd::Abandoned);
+    let bound = if is_counted { "" } else { "at least " };
+    let n_dropped = format!("{bound}{}", count_dropped(traffic, &streaks));
     for streak in &mut streaks {
         // The message belongs to the first failure.
         if streak.failures.first().is_some_and(|first| first.code != code) {
