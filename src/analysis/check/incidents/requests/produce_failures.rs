@@ -241,7 +241,7 @@ fn report(
     let lasted = longest(&streaks);
     let is_counted = streaks.iter().all(|streak| streak.end == RunEnd::Abandoned);
     let bound = if is_counted { "" } else { "at least " };
-    let n_dropped = format!("{bound}{}", count_dropped(traffic, &streaks));
+    let n_dropped = count_dropped(traffic, &streaks);
     for streak in &mut streaks {
         // The message belongs to the first failure.
         if streak.failures.first().is_some_and(|first| first.code != code) {
@@ -274,7 +274,8 @@ fn report(
         }
         Verdict::Final => "those records were not written".to_owned(),
         Verdict::Dropped => format!(
-            "writes failed for {}, and unacknowledged records were not sent again, {n_dropped} in all",
+            "writes failed for {}, and unacknowledged records were not sent again, \
+             {bound}{n_dropped} in all",
             duration(lasted)
         ),
         Verdict::Recurring => {
