@@ -40,9 +40,13 @@ pub(crate) enum Aspect {
 }
 
 /// What one connection states of one aspect on one side.
+#[derive(Clone)]
 struct Statement {
     value: Stated,
     connection: u32,
+    host: Host,
+    /// Whether the capture has the start of the connection.
+    is_from_start: bool,
     requests: Period,
     library: Library,
 }
@@ -116,6 +120,8 @@ fn versions<'u>(
             let new = || Statement {
                 value: value.clone(),
                 connection,
+                host: usage.host,
+                is_from_start: false,
                 requests,
                 library: Library::Other,
             };
@@ -131,13 +137,13 @@ fn versions<'u>(
 fn settings<'u>(side: Side<'u>) -> impl Iterator<Item = ((&'u str, Host, Aspect), Statement)> {
     let connections = connection_settings(side.session, side.index, &|it| side.has(it));
     connections.into_iter().flat_map(
-        move |ConnectionSettings { client_id, host, connection, config, .. }| {
+        move |ConnectionSettings { client_id, host, connection, is_from_start, config, .. }| {
             let codec = codec(&config).map(|codec| (Setting::Compression, codec));
             let (requests, library) =
                 (config.period.unwrap_or(side.period), config.library.unwrap_or(Library::Unknown));
             config.stated.into_iter().chain(codec).map(move |(setting, value)| {
                 let key = (client_id.unwrap_or_default(), host, Aspect::Setting(setting));
-                (key, Statement { value, connection, requests, library })
+                (key, Statement { value, connection, host, is_from_start, requests, library })
             })
         },
     )
@@ -183,9 +189,26 @@ impl Comparison<'_> {
                 let mut nearest = earlier.values().take(MAX_VARIANTS * MAX_VARIANTS);
                 nearest.all(|old| self.differ(old, new)).then_some((host, &usual, &new.value))
             }));
+        if changed.is_empty() {
+            return self.of_rollout(hosts);
+        }
         let values =
             [merged(changed.iter().map(|it| it.1))?, merged(changed.iter().map(|it| it.2))?];
         Some((values, changed.iter().map(|it| it.0).collect()))
+    }
+
+    /// The change of all hosts together, as when the first new one came shortly before the time.
+    fn of_rollout(&self, hosts: &BTreeMap<Host, Statements>) -> Option<([Stated; 2], Vec<Host>)> {
+        let all = When::BOTH.map(|side| {
+            let mut all = Vec::from_iter(hosts.values().flat_map(|it| side.of(it)).cloned());
+            all.sort_by_key(|it| (it.requests, it.connection));
+            all
+        });
+        let values @ [_, new] = self.of_host(&all)?;
+        let has_new =
+            |[_, after]: &Statements| after.last().is_some_and(|it| it.value.overlaps(new));
+        let hosts = hosts.iter().filter(|(_, own)| has_new(own)).map(|(&host, _)| host);
+        Some((values.map(Stated::clone), hosts.collect()))
     }
 
     /// The first value that the last one has replaced, and that one.
@@ -235,7 +258,9 @@ impl Comparison<'_> {
             return !one.value.overlaps(&other.value);
         };
         let is_doubled = |it: &Statement, base: &Statement| {
+            // A program starts with the value that was set.
             it.library.may_double(setting)
+                && (it.host == base.host || !it.is_from_start)
                 && it.value.halves().any(|half| half.overlaps(&base.value))
         };
         !one.value.overlaps(&other.value)

@@ -69,19 +69,19 @@ pub(crate) fn pair_exchanges(captures: [(&Session, &Index, ExchangeFilter<'_>); 
         }
     }
     let (n_all, indexes) = (pairs.len(), captures.map(|(_, index, _)| index));
-    let lossy = indexes.map(lossy_hosts);
+    let lossy = indexes.map(lossy_clients);
     pairs.retain(|numbers| {
         let mut alone = When::BOTH.into_iter().filter(|side| side.other().of(numbers).is_none());
         let may_be_missed = alone.any(|side| {
             let index = side.pick(indexes);
             let exchange = side.pick(*numbers).and_then(|n| index.exchange(n as usize));
-            exchange
-                .and_then(|it| Some((it.request, index.client_address(it.connection)?)))
-                .is_some_and(|(request, host)| {
-                    // A response without its request is alone because of its own capture.
-                    let missing = if request.is_some() { side.other() } else { side };
-                    missing.of(&lossy)(host)
-                })
+            exchange.is_some_and(|it| {
+                // A response without its request is alone because of its own capture.
+                let missing = if it.request.is_some() { side.other() } else { side };
+                let client_id = it.client_id.map(|id| index.name(id));
+                let host = index.client_address(it.connection);
+                host.is_some_and(|host| missing.of(&lossy)(host, client_id))
+            })
         });
         !may_be_missed
     });
@@ -89,13 +89,30 @@ pub(crate) fn pair_exchanges(captures: [(&Session, &Index, ExchangeFilter<'_>); 
     Pairing { n_undecided: n_all - pairs.len(), pairs }
 }
 
-/// Tests whether a capture may lack whole requests of a host, which are encrypted or in a gap.
-fn lossy_hosts(index: &Index) -> impl Fn(IpAddr) -> bool {
+/// Tests whether a capture may lack whole requests of a client id on a host, which are encrypted or in
+/// a gap. Without an id, it tests any client there.
+fn lossy_clients(index: &Index) -> impl Fn(IpAddr, Option<&str>) -> bool {
     let losses = Losses::of(index);
     let lossy =
         losses.affected_exchanges().filter(|it| losses.of_exchange(it).exchanges.is_partial());
-    let hosts = HashSet::from_iter(lossy.filter_map(|it| index.client_address(it.connection)));
-    move |host| hosts.contains(&host) || losses.of_host(host).exchanges.is_partial()
+    let mut ids: HashMap<_, _> = lossy.map(|it| (it.connection, None)).collect();
+    if !ids.is_empty() {
+        for exchange in index.exchanges() {
+            ids.entry(exchange.connection).and_modify(|id| *id = id.or(exchange.client_id));
+        }
+    }
+    let mut hosts: HashMap<_, HashSet<_>> = HashMap::default();
+    for (connection, id) in ids {
+        hosts
+            .entry(index.client_address(connection))
+            .or_default()
+            .insert(id.map(|id| index.name(id)));
+    }
+    move |host, id| {
+        let has_id =
+            |ids: &HashSet<Option<&str>>| id.is_none() || ids.contains(&None) || ids.contains(&id);
+        hosts.get(&Some(host)).is_some_and(has_id) || losses.of_host(host).exchanges.is_partial()
+    }
 }
 
 /// Pairs the exchanges of one client and API, from the strongest likeness to the weakest.

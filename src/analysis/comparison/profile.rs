@@ -20,10 +20,13 @@ use crate::analysis::stats::{
     Losses, Precisions, encrypted_kafka, failures, undecoded_connections,
 };
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Endpoint, Exchange, Index};
+use crate::source::session::{Exchange, Index};
 
 /// A connection that lacks a smaller share of its bytes cannot hide a fall by a factor of 1.5.
 const MIN_HIDING_LOSS: f64 = 0.1;
+
+/// Traffic that moves for a smaller share of the period cannot either.
+const MIN_UNREAD_SHARE: f64 = 0.25;
 
 pub(super) struct Profile<'a> {
     pub(super) side: Side<'a>,
@@ -33,9 +36,9 @@ pub(super) struct Profile<'a> {
     pub(super) client_ids: HashSet<&'a str>,
     /// The share of the exchanges that lack bytes or their response.
     pub(super) incomplete_share: f64,
-    /// The host and client endpoint of each connection whose requests are encrypted or not captured,
-    /// with whether it lasted for most of the period.
-    unread: BTreeMap<(IpAddr, Endpoint), bool>,
+    /// By host, the sum of the shares of the period for which it had connections whose requests are
+    /// encrypted or not captured.
+    unread: BTreeMap<IpAddr, f64>,
 }
 
 /// The requests of one API from one client id on one host.
@@ -102,18 +105,19 @@ impl<'a> Profile<'a> {
                 n_incomplete += u32::from(is_unanswered || !exchange.is_fully_captured());
             }
         }
-        let described = |n| {
-            let tcp = index.timeline(n)?;
+        let mut shares = BTreeMap::new();
+        for (host, tcp) in
+            unread.into_iter().filter_map(|n| index.client_address(n).zip(index.timeline(n)))
+        {
             let overlap = side.period.intersection(Period::new(tcp.start, tcp.end)).length();
-            let ends = (index.client_address(n)?, index.connection(n)?.client);
-            Some((ends, overlap >= side.period.length() / 2))
-        };
+            *shares.entry(host).or_default() += overlap as f64 / side.period.length().max(1) as f64;
+        }
         Profile {
             side,
             usages,
             client_ids: ids.into_iter().flatten().map(|id| index.name(id)).collect(),
             incomplete_share: f64::from(n_incomplete) / f64::from(n_selected.max(1)),
-            unread: unread.into_iter().filter_map(described).collect(),
+            unread: shares,
         }
     }
 
@@ -178,9 +182,11 @@ fn lacks_little(index: &Index, n: u32) -> bool {
 /// For each side, the hosts whose traffic may have moved to connections that cannot be read there.
 pub(super) fn unread_hosts(profiles: &[Profile<'_>; 2]) -> [BTreeSet<IpAddr>; 2] {
     When::BOTH.map(|side| {
-        let is_usual = |ends| side.other().of(profiles).unread.get(ends) == Some(&true);
-        let own = side.of(profiles).unread.keys().filter(|&ends| !is_usual(ends));
-        own.map(|&(host, _)| host).collect()
+        let usual = |host| side.other().of(profiles).unread.get(host).copied().unwrap_or(0.0);
+        let own = side.of(profiles).unread.iter();
+        own.filter(|&(host, share)| share - usual(host) >= MIN_UNREAD_SHARE)
+            .map(|it| *it.0)
+            .collect()
     })
 }
 

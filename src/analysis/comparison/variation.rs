@@ -38,7 +38,11 @@ pub(super) fn changed_rate(counts: &Counts, seconds: [f64; 2]) -> Option<[f64; 2
         let rate = |count: u64| count as f64 * N_SLICES as f64 / side.pick(seconds);
         Vec::from(side.of(counts).map(rate))
     });
-    has_changed(means, &slices).then_some(means)
+    // Six slices can agree by chance, but events that come at random vary at least this much.
+    let chance = When::BOTH.map(|side| side.pick(means) / side.pick(seconds));
+    let is_clear =
+        (means[1] - means[0]).abs() >= MIN_STANDARD_ERRORS * (chance[0] + chance[1]).sqrt();
+    (is_clear && has_changed(means, &slices)).then_some(means)
 }
 
 /// The ratio of two counts on each side, if it has changed.

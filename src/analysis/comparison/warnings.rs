@@ -48,7 +48,8 @@ pub(super) fn stage(sides: &[Side<'_>; 2], side: When, time: i64) -> Stage {
     if distance <= MAX_ONSET || !is_one_capture(sides) { Stage::Onset } else { Stage::Later }
 }
 
-/// The restarts and outages of brokers. One that reaches into both sides belongs to the later.
+/// The restarts and outages of brokers. One that reaches into both sides belongs to the later, unless
+/// it began long before the time and was mostly over by then.
 pub(super) fn events(sides: [Side<'_>; 2]) -> Vec<Change> {
     let mut changes = Vec::new();
     for side in [When::After, When::Before] {
@@ -60,10 +61,17 @@ pub(super) fn events(sides: [Side<'_>; 2]) -> Vec<Change> {
                 let period = side.of(&sides).period;
                 states.clone().map(|(_, &time)| time).filter(move |&time| period.contains(time))
             };
-            let is_later = is_one_capture(&sides) && times_in(When::After).next().is_some();
+            let at = When::After.of(&sides).period.start;
+            let start = event.states.values().copied().min().unwrap_or(at);
+            let back = event.states.get(&BrokerState::Back).copied();
+            let is_ending = event.has_left
+                && at.saturating_sub(start) > MAX_ONSET
+                && back.is_some_and(|back| back.saturating_sub(at) < at.saturating_sub(start));
+            let is_shared = is_one_capture(&sides) && times_in(When::After).next().is_some();
             let time = match side {
+                When::After if is_shared && is_ending => None,
                 When::After => times_in(side).min(),
-                When::Before if is_later => None,
+                When::Before if is_shared => back.filter(|_| is_ending),
                 When::Before => times_in(side).max(),
             };
             changes.extend(time.map(|time| {

@@ -2,8 +2,10 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use foldhash::HashSet;
+
 use super::{By, Key, Row, Stats, Tally, attribution::Attribution};
-use crate::analysis::history::topology::{PartitionState, Topology};
+use crate::analysis::history::{ExchangeFilter, topology::Topology};
 use crate::source::session::{Index, Session};
 
 /// The brokers of a partition, by node id.
@@ -13,7 +15,7 @@ pub(crate) struct Replication {
     pub(crate) leader_epoch: Option<i64>,
     pub(crate) replicas: Arc<[i64]>,
     pub(crate) in_sync: Arc<[i64]>,
-    /// The time of a Metadata response that says so.
+    /// The time of the last Metadata response that says so.
     pub(crate) time: i64,
 }
 
@@ -34,16 +36,6 @@ impl PartitionTrouble {
 }
 
 impl Replication {
-    fn of(state: &PartitionState, until: i64) -> Replication {
-        Replication {
-            leader: state.has_leader().then_some(state.row.leader),
-            leader_epoch: state.row.epoch,
-            replicas: Arc::clone(&state.row.replicas),
-            in_sync: Arc::clone(&state.row.isr),
-            time: if state.last_time <= until { state.last_time } else { state.time },
-        }
-    }
-
     pub(crate) fn trouble(&self) -> Option<PartitionTrouble> {
         // A leader is in sync with itself, so an empty list beside one says nothing.
         let lacks_replicas = (1..self.replicas.len()).contains(&self.in_sync.len());
@@ -67,13 +59,23 @@ impl Stats {
         &mut self,
         session: &Session,
         index: &Index,
+        keep: ExchangeFilter<'_>,
         until: Option<i64>,
         is_wanted: impl Fn(&str) -> bool,
     ) {
         let Some(table) = self.tables.iter_mut().find(|table| table.by == By::Partition) else {
             return;
         };
-        let mut known = replications(&Topology::of(session, index), until.unwrap_or(i64::MAX));
+        let topology = Topology::of(session, index);
+        let selected = index.exchanges().filter(|exchange| keep(exchange));
+        let clusters = HashSet::from_iter(selected.map(|exchange| topology.cluster_of(&exchange)));
+        let mut known = BTreeMap::new();
+        for cluster in clusters {
+            for (key, own) in replications(&topology, cluster, until.unwrap_or(i64::MAX)) {
+                // The row of a partition that several clusters have counts the traffic of all.
+                known.entry(key).and_modify(|shared| *shared = None).or_insert(Some(own));
+            }
+        }
         for row in &mut table.rows {
             row.replication = known.remove(&row.key).flatten();
         }
@@ -89,21 +91,40 @@ impl Stats {
     }
 }
 
-/// The partitions of the topics that exist at `until`. One that several clusters have is `None`,
-/// because its row counts the traffic of all of them.
-fn replications(topology: &Topology, until: i64) -> BTreeMap<Key, Option<Replication>> {
-    let mut known = BTreeMap::new();
-    for (partition, states) in &topology.partitions {
-        let topic = &partition.topic;
-        // The states have no leader epoch that is lower than an earlier one.
-        let state = states.iter().rfind(|state| state.time <= until);
-        if let Some(state) = state
-            && topology.topic(topic.instance.cluster, &topic.name, until) == *topic
-        {
-            known
-                .entry(Key::Partition((*topic.name).into(), partition.index))
-                .and_modify(|ambiguous| *ambiguous = None)
-                .or_insert_with(|| Some(Replication::of(state, until)));
+/// The partitions of the topics that a cluster has at `until`. The responses are read from the last to
+/// the first, and a topic only as far back as one that denies it.
+fn replications(topology: &Topology, cluster: usize, until: i64) -> BTreeMap<Key, Replication> {
+    let mut known: BTreeMap<Key, Replication> = BTreeMap::new();
+    let (mut bodies, mut denied) = (HashSet::default(), HashSet::default());
+    let snapshots = topology.snapshots.iter().rev();
+    let snapshots = snapshots.filter(|it| it.time <= until && it.cluster() == cluster);
+    for snapshot in snapshots.filter(|snapshot| bodies.insert(snapshot.body_id())) {
+        for topic in snapshot.topics() {
+            if topic.is_unknown {
+                denied.insert(&topic.name);
+            }
+            let current = topology.topic(cluster, &topic.name, until);
+            if denied.contains(&topic.name) || snapshot.topic(topic, &topology.instances) != current
+            {
+                continue;
+            }
+            for row in &topic.partitions {
+                let key = Key::Partition((*topic.name).into(), row.index);
+                // A broker that lags behind answers with an earlier epoch.
+                let outdates = |later: &Replication| {
+                    later.leader_epoch.is_some() && row.epoch > later.leader_epoch
+                };
+                if known.get(&key).is_none_or(outdates) {
+                    let replication = Replication {
+                        leader: (row.leader >= 0).then_some(row.leader),
+                        leader_epoch: row.epoch,
+                        replicas: Arc::clone(&row.replicas),
+                        in_sync: Arc::clone(&row.isr),
+                        time: snapshot.time,
+                    };
+                    known.insert(key, replication);
+                }
+            }
         }
     }
     known

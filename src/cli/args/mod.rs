@@ -74,7 +74,8 @@ pub(super) fn main_help_page(words: &[OsString]) -> Option<clap::Command> {
     let root = parser();
     let has = |wanted: &str| words.iter().skip(1).any(|word| word == wanted);
     let has_command = root.get_subcommands().any(|command| has(command.get_name()));
-    ((has("--help") || has("help")) && !has_command).then(|| help::main_page(root))
+    ((has("--help") || has("help") && words.len() == 2) && !has_command)
+        .then(|| help::main_page(root))
 }
 
 /// Dissects and annotates Kafka protocol traffic, byte by byte.

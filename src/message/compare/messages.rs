@@ -85,18 +85,16 @@ impl Comparison<'_> {
         for (first, second) in lists.values() {
             self.siblings([from, to], [first, second], are_keys_comparable);
         }
+        let arrays = (from, to);
         if let (Some(from), Some(to)) = (sole_element(self.from, from), sole_element(self.to, to))
             && are_keys_comparable
             && !self.from.is_in_payload(from)
-            && !self.has_gap(from, to)
+            && !may_lack_children(self.from, arrays.0)
+            && !may_lack_children(self.to, arrays.1)
             && key(self.from, from) != key(self.to, to)
         {
             self.sole_elements(from, to);
         }
-    }
-
-    fn has_gap(&self, from: NodeId, to: NodeId) -> bool {
-        is_cut(self.from, from) || is_cut(self.to, to)
     }
 
     /// Compares children of node `from` with those of its counterpart `to`.
@@ -136,9 +134,10 @@ impl Comparison<'_> {
         }
         // The counterpart of a node may be in a gap, and so may its own key.
         let is_alone = |tree, id, is_other_cut: bool| {
-            carries_data(tree, id) && !is_other_cut && !is_cut(tree, id)
+            carries_data(tree, id) && !is_other_cut && !is_unidentified(tree, id)
         };
-        let (is_from_cut, is_to_cut) = (is_cut(self.from, from), is_cut(self.to, to));
+        let (is_from_cut, is_to_cut) =
+            (may_lack_children(self.from, from), may_lack_children(self.to, to));
         for side in sides {
             match side {
                 Side::First(SideNode::From(id)) if is_alone(self.from, id, is_to_cut) => {
@@ -228,6 +227,26 @@ fn is_cut(tree: &Tree, id: NodeId) -> bool {
     };
     let stops_here = || tree.raw_value(id).is_none() && tree.after(id).is_none_or(is_unread);
     tree.has_gaps() && (tree.overlaps_gap(tree.span(id)) || is_unread(id) || stops_here())
+}
+
+/// Whether a gap hides which element or field node `id` is.
+fn is_unidentified(tree: &Tree, id: NodeId) -> bool {
+    is_cut(tree, id) && {
+        let keys = key_fields(tree, id);
+        keys.is_empty() || keys.into_iter().any(|key| tree.overlaps_gap(tree.span(key)))
+    }
+}
+
+/// Whether a gap may hide a field of a struct, or an element of an array or its key.
+fn may_lack_children(tree: &Tree, id: NodeId) -> bool {
+    let has_all = || {
+        let elements = Vec::from_iter(tree.children(id).filter(|&child| has_index(tree, child)));
+        let is_counted = tree.node(id).is_some_and(|node| {
+            matches!(node.shape, Shape::Array { len: Some(len @ 1..), .. } if len as usize == elements.len())
+        });
+        is_counted && !elements.into_iter().any(|element| is_unidentified(tree, element))
+    };
+    is_cut(tree, id) && !has_all()
 }
 
 /// Whether a checksum does not match its data; `None` for another node, or if that is unknown.

@@ -83,7 +83,7 @@ impl Input {
                 timeout = timeout.min(gap.max(BURST_GAP));
                 continue;
             };
-            if is_key(&event, ']', KeyModifiers::ALT) && event::poll(BURST_GAP)? {
+            if is_key(&event, ']', KeyModifiers::ALT) && event::poll(PASTE_GAP)? {
                 skip_reply()?;
                 continue;
             }

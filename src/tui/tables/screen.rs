@@ -173,6 +173,10 @@ impl<'a> Screen<'a> {
             } else {
                 ui.theme.dim()
             };
+            if span.end >= areas.siblings.width && id != table.id {
+                text_at(buffer, areas.siblings, span.start, 0, "▸", ui.theme.dim());
+                break;
+            }
             text_at(buffer, areas.siblings, span.start + 1, 0, label.trim(), style);
         }
         self.draw_preface(ui, areas.preface, buffer);

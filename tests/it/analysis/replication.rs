@@ -65,3 +65,17 @@ fn a_row_has_the_highest_leader_epoch_up_to_the_time() {
         assert!(replication["time"].as_str().unwrap() < until);
     }
 }
+
+#[test]
+fn a_topic_that_metadata_denies_loses_its_past() {
+    let topic = |partitions: &[Json], error: i16| json!({"Topics": [{"Name": "orders", "ErrorCode": error, "Partitions": partitions}]});
+    let mut traffic = Traffic::new();
+    let mut leaders_after = |response: Json| {
+        traffic.exchange(METADATA, 9, &json!({}), &response, 1_000);
+        let rows = lines(&run(&traffic.file(), "stats", &["--by", "partition", "--json"]));
+        Json::from_iter(rows[1..].iter().map(|row| row["replication"]["leader"].clone()))
+    };
+    assert_eq!(leaders_after(topic(&[partition(0, 2, 9, &[2])], 0)), json!([2]));
+    assert_eq!(leaders_after(topic(&[], 3)), json!([]));
+    assert_eq!(leaders_after(topic(&[partition(0, 1, 0, &[1])], 0)), json!([1]));
+}

@@ -1,7 +1,8 @@
 //! `diff` on what a deployment changes, and on what a capture does not show.
 
-use std::{collections::BTreeMap, fs};
+use std::{collections::BTreeMap, fs, time::Duration};
 
+use jiff::Timestamp;
 use kafscope::internals::schema::Direction;
 use serde_json::{Value as Json, json};
 
@@ -307,4 +308,40 @@ fn hosts_that_send_little_are_compared_together() {
     let rows = changes(&traffic);
     let slower = rows.iter().find(|it| it["after"]["latency_p50_ms"].is_number()).unwrap();
     assert_eq!(slower["changed_pairs"], 1, "{slower}");
+}
+
+#[test]
+fn what_both_cut_messages_have_is_compared() {
+    let args = ["diff", "tests/data/partial/backlog-s200.pcap.zst", "5", "10", "--request"];
+    let run = kafscope(&args, "");
+    assert!(run.status == 1 && run.stdout.contains("retail.invoices"), "{}", run.stdout);
+}
+
+#[test]
+fn a_setting_is_replaced_whenever_the_new_host_comes() {
+    for first_tick in [200, 290, 310] {
+        let mut tick = 0;
+        let traffic = minute(|traffic, _| {
+            tick += 1;
+            if tick < first_tick + 30 {
+                USUAL.send(traffic);
+            }
+            if tick >= first_tick {
+                Write { host: 2, acks: 1, ..USUAL }.send(traffic);
+            }
+        });
+        let expected = json!([[{"acks": "all"}, {"acks": "1"}]]);
+        assert_eq!(values(&traffic, "configuration"), expected, "{first_tick}");
+    }
+}
+
+#[test]
+fn an_outage_that_ends_at_the_time_has_gone() {
+    let path = "tests/data/faults/frozen-broker.pcap.zst";
+    let found = lines(&kafscope(&["check", "--json", path], ""));
+    let outage = found.iter().find(|it| it["kind"] == "broker-unavailable").unwrap();
+    let end: Timestamp = outage["periods"][0][1].as_str().unwrap().parse().unwrap();
+    let at = (end - Duration::from_secs(1)).to_string();
+    let report = kafscope(&["diff", path, "--at", &at], "").stdout;
+    assert!(report.contains("- cluster:") && !report.contains("+ cluster:"), "{report}");
 }

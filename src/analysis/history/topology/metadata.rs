@@ -11,7 +11,7 @@ use crate::analysis::history::{
     usable::usable_exchange,
 };
 use crate::protocol::event::SECOND;
-use crate::protocol::schema::{ApiKey, Direction};
+use crate::protocol::schema::{ApiKey, Direction, error_codes::UNKNOWN_TOPIC_OR_PARTITION};
 use crate::source::session::{
     ClientClusters, Endpoint, Exchange, Index, Relays, Session, SharedClusterIds, Splits,
     TopicInstances, canonical, host_address,
@@ -64,6 +64,8 @@ pub(crate) struct Listener {
 pub(crate) struct TopicRow {
     pub(crate) name: Arc<str>,
     pub(crate) id: Option<Uuid>,
+    /// Whether the broker says that there is no such topic.
+    pub(crate) is_unknown: bool,
     pub(crate) partitions: Vec<PartitionRow>,
 }
 
@@ -232,6 +234,7 @@ impl Reader<'_> {
         let topics = response.rows("Topics").map(|topic| TopicRow {
             name: topic.text("Name").unwrap_or_default().into(),
             id: topic.id("TopicId").filter(|id| !id.is_nil()),
+            is_unknown: topic.int("ErrorCode") == Some(UNKNOWN_TOPIC_OR_PARTITION.into()),
             partitions: topic.rows("Partitions").filter_map(|row| self.partition(row)).collect(),
         });
         Body {
@@ -269,7 +272,7 @@ impl MetadataSnapshot {
     }
 
     /// Equal for the responses with the same content.
-    pub(super) fn body_id(&self) -> usize {
+    pub(crate) fn body_id(&self) -> usize {
         Arc::as_ptr(&self.body).addr()
     }
 

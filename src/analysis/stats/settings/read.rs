@@ -32,6 +32,8 @@ pub(crate) struct ConnectionSettings<'a> {
     pub(crate) role: Role,
     pub(crate) host: Option<IpAddr>,
     pub(crate) connection: u32,
+    /// Whether the capture has the start of the connection.
+    pub(crate) is_from_start: bool,
     pub(crate) config: Config,
 }
 
@@ -101,7 +103,8 @@ pub(crate) fn connection_settings<'a>(
         } else if !config.stated.is_empty() {
             stating.insert((client_id, host));
         }
-        all.push(ConnectionSettings { client_id, role, host, connection, config });
+        let is_from_start = index.connection(connection).is_some_and(|it| it.from_start);
+        all.push(ConnectionSettings { client_id, role, host, connection, is_from_start, config });
     }
     all.retain(|it| {
         let client = (it.client_id, it.host);

@@ -19,10 +19,12 @@ use crate::cli::{
     args::ListArgs,
     support::{capture_notes::unnamed_topic_note, output::Output},
 };
+use crate::message::tree::NodeProblem;
 use crate::output::render::{
     ColumnLine, ColumnTable, ExchangeJson, ExchangeTable, stalls_text, wrap,
 };
 use crate::parallel::write_in_order;
+use crate::protocol::event::{Code, Severity};
 use crate::protocol::schema::Direction;
 use crate::source::session::{Exchange, Index, Session};
 
@@ -377,7 +379,11 @@ impl RowWriter {
         }
         let problem = [Direction::Request, Direction::Response].into_iter().find_map(|side| {
             let tree = session.problem_tree(exchange, side)?;
-            Some(format!("{}: {}", side.name(), escape_str(&tree.root_cause()?.problem.message)))
+            let is_fault = |it: &&NodeProblem| {
+                it.problem.severity > Severity::Note && it.problem.code != Code::Gap
+            };
+            let first = tree.root_cause().or_else(|| tree.problems().iter().find(is_fault))?;
+            Some(format!("{}: {}", side.name(), escape_str(&first.problem.message)))
         });
         let width = self.width.map_or(usize::MAX, |width| width.saturating_sub(2));
         for line in problem.iter().flat_map(|problem| wrap(problem, width)) {

@@ -65,7 +65,7 @@ pub(super) fn print_tables(
     let inferred = if args.json { InferredTopics::ById } else { InferredTopics::ByName };
     let mut stats = stats(session, index, keep, by, sort, buckets, inferred);
     let until = scope.filter.and_then(|filter| filter.until(session, index));
-    stats.add_replication(session, index, until, |topic| scope.shows(topic));
+    stats.add_replication(session, index, keep, until, |topic| scope.shows(topic));
     let (palette, marks, rows) = (output.palette(), screen::marks(), extent(args));
     if args.json {
         output.json(&total_json(&stats))?;

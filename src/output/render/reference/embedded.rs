@@ -5,7 +5,7 @@ use crate::protocol::schema::{
 };
 
 /// The definitions that a field may hold, the usual one first.
-pub(super) fn structures_in(field: &FieldPlan) -> &'static [&'static str] {
+fn structures_in(field: &FieldPlan) -> &'static [&'static str] {
     field.inside.map_or(&[], |kind| embedded_content(kind).1)
 }
 
@@ -13,7 +13,18 @@ pub(super) fn structures_in(field: &FieldPlan) -> &'static [&'static str] {
 pub(super) fn remark(field: &FieldPlan, parent: &str) -> Option<String> {
     let (description, names) = embedded_content(field.inside?);
     let (name, first) = (field.node.name, names.first()?);
-    Some(format!("{name} of {parent} holds {description}: see `layout {first}`"))
+    Some(match usual_structure(field) {
+        Some(_) => format!("{name} of {parent} holds {description}: see `layout {first}`"),
+        None => format!("{name} of {parent} holds {description}, such as {}", names.join(" or ")),
+    })
+}
+
+/// The definition that a field holds, unless that depends on the assignor.
+pub(super) fn usual_structure(field: &FieldPlan) -> Option<&'static str> {
+    match field.inside? {
+        FieldContent::SubscriptionUserData | FieldContent::AssignmentUserData => None,
+        _ => structures_in(field).first().copied(),
+    }
 }
 
 /// The definitions that the request or the response of an API may hold.

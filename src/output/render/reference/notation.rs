@@ -8,7 +8,7 @@ use std::fmt::{self, Write};
 
 use serde_json::Value as Json;
 
-use super::embedded::structures_in;
+use super::embedded::usual_structure;
 use crate::output::render::text::{Palette, compact_json};
 use crate::protocol::encode::example;
 use crate::protocol::schema::{FieldPlan, Plan, StructPlan, TypePlan};
@@ -116,7 +116,7 @@ fn field(
     if plan.nullable {
         write!(out, "?")?;
     }
-    structures_in(plan).first().map_or(Ok(()), |name| write!(out, " ({name})"))
+    usual_structure(plan).map_or(Ok(()), |name| write!(out, " ({name})"))
 }
 
 #[cfg(test)]

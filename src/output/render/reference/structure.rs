@@ -18,7 +18,7 @@ use crate::output::render::{
 use crate::protocol::decode::{StructurePrefix, structure};
 use crate::protocol::encode::smallest;
 use crate::protocol::event::Section;
-use crate::protocol::schema::{Catalogue, Plan};
+use crate::protocol::schema::{Catalogue, Plan, TypePlan};
 use crate::protocol::wire::BufferId;
 use crate::text::paste::structure_spec::{self, FlagError};
 
@@ -53,7 +53,15 @@ impl StructureLayout {
     /// The smallest legal instance.
     pub(crate) fn tree(self) -> Tree {
         let prefix = structure_spec::prefix_value(self.plan, self.lead).map(i16::to_be_bytes);
-        let bytes = Vec::from_iter(prefix.into_iter().flatten().chain(smallest(self.plan)));
+        let mut bytes = Vec::from_iter(prefix.into_iter().flatten().chain(smallest(self.plan)));
+        // The structures of Kafka Streams have their version as their first field.
+        let first = self.plan.body.fields.first().filter(|it| matches!(it.ty, TypePlan::Int32));
+        if prefix.is_none()
+            && first.is_some_and(|field| field.node.name.eq_ignore_ascii_case("version"))
+            && let Some(version) = bytes.first_chunk_mut()
+        {
+            *version = i32::from(self.plan.version).to_be_bytes();
+        }
         Builder::build(bytes, |bytes, sink| structure(self.plan, self.lead, bytes, sink)).0
     }
 

@@ -77,7 +77,7 @@ pub(super) fn extended(
     let mut stats =
         stats(session, index, keep, by, Sort::Exchanges, TIME_BUCKETS, InferredTopics::ByName);
     let until = input.filter.and_then(|filter| filter.until(session, index));
-    stats.add_replication(session, index, until, |_| true);
+    stats.add_replication(session, index, keep, until, |_| true);
     let stats = Arc::new(stats);
     let mut rows = Vec::new();
     for (table_idx, table) in stats.tables.iter().enumerate() {

@@ -11,7 +11,11 @@ use jiff::Timestamp;
 use serde_json::Value as Json;
 
 use crate::support::{
-    capture_builder::lines, program::kafscope, random::Random, recording::{Packet, Recording}, sweep,
+    capture_builder::lines,
+    program::kafscope,
+    random::Random,
+    recording::{Packet, Recording},
+    sweep,
 };
 
 /// Recordings in which a group has a fault of its own.

@@ -33,7 +33,7 @@ pub(crate) fn key_columns(by: By) -> Vec<TableColumn> {
         By::Topic => vec![text_column("topic", 24, 0)],
         By::Partition => vec![
             text_column("partition", 28, 0),
-            text_column(PARTITION_STATE, 16, 1),
+            address_column(PARTITION_STATE, 1),
             number_column("leader", "leader", 4),
             text_column("replicas", 8, 6),
             text_column("ISR", 8, 5),

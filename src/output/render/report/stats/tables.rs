@@ -60,9 +60,10 @@ pub(crate) fn table_text(
         visible.clone().map(|row| Figures::of_row(table.by, row).cells_after(key_cells(row)));
     let mut keys = key_columns(table.by);
     if visible.clone().any(|row| row.partition_trouble().is_some()) {
-        // The brokers of such a partition matter more than its figures.
-        let brokers = keys.iter_mut().filter(|it| (1..FIRST_OPTIONAL_RANK).contains(&it.hide_rank));
-        brokers.for_each(|column| column.hide_rank = 1);
+        // The brokers of such a partition, and how old that is, matter more than its figures.
+        for column in keys.iter_mut().filter(|column| column.hide_rank > 0) {
+            column.hide_rank = if column.hide_rank < FIRST_OPTIONAL_RANK { 1 } else { 2 };
+        }
     }
     let columns = Figures::columns_after(keys, fit.sort);
     write_table(out, &columns, rows, fit, palette)?;
