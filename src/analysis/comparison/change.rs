@@ -2,8 +2,7 @@
 
 use std::net::IpAddr;
 
-use super::configuration::Aspect;
-use crate::analysis::history::brokers::BrokerEvent;
+use crate::analysis::history::{brokers::BrokerEvent, libraries::settings::Setting};
 use crate::analysis::stats::settings::Stated;
 use crate::protocol::event::{Severity, Text};
 use crate::protocol::schema::ApiKey;
@@ -97,6 +96,13 @@ impl Change {
     pub(crate) fn is_new_trouble(&self) -> bool {
         self.what.trouble_side() == Some(When::After)
     }
+}
+
+/// Something that a client states in its requests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Aspect {
+    Setting(Setting),
+    Version(ApiKey),
 }
 
 pub(crate) enum What {

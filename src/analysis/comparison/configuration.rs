@@ -12,7 +12,7 @@ use std::{
 use foldhash::HashMap;
 
 use super::{
-    change::{Change, Stage, What, When},
+    change::{Aspect, Change, Stage, What, When},
     generated_ids::ClientNames,
     profile::{Profile, Usages, exchanges, grouped, hosts, joined},
     side::{Side, is_one_capture},
@@ -31,13 +31,6 @@ use crate::protocol::schema::ApiKey;
 const MAX_VARIANTS: usize = 8;
 
 type Host = Option<IpAddr>;
-
-/// Something that a client states in its requests.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Aspect {
-    Setting(Setting),
-    Version(ApiKey),
-}
 
 /// What one connection states of one aspect on one side.
 #[derive(Clone)]

@@ -19,8 +19,7 @@ mod traffic;
 mod variation;
 mod warnings;
 
-pub(crate) use change::{Change, Figure, Shift, Stage, What, When};
-pub(crate) use configuration::Aspect;
+pub(crate) use change::{Aspect, Change, Figure, Shift, Stage, What, When};
 pub(crate) use pairing::{are_equal, pair_exchanges};
 pub(crate) use side::{Known, Side};
 pub(crate) use summary::{Category, MessageSummary, Recurring};

@@ -7,7 +7,6 @@ use crate::analysis::history::{
     ExchangeFilter, brokers::BrokerEvent, endings::Endings, focus::Focus, groups::Group,
     periods::Period,
 };
-use crate::analysis::query::Filter;
 use crate::source::session::{Exchange, Index, Session, Status};
 
 /// The results of `check` with all occurrences, which may lie outside the period of a side.
@@ -20,8 +19,8 @@ pub(crate) struct Known {
 /// The exchanges of a capture that `keep` selects and that end in `period`.
 #[derive(Clone, Copy)]
 pub(crate) struct Side<'a> {
-    pub(super) session: &'a Session,
-    pub(super) index: &'a Index,
+    pub(crate) session: &'a Session,
+    pub(crate) index: &'a Index,
     pub(super) keep: ExchangeFilter<'a>,
     pub(super) known: &'a Known,
     pub(crate) period: Period,
@@ -61,13 +60,6 @@ impl<'a> Side<'a> {
     pub(crate) fn split(self, at: i64) -> [Side<'a>; 2] {
         [Period::new(i64::MIN, at.saturating_sub(1)), Period::new(at, i64::MAX)]
             .map(|it| self.within(it))
-    }
-
-    /// The time that the operand of a filter stands for. A time of day depends on the capture.
-    pub(crate) fn instant(&self, operand: &str) -> Option<i64> {
-        let later = Filter::parse(&format!("time >= {operand}")).ok()?;
-        let window = later.focus(self.session, self.index).window?;
-        Some(window.within(Period::ALWAYS).next()?.start)
     }
 
     /// When `exchange` ended. An unanswered one ends when its client stops waiting.

@@ -17,7 +17,7 @@ use super::{
 };
 use crate::analysis::history::endings::MAX_REACTION;
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Endpoint, Exchange, Handshake, Index, Session, Timeline};
+use crate::source::session::{Endpoint, Exchange, Handshake, Index, Session};
 
 /// Traffic that a conclusion assumes did not occur.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -185,14 +185,8 @@ impl CaptureGaps {
 impl TcpConnection<'_> {
     /// Whether the capture may have dropped packets of this connection within `period`.
     pub(crate) fn has_dropped(&self, period: Period) -> bool {
-        has_dropped(self.tcp, period)
+        self.tcp.has_missed(period.start..=period.end)
     }
-}
-
-/// Whether the capture missed segments of a connection in `period`.
-pub(super) fn has_dropped(tcp: &Timeline, period: Period) -> bool {
-    let next = tcp.jumps.get(tcp.jumps.partition_point(|jump| *jump.end() < period.start));
-    next.is_some_and(|jump| *jump.start() <= period.end)
 }
 
 /// The client's and the server's host.

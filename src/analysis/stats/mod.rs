@@ -18,6 +18,7 @@ mod group_offsets;
 mod host_table;
 mod latency;
 mod losses;
+mod partition_states;
 mod partitions;
 mod replication;
 mod row;

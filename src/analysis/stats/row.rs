@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, net::IpAddr};
 
-use super::{Replication, Tally, attribution::Attribution};
+use super::{PartitionTrouble, Replication, Tally, attribution::Attribution};
 use crate::source::session::{Endpoint, Software};
 
 /// The value by which a row's exchanges are grouped.
@@ -83,6 +83,10 @@ impl Row {
             ends: None,
             node: None,
         }
+    }
+
+    pub(crate) fn partition_trouble(&self) -> Option<PartitionTrouble> {
+        self.replication.as_ref()?.trouble()
     }
 
     /// For a topic or partition row, the size of its batches.

@@ -68,6 +68,14 @@ pub(crate) struct Timeline {
     pub(crate) is_one_sided: bool,
 }
 
+impl Timeline {
+    /// Whether the capture missed segments at any of these `times`.
+    pub(crate) fn has_missed(&self, times: RangeInclusive<i64>) -> bool {
+        let next = self.jumps.get(self.jumps.partition_point(|jump| jump.end() < times.start()));
+        next.is_some_and(|jump| jump.start() <= times.end())
+    }
+}
+
 /// How far the three-way handshake got.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Handshake {

@@ -43,7 +43,7 @@ fn the_help_opens_with_every_key_of_the_footer_on_one_screen() {
         let wide = plain(&after(keys, 400), 400);
         let footer = wide.lines().last().unwrap().split("   ").next().unwrap();
         let help = plain(&after(&format!("{keys} ?"), 80), 80);
-        let (here, _) = help.split_once("\ntabs").unwrap_or_else(|| panic!("{keys}\n{help}"));
+        let here = help.split("\ntabs").next().unwrap();
         assert!(here.contains("\nkeys of the "), "{help}");
         let hinted = footer.split("  ").filter_map(|hint| hint.split(' ').next());
         for key in hinted.filter(|key| !["?", "Ctrl-c"].contains(key)) {

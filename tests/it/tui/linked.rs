@@ -39,15 +39,16 @@ fn a_layout_shows_its_facts_and_both_messages_if_they_fit() {
         assert!(facts.contains(fact), "{facts}");
     }
     tui.find("layout: DeleteGroupsResponse v2");
-    tui.press("r").assert_selected("DeleteGroupsResponse");
+    tui.press("r").find("━ layout: DeleteGroupsResponse v2");
     tui.find("layout: DeleteGroupsRequest v2");
     tui.resize(120, 40).lacks("layout: DeleteGroupsRequest v2");
 }
 
 #[test]
 fn a_layout_has_every_documented_row_and_byte() {
-    // At this height, each message has the screen to itself.
-    let mut tui = cluster(200, 40);
+    let mut tui = cluster(200, 50);
+    // This gives each message the screen to itself.
+    tui.run("layout DeleteGroups:2").press("|");
     for (api, name, version) in [("DeleteTopics", "topics", 6), ("DeleteGroups", "groups", 2)] {
         tui.run(&format!("layout {api}:{version}"));
         for side in ["request", "response"] {

@@ -9,10 +9,7 @@ use std::{
 };
 
 use super::transfers::Transfer;
-use crate::analysis::history::{
-    capture_gaps::has_dropped,
-    periods::{Period, Periods, periods_by_key},
-};
+use crate::analysis::history::periods::{Period, Periods, periods_by_key};
 use crate::protocol::event::{MILLISECOND, duration};
 use crate::protocol::schema::Direction;
 use crate::source::session::{
@@ -138,7 +135,7 @@ impl TransferTime {
     fn of(index: &Index, transfer: &Transfer, flow: &Flow) -> Option<TransferTime> {
         let (period, tcp) = (transfer.period(), index.timeline(transfer.connection)?);
         // A segment that only the capture dropped would pass for a pause, or for a full window.
-        if has_dropped(tcp, period) {
+        if tcp.has_missed(period.start..=period.end) {
             return None;
         }
         let client = index.connection(transfer.connection)?.client_end();

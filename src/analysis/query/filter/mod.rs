@@ -162,6 +162,13 @@ impl Filter {
         self.dependencies.time
     }
 
+    /// The time that the operand of a filter stands for. A time of day depends on the capture.
+    pub(crate) fn instant(operand: &str, session: &Session, index: &Index) -> Option<i64> {
+        let later = Filter::parse(&format!("time >= {operand}")).ok()?;
+        let window = later.focus(session, index).window?;
+        Some(window.within(Period::ALWAYS).next()?.start)
+    }
+
     /// The last time that the filter can select, if it limits the time.
     pub(crate) fn until(&self, session: &Session, index: &Index) -> Option<i64> {
         self.focus(session, index).window?.end()

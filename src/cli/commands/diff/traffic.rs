@@ -65,7 +65,7 @@ pub(super) fn run_at(args: &DiffArgs, time: &str, output: &mut Output) -> anyhow
         note_no_match(filter.as_ref(), index, output);
     }
     let checked = Checked::new((&session, index, &keep), filter.as_ref());
-    let at = checked.side().instant(time).context("--at: the time is out of range")?;
+    let at = Filter::instant(time, &session, index).context("--at: the time is out of range")?;
     let comparison = compare_traffic(checked.side().split(at)).map_err(|side| {
         let [at, first, last] = [at, first, last].map(|time| timestamp(time).strftime("%FT%T"));
         anyhow!(

@@ -64,7 +64,7 @@ fn of_period(whole: Side<'_>, marked: Period) -> TableData {
 }
 
 fn of_time(whole: Side<'_>, time: &str) -> TableData {
-    let Some(at) = whole.instant(time) else {
+    let Some(at) = Filter::instant(time, whole.session, whole.index) else {
         return nothing("the time is out of range".to_owned());
     };
     match compare_traffic(whole.split(at)) {
