@@ -100,7 +100,12 @@ pub(super) fn findings<'e>(
         let n_candidates = side.pick([1, usize::MAX]);
         let families = side.of(&active).iter();
         let own = families.filter_map(|family| family.iter().take(n_candidates).find(is_own));
-        changes.extend(own.map(|warning| (warning.change(&sides, side), warning.entry)));
+        // `check` leads with the worst harm, and a comparison with its cause.
+        let mut own = Vec::from_iter(own);
+        own.sort_by_key(|warning| {
+            matches!(&warning.entry.root, Root::Incident(it) if it.kind.is_harm_to_records())
+        });
+        changes.extend(own.iter().map(|warning| (warning.change(&sides, side), warning.entry)));
     }
     changes
 }

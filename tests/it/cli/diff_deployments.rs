@@ -337,11 +337,11 @@ fn a_setting_is_replaced_whenever_the_new_host_comes() {
 
 #[test]
 fn an_outage_that_ends_at_the_time_has_gone() {
-    let path = "tests/data/faults/frozen-broker.pcap.zst";
+    let path = "tests/data/faults/isolated-broker.pcap.zst";
     let found = lines(&kafscope(&["check", "--json", path], ""));
     let outage = found.iter().find(|it| it["kind"] == "broker-unavailable").unwrap();
     let end: Timestamp = outage["periods"][0][1].as_str().unwrap().parse().unwrap();
-    let at = (end - Duration::from_secs(1)).to_string();
+    let at = (end - Duration::from_secs(5)).to_string();
     let report = kafscope(&["diff", path, "--at", &at], "").stdout;
     assert!(report.contains("- cluster:") && !report.contains("+ cluster:"), "{report}");
 }

@@ -83,21 +83,11 @@ fn variants(connections: &[ConnectionSettings<'_>]) -> Vec<Variants> {
     let mut variants = vec![Variants::new(); connections.len()];
     for setting in STATED {
         let sent =
-            connections.iter().filter_map(|it| Some((it.config.stated.get(&setting)?, it.host)));
-        let by_host = BTreeSet::from_iter(sent.clone());
-        let sent = BTreeSet::from_iter(sent.map(|(value, _)| value));
+            BTreeSet::from_iter(connections.iter().filter_map(|it| it.config.stated.get(&setting)));
         let values = connections.iter().zip(&mut variants).filter_map(|(it, variants)| {
             let value = it.config.stated.get(&setting)?;
             let may_double = it.config.library.unwrap_or(Library::Unknown).may_double(setting);
-            // A program starts with the value that was set.
-            let is_sent = |half: &Stated| {
-                if it.is_from_start {
-                    by_host.contains(&(half, it.host))
-                } else {
-                    sent.contains(half)
-                }
-            };
-            let original = value.halves().take_while(|_| may_double).filter(is_sent);
+            let original = value.halves().take_while(|_| may_double).filter(|it| sent.contains(it));
             Some((original.last().unwrap_or_else(|| value.clone()), variants))
         });
         // Sorting puts the values that count as equal side by side.
