@@ -79,10 +79,11 @@ impl<'a> Matching<'a> {
         let asked = entries(level.asked.key, is_by_id, &questions)?;
         let answers = elements(&level.answered, answering).unwrap_or_default();
         let answered = entries(level.answered.key, is_by_id, &answers)?;
-        let mut missing = Vec::new();
+        let (mut missing, mut unasked, mut rest) = (Vec::new(), Vec::new(), answered.as_slice());
         for requested in asked.chunk_by(|a, b| a.key == b.key) {
             let key = requested.first()?.key;
-            match (requested, with_key(&answered, key)) {
+            unasked.extend(take_while(&mut rest, |it| it.key < key));
+            match (requested, take_while(&mut rest, |it| it.key == key)) {
                 (_, []) => {
                     let has_content = |it: &Entry<'_>| has_keys(it.element, inner, |it| &it.asked);
                     // Null is the name of the default entity of a quota, and otherwise names nothing.
@@ -109,10 +110,8 @@ impl<'a> Matching<'a> {
             self.mismatches.push(Mismatch::Missing { list, owner, keys: missing });
         }
         // One example stands for a list, which may have every topic of the cluster.
-        let surplus = answered.iter().filter(|it| {
-            with_key(&asked, it.key).is_empty()
-                && it.element.error_code() == 0
-                && has_keys(it.element, inner, |it| &it.answered)
+        let surplus = unasked.into_iter().chain(rest).filter(|it: &&Entry<'_>| {
+            it.element.error_code() == 0 && has_keys(it.element, inner, |it| &it.answered)
         });
         let Entry { field, key, .. } = *surplus.min_by_key(|it| it.field.span().at)?;
         let mut asked = Vec::from_iter(asked.iter().map(|it| it.key));
@@ -175,7 +174,7 @@ fn entries<'a>(key: Key, is_by_id: bool, elements: &[Field<'a>]) -> Option<Vec<E
         };
         entries.push(Entry { key, element, field });
     }
-    entries.sort_by_key(|entry| entry.key);
+    entries.sort_by(|a, b| a.key.cmp(&b.key));
     Some(entries)
 }
 
@@ -191,10 +190,13 @@ fn entity_key(entity: Field<'_>) -> Option<KeyValue<'_>> {
     }
 }
 
-fn with_key<'e, 'a>(sorted: &'e [Entry<'a>], key: KeyValue<'a>) -> &'e [Entry<'a>] {
-    let start = sorted.partition_point(|entry| entry.key < key);
-    let end = sorted.partition_point(|entry| entry.key <= key);
-    sorted.get(start..end).unwrap_or_default()
+/// Removes the leading entries of `rest` that are `wanted`, and returns them.
+fn take_while<'e, 'a>(
+    rest: &mut &'e [Entry<'a>],
+    is_wanted: impl Fn(&Entry<'a>) -> bool,
+) -> &'e [Entry<'a>] {
+    let len = rest.iter().take_while(|entry| is_wanted(entry)).count();
+    rest.split_off(..len).unwrap_or_default()
 }
 
 /// Whether `element` has an innermost key. Brokers do not answer a topic without partitions.
