@@ -305,7 +305,7 @@ impl IncidentKind {
 
     /// Whether it tells of lost or duplicated records, which another incident may have caused.
     pub(crate) fn is_harm_to_records(self) -> bool {
-        self.has(Property::LosesRecords) || self.has(Property::DuplicatesRecords)
+        self.has(LosesRecords) || self.has(DuplicatesRecords)
     }
 
     /// The default impact of this kind. A detector may give an incident another impact.
