@@ -198,6 +198,12 @@ impl Comparison<'_> {
             all
         });
         let values @ [_, new] = self.of_host(&all)?;
+        // A program that has long run beside another only shares its client id.
+        let period = When::Before.pick(self.sides).period;
+        let is_early = |it: &Statement| it.requests.start < period.start.midpoint(period.end);
+        if When::Before.of(&all).iter().any(|it| it.value.overlaps(new) && is_early(it)) {
+            return None;
+        }
         let has_new =
             |[_, after]: &Statements| after.last().is_some_and(|it| it.value.overlaps(new));
         let hosts = hosts.iter().filter(|(_, own)| has_new(own)).map(|(&host, _)| host);

@@ -25,7 +25,7 @@ use crate::source::session::{Exchange, Index};
 /// A connection that lacks a smaller share of its bytes cannot hide a fall by a factor of 1.5.
 const MIN_HIDING_LOSS: f64 = 0.1;
 
-/// Traffic that moves for a smaller share of the period cannot either.
+/// Nor can unread connections that are open for a smaller share of the time of their host's others.
 const MIN_UNREAD_SHARE: f64 = 0.25;
 
 pub(super) struct Profile<'a> {
@@ -39,6 +39,8 @@ pub(super) struct Profile<'a> {
     /// By host, the sum of the shares of the period for which it had connections whose requests are
     /// encrypted or not captured.
     unread: BTreeMap<IpAddr, f64>,
+    /// The same for the connections whose requests were read.
+    read: BTreeMap<IpAddr, f64>,
 }
 
 /// The requests of one API from one client id on one host.
@@ -75,6 +77,7 @@ impl<'a> Profile<'a> {
         let has = |exchange: &Exchange| side.has(exchange);
         let (counted, losses) = (session.counting_once(index, &has), Losses::of(index));
         let (mut usages, mut unread) = (HashMap::default(), unread_connections(side));
+        let mut read = HashSet::default();
         for exchange in index.exchanges().filter_map(counted) {
             let precisions = losses.of_exchange(&exchange);
             let is_hiding = precisions.is_partial() && !lacks_little(index, exchange.connection);
@@ -89,6 +92,7 @@ impl<'a> Profile<'a> {
                 (exchange.client_id, index.client_address(exchange.connection), exchange.api_key());
             let usage = usages.entry(key).or_insert_with(|| Usage::new(index, &exchange));
             usage.add(side, &exchange);
+            read.insert(exchange.connection);
             usage.precisions.add(precisions);
             if is_hiding {
                 usage.hidden.add(precisions);
@@ -105,19 +109,13 @@ impl<'a> Profile<'a> {
                 n_incomplete += u32::from(is_unanswered || !exchange.is_fully_captured());
             }
         }
-        let mut shares = BTreeMap::new();
-        for (host, tcp) in
-            unread.into_iter().filter_map(|n| index.client_address(n).zip(index.timeline(n)))
-        {
-            let overlap = side.period.intersection(Period::new(tcp.start, tcp.end)).length();
-            *shares.entry(host).or_default() += overlap as f64 / side.period.length().max(1) as f64;
-        }
         Profile {
             side,
             usages,
             client_ids: ids.into_iter().flatten().map(|id| index.name(id)).collect(),
             incomplete_share: f64::from(n_incomplete) / f64::from(n_selected.max(1)),
-            unread: shares,
+            unread: open_shares(side, unread),
+            read: open_shares(side, read),
         }
     }
 
@@ -170,6 +168,21 @@ fn unread_connections(Side { index, period, .. }: Side<'_>) -> BTreeSet<u32> {
     encrypted.chain(with_gaps.map(|(_, n)| n)).filter(is_active).collect()
 }
 
+/// By host, the sum of the shares of the period for which the `connections` were open.
+fn open_shares(
+    Side { index, period, .. }: Side<'_>,
+    connections: impl IntoIterator<Item = u32>,
+) -> BTreeMap<IpAddr, f64> {
+    let mut shares = BTreeMap::new();
+    let described =
+        connections.into_iter().filter_map(|n| index.client_address(n).zip(index.timeline(n)));
+    for (host, tcp) in described {
+        let overlap = period.intersection(Period::new(tcp.start, tcp.end)).length();
+        *shares.entry(host).or_default() += overlap as f64 / period.length().max(1) as f64;
+    }
+    shares
+}
+
 /// Whether all that a connection lacks is a few packets.
 fn lacks_little(index: &Index, n: u32) -> bool {
     let Some((connection, tcp)) = index.connection(n).zip(index.timeline(n)) else { return false };
@@ -182,11 +195,12 @@ fn lacks_little(index: &Index, n: u32) -> bool {
 /// For each side, the hosts whose traffic may have moved to connections that cannot be read there.
 pub(super) fn unread_hosts(profiles: &[Profile<'_>; 2]) -> [BTreeSet<IpAddr>; 2] {
     When::BOTH.map(|side| {
-        let usual = |host| side.other().of(profiles).unread.get(host).copied().unwrap_or(0.0);
-        let own = side.of(profiles).unread.iter();
-        own.filter(|&(host, share)| share - usual(host) >= MIN_UNREAD_SHARE)
-            .map(|it| *it.0)
-            .collect()
+        let other = side.other().of(profiles);
+        let moved = side.of(profiles).unread.iter().filter(|&(host, share)| {
+            let added = share - other.unread.get(host).unwrap_or(&0.0);
+            added >= MIN_UNREAD_SHARE * other.read.get(host).map_or(1.0, |read| read.min(1.0))
+        });
+        moved.map(|(&host, _)| host).collect()
     })
 }
 

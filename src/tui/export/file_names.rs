@@ -9,7 +9,7 @@ use std::{
 };
 
 use crate::platform::HOME_VARIABLE;
-use crate::text::paste::saved::{MAX_START_BYTES, is_saved_form};
+use crate::text::paste::saved::{MAX_START_BYTES, is_only_saved_form};
 
 /// How a message is saved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,5 +69,5 @@ pub(crate) fn has_saved_pastes(path: &str) -> bool {
     let mut start = Vec::new();
     let read =
         File::open(path).and_then(|file| file.take(MAX_START_BYTES as u64).read_to_end(&mut start));
-    read.is_ok() && is_saved_form(&start)
+    read.is_ok() && is_only_saved_form(&start)
 }

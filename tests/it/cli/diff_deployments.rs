@@ -319,7 +319,7 @@ fn what_both_cut_messages_have_is_compared() {
 
 #[test]
 fn a_setting_is_replaced_whenever_the_new_host_comes() {
-    for first_tick in [200, 290, 310] {
+    for first_tick in [20, 200, 290, 310] {
         let mut tick = 0;
         let traffic = minute(|traffic, _| {
             tick += 1;
@@ -330,8 +330,8 @@ fn a_setting_is_replaced_whenever_the_new_host_comes() {
                 Write { host: 2, acks: 1, ..USUAL }.send(traffic);
             }
         });
-        let expected = json!([[{"acks": "all"}, {"acks": "1"}]]);
-        assert_eq!(values(&traffic, "configuration"), expected, "{first_tick}");
+        let replaced = (first_tick > 150).then(|| json!([{"acks": "all"}, {"acks": "1"}]));
+        assert_eq!(values(&traffic, "configuration"), Json::from_iter(replaced), "{first_tick}");
     }
 }
 

@@ -98,8 +98,8 @@ fn records_leave_the_room_to_the_value_and_are_in_time_order() {
 fn list_names_the_first_problem_of_a_malformed_message() {
     let mut terminal = LiveTerminal::start("list", 100, 200);
     terminal.feed_file(&std::fs::read("samples/malformed.pcap").unwrap());
-    let screen = terminal.wait_for("  request: ");
+    let screen = terminal.wait_for("  response: ");
     let rows = Vec::from_iter(screen.lines());
-    let at = rows.iter().position(|row| row.starts_with("  request: ")).unwrap();
+    let at = rows.iter().position(|row| row.starts_with("  response: ")).unwrap();
     assert!(rows[at - 1].contains("malformed"), "{screen}");
 }

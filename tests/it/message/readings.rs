@@ -45,7 +45,7 @@ fn an_array_without_a_count_is_not_extended_by_a_repair() {
 
 #[test]
 #[ignore = "slow"]
-fn every_front_end_has_the_same_short_readings() {
+fn every_front_end_has_the_same_whole_readings() {
     let mut n_guesses = 0;
     let pastes = bugs().iter().filter(|bug| bug.args.is_empty()).step_by(sweep::step(6));
     for paste in pastes.map(|bug| bug.input.join("\n")).chain([paste_of(GUESS)]) {
@@ -54,7 +54,7 @@ fn every_front_end_has_the_same_short_readings() {
         assert_eq!(json["readings"].as_array().map_or(0, Vec::len), readings.len());
         n_guesses += usize::from(!readings.is_empty());
         for (idx, reading) in readings.iter().enumerate() {
-            assert!(reading.summary.split(' ').count() <= 28, "{}", reading.summary);
+            assert!(!reading.summary.ends_with(['…', '.']), "{}", reading.summary);
             assert_eq!(json["readings"][idx]["summary"], reading.summary);
             assert!(readings[..idx].iter().all(|it| it.summary != reading.summary), "{paste}");
             let is_sure = |it: &kafscope::Problem| it.confidence == Some(Confidence::High);

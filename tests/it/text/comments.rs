@@ -82,6 +82,8 @@ fn credentials_in_a_comment_are_masked() {
         ("run with --password hunter2", "run with --password ***"),
         ("private_key: hunter2", "private_key: ***"),
         ("db.pass=hunter2", "db.pass=***"),
+        ("userPwd: hunter2", "userPwd: ***"),
+        ("first pass: fine, ticket: 12", "first pass: fine, ticket: 12"),
         ("request_api_key: 12, bypass: no", "request_api_key: 12, bypass: no"),
         ("the password comes later", "the password comes later"),
     ] {

@@ -5,7 +5,6 @@ use std::{borrow::Cow, sync::LazyLock};
 use regex::bytes::Regex;
 
 use super::{HIDDEN, is_credential_config, regex, urls};
-use crate::protocol::schema::field_names::is_credential_field;
 
 /// A name and the sign that assigns to it, or an option of a command.
 static ASSIGNMENT: LazyLock<Regex> =
@@ -26,11 +25,21 @@ pub(crate) fn masked(text: &str) -> Cow<'_, str> {
     }
 }
 
+/// Unlike in the name of a field, a ticket, a signature or a pass is an ordinary word here.
 fn names_credential(name: &[u8]) -> bool {
-    let name = String::from_utf8_lossy(name).to_lowercase();
-    let last_word = name.rsplit(['.', '-', '_']).next().unwrap_or_default();
-    let joined = name.replace(['.', '-', '_'], "");
-    // An API key is a number in the header of every request.
-    ["pass", "pwd", "authorization"].contains(&last_word)
-        || is_credential_field(&joined) && !joined.ends_with("apikey")
+    const ENDINGS: [&str; 10] = [
+        "accesskey",
+        "authorization",
+        "bearer",
+        "hmac",
+        "jwt",
+        "passwd",
+        "privatekey",
+        "pwd",
+        "sessionkey",
+        "token",
+    ];
+    let name = String::from_utf8_lossy(name).to_lowercase().replace(['.', '-'], "_");
+    let joined = name.replace('_', "");
+    name.ends_with("_pass") || ENDINGS.iter().any(|ending| joined.ends_with(ending))
 }

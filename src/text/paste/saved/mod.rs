@@ -8,7 +8,7 @@ mod read;
 mod write;
 
 pub(crate) use heading::{SavedKind, SavedType};
-pub(crate) use read::{MAX_START_BYTES, Saved, is_saved_form, read_saved};
+pub(crate) use read::{MAX_START_BYTES, Saved, is_only_saved_form, is_saved_form, read_saved};
 pub(crate) use write::{SavedMessage, SavedPastes};
 
 /// The first line, up to the version of the format.

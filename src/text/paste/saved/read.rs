@@ -74,17 +74,22 @@ fn lines(text: &str) -> impl Iterator<Item = (u32, &str)> {
     })
 }
 
-/// Whether `input` starts like saved pastes, of any version.
+/// The ASCII characters at the start of `input`. The rest is left out, because it need not be text.
+fn ascii_start(input: &[u8]) -> String {
+    let start = input.iter().take(MAX_START_BYTES).filter(|it| it.is_ascii() && **it != 0);
+    start.map(|&byte| char::from(byte)).collect()
+}
+
+/// Whether `input` starts like saved pastes, of any version, or quotes them.
 pub(crate) fn is_saved_form(input: &[u8]) -> bool {
-    // The rest is left out, because it need not be text.
-    let start = input
-        .get(..MAX_START_BYTES)
-        .unwrap_or(input)
-        .iter()
-        .filter(|it| it.is_ascii() && **it != 0);
-    let start = String::from_iter(start.map(|&byte| char::from(byte)));
+    let start = ascii_start(input);
     let first = lines(&start).next().and_then(|(_, line)| line.trim().strip_prefix('#'));
     first.is_some_and(|text| matches!(Remark::of(text.trim()), Remark::Mark(_)))
+}
+
+/// Whether `input` is saved pastes without any prose around them.
+pub(crate) fn is_only_saved_form(input: &[u8]) -> bool {
+    ascii_start(input).trim_start().starts_with(MARK) && is_saved_form(input)
 }
 
 /// The messages of `input`; `None` if it is not in the saved form.

@@ -8,10 +8,10 @@ use std::{
 
 use etherparse::{PacketBuilder, TcpHeader};
 use jiff::Timestamp;
-use serde_json::Value as Json;
+use serde_json::{Value as Json, json};
 
 use crate::support::{
-    capture_builder::lines,
+    capture_builder::{Traffic, lines},
     program::kafscope,
     random::Random,
     recording::{Packet, Recording},
@@ -237,27 +237,70 @@ fn warned_kinds(recording: &Recording) -> BTreeSet<String> {
     warnings(recording).iter().map(|it| it["kind"].as_str().unwrap().to_owned()).collect()
 }
 
+/// A broker whose last stable offset stays above its high watermark.
+fn broken_guarantee() -> Recording {
+    let mut traffic = Traffic::new();
+    let request = json!({"ReplicaId": -1, "Topics": [{"Topic": "orders", "Partitions": [{}]}]});
+    let partition = json!({"HighWatermark": 100, "LastStableOffset": 105});
+    let response = json!({"Responses": [{"Topic": "orders", "Partitions": [partition]}]});
+    for _ in 0..3 {
+        traffic.exchange(2, "app", ("Fetch", 12), &request, &response);
+    }
+    Recording::of_pcap(&traffic.file())
+}
+
+/// Some warnings need their trouble to last until the capture ends, so that any later packet ends them.
+/// A fault must hide no more than its last packet alone does.
 #[test]
 #[ignore = "slow"]
 fn a_later_fault_hides_no_kind_of_warning() {
     let (mut random, mut by_kind) = (Random(13), recordings_by_warning());
+    by_kind.insert("broken-guarantee".to_owned(), vec![("built".to_owned(), broken_guarantee())]);
     let mut hidden = Vec::new();
-    for kind in kinds_of_warning() {
-        let Some(recordings) = by_kind.remove(&kind) else {
-            hidden.push(format!("no recording has {kind}"));
-            continue;
-        };
-        for (name, first) in sweep::sample(recordings, 2, &mut random) {
+    // Only the proxy records that kind, and the next test has it.
+    for kind in kinds_of_warning().into_iter().filter(|kind| kind != "not-forwarded") {
+        let mut n_tried = 0;
+        for (name, first) in by_kind.remove(&kind).unwrap_or_default() {
             let later = OF_BROKERS[random.below(OF_BROKERS.len())];
             let pause = Duration::from_millis(random.below(5_000) as u64);
             let end = first.packets.last().unwrap().time.max(read(later).packets[0].time);
-            let both = warnings(&in_sequence([first, read(later)], pause));
-            if !both.iter().any(|it| it["kind"] == kind && time(&it["periods"][0][0]) <= end) {
+            let is_kept = |recording: &Recording| {
+                let is_first = |it: &Json| it["kind"] == kind && time(&it["periods"][0][0]) <= end;
+                warnings(recording).iter().any(is_first)
+            };
+            let n_packets = first.packets.len();
+            let both = in_sequence([first, read(later)], pause);
+            let mut prolonged = both.clone();
+            prolonged.packets.drain(n_packets..both.packets.len() - 1);
+            if is_kept(&both) {
+                n_tried += 1;
+            } else if is_kept(&prolonged) {
                 hidden.push(format!("{later} after {pause:?} hides {kind} of {name}"));
             }
+            if n_tried == sweep::size(2, usize::MAX) {
+                break;
+            }
         }
+        hidden.extend((n_tried == 0).then(|| format!("no recording keeps {kind}")));
     }
     assert!(hidden.is_empty(), "{hidden:#?}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_later_fault_hides_no_failure_of_the_proxy() {
+    let proxy = "tests/compat/fixtures/d0e166e7/proxy.pcapng";
+    let end = time(&lines(&kafscope(&["check", "--json", proxy], ""))[0]["periods"][0][1]);
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("later.pcap");
+    for name in OF_BROKERS {
+        let mut later = read(name);
+        let (start, resumed) = (later.packets[0].time, end + Duration::from_secs(1));
+        later.packets.iter_mut().for_each(|packet| packet.time = packet.time - start + resumed);
+        fs::write(&path, later.to_pcap()).unwrap();
+        let report = kafscope(&["check", proxy, path.to_str().unwrap()], "").stdout;
+        assert!(report.contains("warning [not-forwarded]"), "{name}: {report}");
+    }
 }
 
 #[test]

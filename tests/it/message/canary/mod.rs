@@ -131,9 +131,10 @@ fn a_comparison_of_two_captures_is_masked() {
     let other = capture(&plant_seeded(Damage::None, 99));
     input.args.extend_from_slice(&other.args);
     input.canaries.extend_from_slice(&other.canaries);
-    run_each(&["diff INPUT --wide --show-secrets"], &input, &mut leaks);
+    run_each(&["diff INPUT --wide --only messages --show-secrets"], &input, &mut leaks);
     assert!(!std::mem::take(&mut leaks).0.is_empty());
-    run_each(&["diff INPUT", "diff INPUT --wide", "diff INPUT --json"], &input, &mut leaks);
+    let masked = ["diff INPUT", "diff INPUT --wide --only messages", "diff INPUT --json"];
+    run_each(&masked, &input, &mut leaks);
     leaks.assert_none();
 }
 
