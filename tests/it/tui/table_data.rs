@@ -127,11 +127,11 @@ fn statistics_fit_errors_and_latencies_and_every_dimension_leads_to_exchanges() 
     tui.press("<enter>");
     assert_line(&tui, &["exchange ", " of 1 "]);
     tui.press("<esc> <tab>");
-    assert_line(&tui, &["client id role hosts software settings"]);
+    assert_line(&tui, &["client id", "acks", "idempotence", "hosts"]);
     tui.press("<enter>");
     assert_line(&tui, &["Esc stats"]);
-    tui.press("<esc> <tab> <tab>");
-    assert_line(&tui, &["Tab API client topic broker host error time version settings changes"]);
+    tui.press(&format!("<esc>{}", " <tab>".repeat(5)));
+    assert_line(&tui, &["Tab API client topic broker host error time version producers ▸"]);
     assert_line(&tui, &["API", "p50", "p99", "max", "errors"]);
 }
 

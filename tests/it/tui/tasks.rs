@@ -12,12 +12,20 @@ fn every_documented_task_works() {
     let manual = include_str!("../../../docs/TUI.md");
     let rows = manual.lines().skip_while(|line| *line != "| Task | Keys |").skip(2);
     let rows: Vec<&str> = rows.take_while(|line| !line.is_empty()).collect();
-    let tasks: [fn(&str) -> Terminal; 7] =
-        [see_finding, share_finding, see_group, find_record, open_slowest, repair, see_layout];
+    let tasks: [fn(&str) -> Terminal; 8] = [
+        see_finding,
+        share_finding,
+        see_group,
+        find_record,
+        open_slowest,
+        repair,
+        comment,
+        see_layout,
+    ];
     assert_eq!(rows.len(), tasks.len());
     for (row, task) in rows.into_iter().zip(tasks) {
         let mut terminal = task(row.split('|').nth(2).unwrap().trim());
-        // After a repair, `y` confirms that the edit is lost.
+        // After a repair or a comment, `y` confirms that it is lost.
         terminal.send("\x03y");
         terminal.end();
     }
@@ -42,6 +50,7 @@ fn follow(mut terminal: Terminal, keys: &str, shown: &[&str]) -> Terminal {
         terminal.send(match key.trim_matches('`') {
             "Enter" => "\r",
             "the key" => "order-1005",
+            "the text" => "as configured",
             "its name" => "JoinGroup",
             key => key,
         });
@@ -115,4 +124,9 @@ fn repair(keys: &str) -> Terminal {
 fn see_layout(keys: &str) -> Terminal {
     let shown = ["ListOffsets", "/", "JoinGroup", "JoinGroup", "layout: JoinGroupRequest"];
     follow(cluster(), keys, &shown)
+}
+
+fn comment(keys: &str) -> Terminal {
+    let terminal = open("samples/wrong-size.txt", "DeleteGroupsRequest");
+    follow(terminal, keys, &["comment", "as configured", "; as configured"])
 }

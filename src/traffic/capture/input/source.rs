@@ -309,15 +309,18 @@ impl Source {
     /// end must not be accessed. Call it periodically before reading. A truncation between the check and
     /// the access still terminates the program.
     pub(crate) fn check_length(&self) {
-        let Some(Ok(metadata)) = self.file.as_ref().map(File::metadata) else {
+        let length = || Some(self.file.as_ref()?.metadata().ok()?.len());
+        let (Some(len), filled) = (length(), self.progress.filled()) else {
             return;
         };
-        let (len, cause) = if metadata.len() < self.progress.filled() {
-            (metadata.len(), "the file was truncated while being read")
-        } else if self.bytes_from(0).iter().zip(&self.head).any(|(now, before)| now != before) {
-            (0, "the file was overwritten while being read")
-        } else {
+        let has_head = || self.bytes_from(0).iter().zip(&self.head).all(|(now, old)| now == old);
+        if len >= filled && has_head() {
             return;
+        }
+        // A truncation just after the first look also changes the head.
+        let (len, cause) = match length().map_or(len, |now| now.min(len)) {
+            len if len < filled => (len, "the file was truncated while being read"),
+            _ => (0, "the file was overwritten while being read"),
         };
         self.report_limit(&cause);
         self.progress.shrink(len, io::Error::other(cause));

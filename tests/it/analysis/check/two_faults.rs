@@ -249,8 +249,8 @@ fn broken_guarantee() -> Recording {
     Recording::of_pcap(&traffic.file())
 }
 
-/// Some warnings need their trouble to last until the capture ends, so that any later packet ends them.
-/// A fault must hide no more than its last packet alone does.
+/// Some warnings need their trouble to last until the capture ends, so that any later traffic ends them.
+/// A fault must hide no more than one healthy exchange at its end does.
 #[test]
 #[ignore = "slow"]
 fn a_later_fault_hides_no_kind_of_warning() {
@@ -264,17 +264,17 @@ fn a_later_fault_hides_no_kind_of_warning() {
             let later = OF_BROKERS[random.below(OF_BROKERS.len())];
             let pause = Duration::from_millis(random.below(5_000) as u64);
             let end = first.packets.last().unwrap().time.max(read(later).packets[0].time);
-            let is_kept = |recording: &Recording| {
-                let is_first = |it: &Json| it["kind"] == kind && time(&it["periods"][0][0]) <= end;
-                warnings(recording).iter().any(is_first)
-            };
-            let n_packets = first.packets.len();
+            let is_first = |it: &Json| it["kind"] == kind && time(&it["periods"][0][0]) <= end;
+            let times = Vec::from_iter(read(later).packets.iter().map(|packet| packet.time));
+            let length = times[times.len() - 1] - times[0];
+            let mut healthy = Traffic::new();
+            healthy.exchange(200, "bystander", ("ApiVersions", 0), &json!({}), &json!({}));
+            let healthy = Recording::of_pcap(&healthy.file());
+            let prolonged = in_sequence([first.clone(), healthy], pause + length);
             let both = in_sequence([first, read(later)], pause);
-            let mut prolonged = both.clone();
-            prolonged.packets.drain(n_packets..both.packets.len() - 1);
-            if is_kept(&both) {
+            if warnings(&both).iter().any(is_first) {
                 n_tried += 1;
-            } else if is_kept(&prolonged) {
+            } else if warned_kinds(&prolonged).contains(&kind) {
                 hidden.push(format!("{later} after {pause:?} hides {kind} of {name}"));
             }
             if n_tried == sweep::size(2, usize::MAX) {

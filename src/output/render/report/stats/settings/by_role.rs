@@ -18,9 +18,9 @@ use crate::source::session::{Index, Session};
 const AS_SENT_MARK: &str = "†";
 
 const OBSERVED: [TableColumn; 3] = [
-    text_column("codecs", 12, 4),
-    number_column("records per batch", "rec/batch", 5),
-    number_column("in flight", "in flight", 6),
+    text_column("codecs", 12, 5),
+    number_column("records per batch", "rec/batch", 6),
+    number_column("in flight", "in flight", 8),
 ];
 
 pub(crate) fn role_settings_table(
@@ -36,7 +36,8 @@ pub(crate) fn role_settings_table(
     let mut columns = vec![client_id];
     columns.extend(settings.iter().map(|&setting| column(setting, &clients)));
     columns.extend(OBSERVED);
-    columns.extend([hosts, software].map(|column| TableColumn { hide_rank: 3, ..column }));
+    columns
+        .extend([(hosts, 3), (software, 7)].map(|(it, hide_rank)| TableColumn { hide_rank, ..it }));
     let mut note = note(&clients);
     if clients.iter().any(|it| it.config.stated.keys().any(|&key| it.config.is_as_sent(key))) {
         note += &format!(" {AS_SENT_MARK} is {AS_SENT}: the library may have derived it.");
@@ -58,7 +59,7 @@ pub(crate) fn role_settings_table(
     AccountTable { noun, columns, rows: rows.collect(), note: Some(note), ..Default::default() }
 }
 
-/// The column of a setting. One in which the clients agree is the first to be hidden.
+/// The column of a setting. One in which the clients agree is hidden before the others.
 fn column(setting: Setting, clients: &[ClientSettings<'_>]) -> TableColumn {
     let mut values = clients.iter().filter_map(|client| client.config.stated.get(&setting));
     let first = values.next();
@@ -67,7 +68,7 @@ fn column(setting: Setting, clients: &[ClientSettings<'_>]) -> TableColumn {
     } else if values.any(|value| Some(value) != first) {
         2
     } else {
-        7
+        4
     };
     let (title, short_title) = (setting_name(setting), short_name(setting));
     match first {
