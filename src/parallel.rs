@@ -5,9 +5,11 @@ use std::{
     io,
     num::NonZero,
     panic::resume_unwind,
-    sync::{Mutex, mpsc},
+    sync::mpsc,
     thread::{self, Scope},
 };
+
+use parking_lot::Mutex;
 
 /// Chunks in flight per thread. This bounds memory use.
 const MAX_CHUNKS_PER_THREAD: usize = 3;
@@ -129,7 +131,7 @@ pub(crate) fn write_in_order_on<S, B: Send>(
             // This thread does the work of any that cannot start.
             drop(thread::Builder::new().spawn_scoped(scope, || {
                 let mut state = new_state();
-                let next = || queue.lock().ok()?.recv().ok();
+                let next = || queue.lock().recv().ok();
                 while let Some(job) = next() {
                     run(&mut state, job);
                 }
@@ -145,7 +147,7 @@ pub(crate) fn write_in_order_on<S, B: Send>(
         let mut pending: VecDeque<_> = first.map(|chunk| schedule(chunk, new_buffer())).collect();
         let mut state = new_state();
         // Must not block: the lock holder may be waiting for a job, which only this thread sends.
-        let try_take_job = || queue.try_lock().ok()?.try_recv().ok();
+        let try_take_job = || queue.try_lock()?.try_recv().ok();
         while let Some(next) = pending.pop_front() {
             let mut result = next.try_recv();
             while result.is_err()

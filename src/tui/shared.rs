@@ -121,7 +121,7 @@ impl Shared {
 
     /// What the exchanges are, with the findings as far as they are known.
     pub(super) fn counts(&self) -> Counts {
-        let own = self.traffic.traffic().map(|traffic| traffic.counts).unwrap_or_default();
+        let own = self.traffic.traffic().map_or_default(|traffic| traffic.counts);
         self.tables.findings().map_or(own, |findings| own.corrected(findings.correction))
     }
 
@@ -264,7 +264,7 @@ impl Shared {
     }
 
     pub(super) fn seek_origin(&self) -> SeekOrigin {
-        let cursor = self.panes.message().map(OpenMessage::cursor_address).unwrap_or_default();
+        let cursor = self.panes.message().map_or_default(OpenMessage::cursor_address);
         SeekOrigin {
             idx: self.list.selected_exchange().unwrap_or(0),
             side: self.listed_side(),

@@ -1,8 +1,7 @@
 //! Reports the rules that responses break, each once for each broker.
 
-use std::sync::{Mutex, PoisonError};
-
 use foldhash::HashSet;
+use parking_lot::Mutex;
 
 use super::{
     collector::{FindingKey, Findings},
@@ -48,7 +47,7 @@ impl Judge<'_> {
         if exchange.api_key() != ApiKey::METADATA {
             return self.session.violations(exchange);
         }
-        let sound = || self.sound_metadata.lock().unwrap_or_else(PoisonError::into_inner);
+        let sound = || self.sound_metadata.lock();
         let hash = self.session.exchange_hash(exchange);
         if sound().contains(&hash) {
             return Vec::new();

@@ -62,7 +62,9 @@ pub(crate) use who::Who;
 
 pub(crate) use crate::protocol::event::Severity;
 
-use std::{sync::Mutex, thread};
+use std::thread;
+
+use parking_lot::Mutex;
 
 use crate::analysis::history::{
     ExchangeFilter, History, endings::Endings, focus::Focus, periods::Period,
@@ -126,7 +128,8 @@ pub(crate) fn check_beside<'a>(
     let mut findings = collector::Findings::new(options.extent);
     let beside = Mutex::new(Some(beside));
     let beside = |history: &History<'a>| {
-        if let Some(beside) = beside.lock().ok().and_then(|mut beside| beside.take()) {
+        let beside = beside.lock().take();
+        if let Some(beside) = beside {
             beside(history);
         }
     };

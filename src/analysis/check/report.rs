@@ -150,7 +150,7 @@ impl Entry {
 
     /// What follows the headline, such as ` (#2)`; empty if the entry has no number.
     pub(crate) fn number_suffix(&self) -> String {
-        self.number.map(|number| format!(" (#{number})")).unwrap_or_default()
+        self.number.map_or_default(|number| format!(" (#{number})"))
     }
 
     /// All that is known of what happened to the subject, as one text.

@@ -66,7 +66,7 @@ pub fn node_text(
         value =
             Some(format!("{start} ({} of {})", cut.text.len, counted(cut.declared_len, "byte")));
     }
-    let index = cut.node.index.map(|index| format!("[{index}]")).unwrap_or_default();
+    let index = cut.node.index.map_or_default(|index| format!("[{index}]"));
     let (name, meaning) = (cut.node.name.to_owned() + &index, full_meaning(tree, id, wording)?);
     Some(NodeText { name, ty: ty(&cut.node), value, meaning, ..text })
 }

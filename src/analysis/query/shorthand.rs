@@ -316,8 +316,8 @@ fn unknown_among(text: &str, words: &[&str], observed: &ObservedValues) -> Optio
         let api = nearest(unknown, ApiKey::all().filter_map(ApiKey::name));
         QueryError::unknown_name(unknown, &[], api.map(str::to_owned))
     });
-    let (before, rest) = text.split_at_checked(unknown.as_ptr().addr() - text.as_ptr().addr())?;
-    Some(error.between(before, rest.strip_prefix(unknown)?))
+    let place = text.substr_range(unknown)?;
+    Some(error.between(text.get(..place.start)?, text.get(place.end..)?))
 }
 
 /// Whether `name` has the parts of the lower-case `pattern` in their order.

@@ -141,7 +141,7 @@ fn add_losses<'a>(index: &'a Index, clients: &mut BTreeMap<TopicClient<'a>, Usag
     }
     for ((_, role, client, _), usage) in clients {
         let mut precisions = by_client.get(client).copied().unwrap_or_default();
-        precisions.add(client.address.map(|host| losses.of_host(host)).unwrap_or_default());
+        precisions.add(client.address.map_or_default(|host| losses.of_host(host)));
         usage.precision = usage.precision.and(match role {
             ClientRole::Producer => precisions.produced,
             ClientRole::Consumer | ClientRole::Follower => precisions.fetched,

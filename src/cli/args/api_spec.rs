@@ -40,7 +40,7 @@ pub(in crate::cli) fn split_version(
 
 /// Parses a version written as `9` or `v9`.
 pub(in crate::cli) fn parse_version(text: &str) -> Result<i16, String> {
-    let digits = text.strip_prefix(['v', 'V']).unwrap_or(text);
+    let digits = text.trim_prefix(['v', 'V']);
     digits.parse().map_err(|_| "expected a version, e.g. 9".to_owned())
 }
 

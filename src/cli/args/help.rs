@@ -35,7 +35,7 @@ pub(super) fn arrange(root: Command) -> Command {
 fn without_proxy_options(command: Command) -> Command {
     command.mut_args(|arg| {
         if arg.get_id() == "proxy" {
-            let help = arg.get_help().map(ToString::to_string).unwrap_or_default();
+            let help = arg.get_help().map_or_default(ToString::to_string);
             return arg.long_help(format!("{help}. `kafscope --help` lists its options"));
         }
         if arg.get_help_heading() == Some(proxy::HEADING) { arg.hide_long_help(true) } else { arg }
@@ -47,7 +47,7 @@ pub(super) fn main_page(root: Command) -> Command {
     let examples = root.get_after_long_help().map(|text| text.ansi().to_string());
     let examples = examples.unwrap_or_default().replace("\n\n", "\n");
     let mut root = root.after_help(examples).mut_args(|arg| {
-        let help = arg.get_help().map(ToString::to_string).unwrap_or_default();
+        let help = arg.get_help().map_or_default(ToString::to_string);
         arg.help(first_clause(&help).to_owned()).hide_short_help(false)
     });
     root.build();

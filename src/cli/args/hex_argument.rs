@@ -20,7 +20,7 @@ pub(in crate::cli) fn text(argument: &Path) -> Option<&str> {
     let words: Vec<&str> = text
         .split(|c: char| c.is_whitespace() || matches!(c, ',' | ':'))
         .flat_map(|word| word.split("\\x"))
-        .map(|word| word.strip_prefix("0x").unwrap_or(word))
+        .map(|word| word.trim_prefix("0x"))
         .filter(|word| !word.is_empty())
         .collect();
     let n_digits: usize = words.iter().map(|word| word.len()).sum();

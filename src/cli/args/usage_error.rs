@@ -84,7 +84,7 @@ pub(in crate::cli) fn describe(root: &Command, args: &[OsString], error: &clap::
     let mut words = positionals(root, args).into_iter();
     let command = words.find_map(|word| root.find_subcommand(word));
     let command = command.filter(|command| command.get_name() != "help");
-    let context = |kind| error.get(kind).map(ToString::to_string).unwrap_or_default();
+    let context = |kind| error.get(kind).map_or_default(ToString::to_string);
     let meant = match (error.kind(), error.get(ContextKind::ValidValue)) {
         (ErrorKind::UnknownArgument, _)
             if INPUT_FLAGS.contains(&context(ContextKind::InvalidArg).as_str()) =>
@@ -123,7 +123,7 @@ pub(in crate::cli) fn describe(root: &Command, args: &[OsString], error: &clap::
 }
 
 fn message(summary: &str, meant: Option<&str>, command: Option<&str>) -> String {
-    let command = command.map(|name| format!(" {name}")).unwrap_or_default();
+    let command = command.map_or_default(|name| format!(" {name}"));
     let help = format!("see kafscope{command} --help");
     match meant {
         Some(meant) => format!("{summary}; did you mean {meant}? ({help})"),

@@ -78,7 +78,7 @@ fn run_on_capture(
     if selects_nothing {
         note_no_match(filter.as_ref(), &index, output);
     }
-    let focus = filter.as_ref().map(|filter| filter.focus(&session, &index)).unwrap_or_default();
+    let focus = filter.as_ref().map_or_default(|filter| filter.focus(&session, &index));
     let mut clients = None;
     let (entries, history) =
         check_beside(&session, &index, &endings, &keep, &focus, options, |history| {

@@ -4,10 +4,10 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     io::{self, Write},
-    sync::{Mutex, PoisonError},
 };
 
 use anyhow::anyhow;
+use parking_lot::Mutex;
 
 use super::output::Output;
 use crate::analysis::model::hex;
@@ -101,14 +101,14 @@ impl ExactBytes {
     }
 
     fn omit(&self, cause: Cause, place: Place) {
-        let mut omitted = self.omitted.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut omitted = self.omitted.lock();
         omitted.entry(cause).or_default().insert(place);
     }
 
     /// Makes the command fail if anything was left out.
     pub(in crate::cli) fn report(self, output: &Output) {
         let option = if self.is_hex { "--hex" } else { "--raw" };
-        let omitted = self.omitted.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let omitted = self.omitted.into_inner();
         let texts = omitted.iter().filter_map(|(cause, places)| {
             let first = match places.first()? {
                 Place::Exchange(n, direction) => {

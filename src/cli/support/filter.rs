@@ -79,7 +79,7 @@ pub(in crate::cli) fn note_no_match(filter: Option<&Filter>, index: &Index, outp
 
 /// Warns about the exchanges that the filter could not decide. Call it after filtering.
 pub(in crate::cli) fn warn_undecided(filter: Option<&Filter>, output: &mut Output) {
-    warn_skipped(filter.map(Filter::undecided).unwrap_or_default(), "exchange", output);
+    warn_skipped(filter.map_or_default(Filter::undecided), "exchange", output);
 }
 
 /// Warns about the exchanges or records that a filter could not decide, if any.

@@ -5,12 +5,12 @@
 
 use std::{
     io::{self, IsTerminal},
-    sync::{Mutex, MutexGuard, PoisonError},
     thread,
     time::{Duration, Instant},
 };
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::platform;
 use crate::source::session::{LastPacket, Session};
@@ -104,7 +104,7 @@ pub(in crate::cli) fn end_status() {
 }
 
 fn status() -> MutexGuard<'static, Option<Status>> {
-    STATUS.lock().unwrap_or_else(PoisonError::into_inner)
+    STATUS.lock()
 }
 
 impl Status {

@@ -1,12 +1,9 @@
 //! Installs the schemas of keys and values, and prints the warnings from decoding with them.
 
-use std::{
-    env,
-    sync::{Mutex, PoisonError},
-    time::Duration,
-};
+use std::{env, time::Duration};
 
 use anyhow::anyhow;
+use parking_lot::Mutex;
 
 use super::output::Output;
 use crate::cli::args::{Args, ColorWhen};
@@ -22,7 +19,7 @@ pub(in crate::cli) fn install(args: &Args) -> anyhow::Result<()> {
     let flags = &args.value_schemas;
     let warn: fn(String) = match args.command {
         Some(_) => |warning| Output::new(ColorWhen::Never).report(&warning),
-        None => |warning| DEFERRED.lock().unwrap_or_else(PoisonError::into_inner).push(warning),
+        None => |warning| DEFERRED.lock().push(warning),
     };
     let url = flags.schema_registry.as_deref();
     let registry = url.map(|url| registry(url, warn)).transpose()?;
@@ -37,7 +34,7 @@ pub(in crate::cli) fn install(args: &Args) -> anyhow::Result<()> {
 }
 
 pub(in crate::cli) fn report_deferred_warnings(output: &mut Output) {
-    let mut deferred = DEFERRED.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut deferred = DEFERRED.lock();
     for warning in deferred.drain(..) {
         output.report(&warning);
     }

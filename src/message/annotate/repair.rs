@@ -73,8 +73,7 @@ pub(super) fn report(tree: &mut Tree, repairs: Vec<Repair>) {
 
 impl Steps {
     fn take(tree: &Tree, repairs: Vec<Repair>, examine: &Examine<'_>) -> Steps {
-        let bytes =
-            tree.buffers().first().map(|frame| Arc::clone(&frame.raw_bytes)).unwrap_or_default();
+        let bytes = tree.buffers().first().map_or_default(|frame| Arc::clone(&frame.raw_bytes));
         let max_steps = (MAX_DECODED_BYTES / bytes.len().max(1)).clamp(MIN_STEPS, MAX_STEPS);
         let mut steps = Steps { taken: Vec::new(), bytes, remaining: repairs };
         while steps.taken.len() < max_steps

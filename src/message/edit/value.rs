@@ -30,8 +30,7 @@ pub(crate) fn set_value(tree: &Tree, id: NodeId, text: &str) -> Result<Vec<Edit>
     if describes_other_bytes(tree, id) {
         return Ok(vec![edit]);
     }
-    let mut bytes =
-        tree.buffers().first().map(|frame| frame.raw_bytes.to_vec()).unwrap_or_default();
+    let mut bytes = tree.buffers().first().map_or_default(|frame| frame.raw_bytes.to_vec());
     let splice = Splice::make(&mut bytes, &edit);
     let enclosing = enclosing_edits(tree, &[splice], &bytes, Some(span));
     Ok([edit]

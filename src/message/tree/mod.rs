@@ -170,8 +170,7 @@ impl Tree {
     pub fn nodes_in(&self, buffer: BufferId) -> impl Iterator<Item = NodeId> + '_ {
         self.buffers
             .get(usize::from(buffer.0))
-            .map(|buffer| buffer.nodes.clone())
-            .unwrap_or_default()
+            .map_or_default(|buffer| buffer.nodes.clone())
             .map(NodeId)
             .filter(move |&id| self.span(id).buffer == buffer)
     }
@@ -197,7 +196,7 @@ impl Tree {
 
     /// The byte range of a node.
     pub fn span(&self, id: NodeId) -> Span {
-        self.entry(id).map(|entry| entry.span).unwrap_or_default()
+        self.entry(id).map_or_default(|entry| entry.span)
     }
 
     /// Like [`Tree::value`], even if it is secret.

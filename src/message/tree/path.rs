@@ -79,7 +79,7 @@ impl Tree {
                 // Skip the wrappers around a tagged field, as `path` does.
                 let owner = std::iter::successors(Some(parent), |&id| self.parent(id))
                     .find(|&id| !is_tag_wrapper(id));
-                path = owner.map_or(String::new(), |id| self.path(id));
+                path = owner.map_or_default(|id| self.path(id));
                 join(&mut path, name);
             }
         }

@@ -153,7 +153,7 @@ fn row(
     write!(
         out,
         "</td><td class=\"nowrap soft\">{}</td>",
-        Markup(fact.map(|fact| fact.source()).unwrap_or_default())
+        Markup(fact.map_or_default(|fact| fact.source()))
     )?;
     for direction in [Direction::Request, Direction::Response] {
         let frame = smallest_frame(Catalogue::current(), entry.api, direction, version);

@@ -124,7 +124,5 @@ fn cells(
 
 fn capitalized(text: &str) -> String {
     let mut chars = text.chars();
-    chars.next().map_or_else(String::new, |first| {
-        format!("{}{}", first.to_ascii_uppercase(), chars.as_str())
-    })
+    chars.next().map_or_default(|first| format!("{}{}", first.to_ascii_uppercase(), chars.as_str()))
 }

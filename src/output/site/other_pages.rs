@@ -99,7 +99,7 @@ fn item(
         out,
         "<li data-key=\"{}\" data-names=\"{}\" data-fields=\"{}\" data-q=\"{}\">\
          <a href=\"{url}\">{}</a></li>",
-        key.map(|key| key.to_string()).unwrap_or_default(),
+        key.map_or_default(|key| key.to_string()),
         Markup(names),
         Markup(field_names(definitions)),
         Markup(format!("{title} {names}").to_lowercase()),

@@ -68,7 +68,7 @@ fn describe_prefix(definition: &Definition) -> Option<String> {
     Some(match definition.kind {
         Kind::CoordinatorKey => format!(
             "Prefixed with its type{} as an int16. The layouts below omit the prefix.",
-            key.map_or(String::new(), |key| format!(" {key}"))
+            key.map_or_default(|key| format!(" {key}"))
         ),
         Kind::CoordinatorValue => {
             "Prefixed with its version as an int16. The layouts below omit the prefix.".to_owned()
@@ -76,7 +76,7 @@ fn describe_prefix(definition: &Definition) -> Option<String> {
         Kind::Metadata | Kind::Data if key.is_some() => format!(
             "Prefixed with three unsigned varints: the frame version (1), its type{} and its \
              version. The layouts below omit the prefix.",
-            key.map_or(String::new(), |key| format!(" {key}"))
+            key.map_or_default(|key| format!(" {key}"))
         ),
         Kind::Data if VERSIONED.contains(&definition.name.as_str()) => {
             "Prefixed with its version as an int16. The layouts below omit the prefix.".to_owned()

@@ -101,7 +101,7 @@ fn row(out: &mut String, entry: &StructureEntry) -> fmt::Result {
         .filter(|field| field.versions.contains(newest))
         .map(|field| field.name.as_str())
         .collect();
-    let key = definition.api_key.map_or(String::new(), |key| key.to_string());
+    let key = definition.api_key.map_or_default(|key| key.to_string());
     let search_terms =
         [definition.name.as_str(), definition.kind.name(), &fields.join(" ")].join(" ");
     writeln!(

@@ -3,11 +3,12 @@
 use std::{
     io,
     sync::{
-        Arc, Mutex, PoisonError,
+        Arc,
         atomic::{AtomicBool, AtomicUsize, Ordering},
     },
 };
 
+use parking_lot::Mutex;
 use windows_sys::{
     Win32::System::Console::{CTRL_BREAK_EVENT, CTRL_C_EVENT, SetConsoleCtrlHandler},
     core::BOOL,
@@ -57,7 +58,7 @@ pub(crate) fn ignore_suspension() -> io::Result<()> {
 }
 
 fn register(action: Action) -> io::Result<()> {
-    let mut actions = ACTIONS.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut actions = ACTIONS.lock();
     // SAFETY: the handler has the required signature, and lives as long as the process.
     #[allow(unsafe_code)]
     if actions.is_empty() && unsafe { SetConsoleCtrlHandler(Some(on_event), 1) } == 0 {
@@ -69,7 +70,7 @@ fn register(action: Action) -> io::Result<()> {
 
 /// Runs on a thread of its own. If it returns false, the default handler ends the process.
 extern "system" fn on_event(event: u32) -> BOOL {
-    let actions = ACTIONS.lock().unwrap_or_else(PoisonError::into_inner);
+    let actions = ACTIONS.lock();
     let is_interrupt = matches!(event, CTRL_C_EVENT | CTRL_BREAK_EVENT);
     (is_interrupt && actions.iter().all(|action| action())).into()
 }

@@ -28,5 +28,5 @@ pub enum EncodeError {
 }
 
 fn suggestion(nearest: &Option<&'static str>) -> String {
-    nearest.map_or(String::new(), |name| format!("; did you mean {name}?"))
+    nearest.map_or_default(|name| format!("; did you mean {name}?"))
 }

@@ -81,7 +81,7 @@ impl Cluster {
 
     /// The addresses of a node, in the order observed.
     pub fn addresses(&self, node: i32) -> &[Address] {
-        self.nodes.get(&node).map(Vec::as_slice).unwrap_or_default()
+        self.nodes.get(&node).map_or_default(Vec::as_slice)
     }
 
     /// The addresses with this port and their nodes, in no order.

@@ -11,7 +11,7 @@ const CONDITIONS: [&str; 6] = ["if", "on", "when", "for", "to", "means"];
 /// `about` without the clauses on special values other than `value`. An empty value also counts as
 /// null, because many encoders write it in place of null.
 pub(crate) fn applicable_description(about: &str, value: DescribedValue) -> String {
-    let sentence = about.strip_suffix('.').unwrap_or(about);
+    let sentence = about.trim_suffix('.');
     let mut text = String::with_capacity(about.len());
     // The separator of the first dropped clause, which the next special value takes over.
     let mut dropped = None;
@@ -60,10 +60,10 @@ fn clauses(sentence: &str) -> impl Iterator<Item = (&str, &str)> {
 
 /// Whether `value` is the special value that `clause` explains; `None` if it explains none.
 fn special_value_applies(clause: &str, value: DescribedValue) -> Option<bool> {
-    let clause = clause.strip_prefix("or ").unwrap_or(clause);
-    let clause = clause.strip_prefix("may be ").unwrap_or(clause);
+    let clause = clause.trim_prefix("or ");
+    let clause = clause.trim_prefix("may be ");
     let (special, rest) = clause.split_once(' ')?;
-    let (condition, _) = rest.strip_prefix("or empty ").unwrap_or(rest).split_once(' ')?;
+    let (condition, _) = rest.trim_prefix("or empty ").split_once(' ')?;
     if !CONDITIONS.contains(&condition) {
         return None;
     }

@@ -87,7 +87,7 @@ impl ErrorCode {
     /// Error names that contain or resemble `text`, best match first.
     pub fn similar(text: &str) -> Vec<&'static str> {
         let wanted = normalise(text);
-        let stem = wanted.strip_suffix("EXCEPTION").unwrap_or(&wanted);
+        let stem = wanted.trim_suffix("EXCEPTION");
         if stem.is_empty() {
             return Vec::new();
         }

@@ -22,8 +22,7 @@ pub(super) fn mismatch_message(
     from: usize,
 ) -> String {
     let mistake = Mismatch { polynomial, stored, entry, from }.mistake();
-    let mistake =
-        mistake.map_or(String::new(), |mistake| format!("; the stored value is {mistake}"));
+    let mistake = mistake.map_or_default(|mistake| format!("; the stored value is {mistake}"));
     format!(
         "crc is 0x{stored:08x}, computed 0x{computed:08x} ({} of the {} after it){mistake}",
         polynomial.name(),

@@ -248,7 +248,7 @@ fn value_text(value: Value<'_>) -> String {
         Value::Id(id) => base64(id),
         Value::Bytes(bytes) => n_bytes(bytes.len() as u64),
         Value::Int(_) | Value::Records(_) | Value::List(_) | Value::Struct => {
-            value.number().map(|number| number.to_string()).unwrap_or_default()
+            value.number().map_or_default(|number| number.to_string())
         }
     }
 }

@@ -63,7 +63,7 @@ impl fmt::Display for WalkError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const MAX_PATH_CHARS: usize = 100;
         write!(f, "{} at byte {}", self.message, self.at)?;
-        match self.path.strip_prefix('.').unwrap_or(&self.path) {
+        match self.path.trim_prefix('.') {
             "" => Ok(()),
             path if path.chars().count() <= MAX_PATH_CHARS => write!(f, " ({path})"),
             path => write!(f, " ({path:.MAX_PATH_CHARS$}...)"),

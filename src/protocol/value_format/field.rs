@@ -263,7 +263,7 @@ fn object(mut members: Map<String, Json>, defaults: &[(String, Json)], fields: V
             (Slot::Packed, Json::Array(all), Content::Array(more)) => array(all, slots(more)),
             (Slot::Entry(_), Json::Object(mut entries), content) => {
                 let mut entry = content.into_json();
-                let mut take = |name: &str| entry.get_mut(name).map(Json::take).unwrap_or_default();
+                let mut take = |name: &str| entry.get_mut(name).map_or_default(Json::take);
                 let key = match take("key") {
                     Json::String(key) => key,
                     key => key.to_string(),

@@ -4,10 +4,9 @@
 //! Invariant: if a string or member name of the decoded fields contains the text, then either the
 //! bytes may store it or the schema may supply it.
 
-use std::sync::{PoisonError, RwLock};
-
 use foldhash::HashMap;
 use memchr::{memchr, memmem::Finder};
+use parking_lot::RwLock;
 use regex::bytes::{Regex, RegexBuilder};
 
 /// What a number, a boolean or null can become without a schema's help.
@@ -84,16 +83,16 @@ impl Literal {
         examine: fn(&S, &Literal) -> bool,
     ) -> bool {
         let address = std::ptr::from_ref(schema).addr();
-        let known = self.is_supplied.read().map(|known| known.get(&address).copied());
-        known.ok().flatten().unwrap_or_else(|| {
-            let mut known = self.is_supplied.write().unwrap_or_else(PoisonError::into_inner);
+        let known = self.is_supplied.read().get(&address).copied();
+        known.unwrap_or_else(|| {
+            let mut known = self.is_supplied.write();
             *known.entry(address).or_insert_with(|| examine(schema, self))
         })
     }
 
     /// Whether it can be part of an integer, or of bytes in hex.
     pub(super) fn is_like_hex(&self) -> bool {
-        let digits = self.text.strip_prefix('-').unwrap_or(&self.text);
+        let digits = self.text.trim_prefix('-');
         digits.bytes().all(|byte| byte.is_ascii_hexdigit())
     }
 

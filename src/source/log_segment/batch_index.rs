@@ -1,9 +1,8 @@
 //! Random access to the batches of logs, while one thread is still reading them.
 
-use std::{
-    collections::HashMap,
-    sync::{PoisonError, RwLock, RwLockReadGuard},
-};
+use std::collections::HashMap;
+
+use parking_lot::{RwLock, RwLockReadGuard};
 
 use super::{
     partition::{Logs, StoredBatch},
@@ -58,7 +57,7 @@ impl<'l> BatchIndex<'l> {
     }
 
     fn publish(&self, pending: &mut Vec<StoredBatch<'l>>, is_finished: bool) {
-        let mut state = self.state.write().unwrap_or_else(PoisonError::into_inner);
+        let mut state = self.state.write();
         for stored in pending.drain(..) {
             let (batch, idx) = (stored.batch, state.positions.len());
             if batch.at == 0 {
@@ -111,6 +110,6 @@ impl<'l> BatchIndex<'l> {
     }
 
     fn state(&self) -> RwLockReadGuard<'_, State<'l>> {
-        self.state.read().unwrap_or_else(PoisonError::into_inner)
+        self.state.read()
     }
 }

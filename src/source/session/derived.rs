@@ -4,8 +4,10 @@ use std::{
     any::{Any, TypeId},
     collections::HashMap,
     ptr,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
 };
+
+use parking_lot::Mutex;
 
 use super::{Index, Session};
 
@@ -43,28 +45,24 @@ impl Session {
     ) -> Arc<T> {
         let is_final = self.progress().finished && ptr::eq(index, &*self.index());
         let (slot, version) = (self.slot::<T>(), (index.content_revision(), is_final));
-        let _building = lock(&slot.building);
-        let kept = lock(&slot.latest).clone().filter(|(built, _)| *built == version);
+        let _building = slot.building.lock();
+        let kept = slot.latest.lock().clone().filter(|(built, _)| *built == version);
         if let Some(value) = kept.and_then(|(_, value)| value.downcast().ok()) {
             return value;
         }
         let value = Arc::new(build());
         if !was_cancelled() {
-            *lock(&slot.latest) = Some((version, Arc::<T>::clone(&value)));
+            *slot.latest.lock() = Some((version, Arc::<T>::clone(&value)));
         }
         value
     }
 
     /// The `T` that was built last, perhaps for an earlier revision. This never waits for a build.
     pub(crate) fn last_derived<T: Any + Send + Sync>(&self) -> Option<Arc<T>> {
-        lock(&self.slot::<T>().latest).clone()?.1.downcast().ok()
+        self.slot::<T>().latest.lock().clone()?.1.downcast().ok()
     }
 
     fn slot<T: Any>(&self) -> Arc<Slot> {
-        Arc::clone(lock(&self.derived.0).entry(TypeId::of::<T>()).or_default())
+        Arc::clone(self.derived.0.lock().entry(TypeId::of::<T>()).or_default())
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,6 +1,8 @@
 //! Explains why a capture has no exchanges.
 
-use std::{collections::BTreeSet, sync::Mutex};
+use std::collections::BTreeSet;
+
+use parking_lot::Mutex;
 
 use super::{
     Connection, Handshake, Index, NoSummary, Options, Protocol, Session,

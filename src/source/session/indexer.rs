@@ -175,7 +175,7 @@ impl<'s, 'a> Indexer<'s, 'a> {
 
     /// The indexes of the connections that have finished since the last call.
     pub(super) fn take_finished(&mut self) -> Vec<u32> {
-        self.finished.as_mut().map(mem::take).unwrap_or_default()
+        self.finished.as_mut().map_or_default(mem::take)
     }
 
     /// See [`ConnectionTable::discard_before`]. No summary may be pending.

@@ -63,7 +63,7 @@ impl Libraries {
     pub(crate) fn of(session: &Session, index: &Index) -> Arc<Libraries> {
         session.derive(index, || {
             let earlier = session.last_derived::<Libraries>();
-            let mut libraries = earlier.map(Arc::unwrap_or_clone).unwrap_or_default();
+            let mut libraries = earlier.map_or_default(Arc::unwrap_or_clone);
             libraries.connections.retain(|&n, _| index.connection(n).is_some());
             let new = (libraries.last_examined + 1..=index.len()).filter_map(|n| index.exchange(n));
             for exchange in new {

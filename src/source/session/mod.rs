@@ -88,9 +88,11 @@ pub(crate) use crate::traffic::tls::{Outline, Peer};
 
 use std::mem;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::sync::{Arc, OnceLock};
 use std::thread;
 use std::time::Duration;
+
+use parking_lot::{Mutex, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
 use crate::protocol::decode::Contexts;
 use crate::protocol::explain::Cluster;
@@ -376,12 +378,12 @@ impl Session {
     /// The current index. Indexing is blocked until the guard is dropped.
     pub fn index(&self) -> RwLockReadGuard<'_, Index> {
         let _waiting = self.reader_gate.read();
-        self.index.read().unwrap_or_else(PoisonError::into_inner)
+        self.index.read()
     }
 
     /// The topic names and node addresses seen so far, on any connection.
     pub fn cluster(&self) -> Arc<Cluster> {
-        let cluster = self.cluster.lock().unwrap_or_else(PoisonError::into_inner);
+        let cluster = self.cluster.lock();
         Arc::clone(&cluster)
     }
 
@@ -394,12 +396,12 @@ impl Session {
         &self,
         names: Option<Arc<InferredNames>>,
     ) -> Option<Arc<InferredNames>> {
-        let mut offered = self.offered_names.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut offered = self.offered_names.lock();
         mem::replace(&mut offered, names)
     }
 
     fn index_mut(&self) -> RwLockWriteGuard<'_, Index> {
-        self.index.write().unwrap_or_else(PoisonError::into_inner)
+        self.index.write()
     }
 
     /// The bytes of a message, including its size prefix, with the packets that they came from.

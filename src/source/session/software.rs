@@ -27,7 +27,7 @@ impl ClientSoftware {
         session.derive(index, || {
             let earlier = session.last_derived::<ClientSoftware>();
             let ClientSoftware { mut by_connection, last_examined } =
-                earlier.map(Arc::unwrap_or_clone).unwrap_or_default();
+                earlier.map_or_default(Arc::unwrap_or_clone);
             by_connection.retain(|&n, _| index.connection(n).is_some());
             by_connection.extend(index.early_software.iter().map(|(&n, it)| (n, it.clone())));
             for exchange in (last_examined + 1..=index.len()).filter_map(|n| index.exchange(n)) {

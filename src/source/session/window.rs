@@ -8,8 +8,10 @@
 //! its request.
 
 use std::collections::{HashMap, VecDeque};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use parking_lot::Mutex;
 
 use super::index::IndexMark;
 use super::indexer::Indexer;
@@ -56,10 +58,6 @@ struct Mark {
     finished: Vec<u32>,
 }
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 impl Horizon {
     /// Whether all packets of `message` are at or after this one.
     pub(super) fn precedes(&self, message: &Message) -> bool {
@@ -76,7 +74,7 @@ impl Horizon {
 impl Session {
     /// The traffic that should be discarded next. Ask before looking at the index.
     pub(crate) fn due(&self) -> Due {
-        *lock(&self.window.due)
+        *self.window.due.lock()
     }
 
     /// Lets the indexer discard that traffic.
@@ -118,7 +116,7 @@ impl Session {
 
     /// A message that starts before the window. Without a copy, all of it is missing.
     pub(super) fn discarded_bytes(&self, message: &Message) -> ReassembledMessage {
-        let copies = lock(&self.window.copies);
+        let copies = self.window.copies.lock();
         let copy = copies.get(&(message.place, message.seq)).cloned();
         copy.unwrap_or_else(|| ReassembledMessage::missing(message))
     }
@@ -149,7 +147,7 @@ impl Session {
         {
             // The rows that a reader is told to release are complete.
             indexer.flush(index);
-            *lock(&self.window.due) =
+            *self.window.due.lock() =
                 Due { packet: mark.horizon.packet, n_exchanges: mark.index.n_exchanges };
         }
         if !self.capture.free_discarded() || Arc::strong_count(&self.window.holds) > 1 {
@@ -184,7 +182,7 @@ impl Session {
         let messages = exchanges.flat_map(|it| it.request.into_iter().chain(it.response));
         let early = Vec::from_iter(messages.filter(|message| !horizon.precedes(message)));
         let previous = self.capture.horizon();
-        let (mut copies, mut n_left) = (lock(&self.window.copies), MAX_COPIED_BYTES);
+        let (mut copies, mut n_left) = (self.window.copies.lock(), MAX_COPIED_BYTES);
         let mut older = std::mem::take(&mut *copies);
         for message in early.iter().rev() {
             let Some(rest) = n_left.checked_sub(message.size as usize) else {

@@ -142,9 +142,9 @@ fn is_rendering(written: &str, bytes: &[u8]) -> bool {
 fn bare(written: &str, marker: Option<&str>) -> String {
     let Some(marker) = marker else {
         let text = written.trim_matches(['|', ':', '=', ' ', '\t']);
-        return text.strip_prefix("- ").unwrap_or(text).to_owned();
+        return text.trim_prefix("- ").to_owned();
     };
-    let text = written.strip_prefix(marker).unwrap_or(written);
+    let text = written.trim_prefix(marker);
     let text = text.trim_start_matches(|c| marker.ends_with(c));
     if marker != "/*" {
         return text.trim().to_owned();

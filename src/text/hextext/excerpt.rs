@@ -362,7 +362,7 @@ fn is_cell(word: &str) -> bool {
 }
 
 fn digits(word: &str) -> &str {
-    word.strip_prefix("0x").unwrap_or(word)
+    word.trim_prefix("0x")
 }
 
 fn is_hex(word: &str) -> bool {

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use super::*;
 use crate::protocol::schema::Catalogue;
 
@@ -47,13 +49,13 @@ fn decodes_raw_bytes() {
 fn labels_an_empty_frame_without_decoding_it() {
     let decoded = decode_text("00 00 00 00").unwrap();
     let item = &decoded.items[0];
-    assert!(matches!(item.kind, ItemKind::Content("empty frame")));
+    assert_matches!(item.kind, ItemKind::Content("empty frame"));
     assert!(!item.is_decoded);
 }
 
 #[test]
 fn rejects_empty_input() {
-    assert!(matches!(decode_text(" \n"), Err(PasteError::Empty)));
+    assert_matches!(decode_text(" \n"), Err(PasteError::Empty));
 }
 
 #[test]

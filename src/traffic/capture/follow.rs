@@ -7,9 +7,11 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::thread;
 use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
 
 use super::file_offset::MAX_INPUTS;
 use super::input::{
@@ -147,7 +149,7 @@ impl Follower {
 
     /// Reports the capture as incomplete if a file grew after it was no longer followed.
     pub(super) fn check_rotated_files(&self, capture: &Capture) {
-        let state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let state = self.state.lock();
         if let Some(file) = state.rotation.superseded.values().find(|it| it.n_unread() > 0) {
             let cause = format!(
                 "it grew by {} bytes after another file appeared to replace it in a rotation; name \
@@ -161,7 +163,7 @@ impl Follower {
 
     /// Opens new files, at most once per [`POLL_INTERVAL`].
     pub(super) fn poll(&self, capture: &Capture) {
-        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut state = self.state.lock();
         if Instant::now() < state.next_poll {
             return;
         }

@@ -1,6 +1,6 @@
 //! Tests with hand-built files in every supported format.
 
-use std::io::Write;
+use std::{assert_matches, io::Write};
 
 use super::*;
 
@@ -184,7 +184,7 @@ fn compressed_inputs_read_like_plain_ones() {
     assert_eq!(packets(&open(&zstd)).0, expected);
     let (found, notes) = packets(&open(&gzip[..gzip.len() - 30]));
     assert!(found.len() < expected.len());
-    assert!(matches!(notes[..], [.., Note { trouble: CaptureWarning::Decompression { .. }, .. }]));
+    assert_matches!(notes[..], [.., Note { trouble: CaptureWarning::Decompression { .. }, .. }]);
 }
 
 #[test]

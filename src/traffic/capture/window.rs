@@ -4,7 +4,9 @@
 //! first, and readers stay at or after the one that they hold. Its space is reused once nobody holds
 //! the previous one.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
+
+use parking_lot::{Mutex, MutexGuard};
 
 use super::{Capture, FileOffset, WindowSize};
 
@@ -80,7 +82,6 @@ impl Capture {
     }
 
     fn horizons(&self) -> MutexGuard<'_, HorizonPair> {
-        let horizons = self.horizons.0.lock();
-        horizons.unwrap_or_else(PoisonError::into_inner)
+        self.horizons.0.lock()
     }
 }

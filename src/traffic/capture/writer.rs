@@ -245,6 +245,8 @@ impl<W: Write> CaptureWriter<W> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::traffic::capture::{Capture, FileOffset, PacketReader, Step};
 
@@ -309,7 +311,7 @@ mod tests {
         let file = written(&[packet(1_000, 1, b"abc")], &[secret]);
         let capture = Capture::from_bytes(vec![file]).unwrap();
         let mut reader = PacketReader::new();
-        assert!(matches!(reader.next(&capture), Step::Packet(_)));
+        assert_matches!(reader.next(&capture), Step::Packet(_));
         let found = capture.secrets();
         assert_eq!(found.len(), 1);
         assert_eq!(capture.bytes(found[0].place, found[0].len as usize), secret.1);

@@ -48,7 +48,7 @@ pub(super) fn advertised_host(text: &str) -> Result<String, String> {
         let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
         !label.is_empty() && label.bytes().all(is_allowed)
     };
-    let name = text.strip_suffix('.').unwrap_or(text);
+    let name = text.trim_suffix('.');
     let is_numeric = name.split('.').all(|label| label.parse::<u64>().is_ok());
     let cause = match bare.unwrap_or(text).parse::<IpAddr>() {
         Ok(ip) if ip.is_unspecified() => "a client cannot connect to the wildcard address",

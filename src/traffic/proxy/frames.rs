@@ -4,8 +4,9 @@
 //! or not it is Kafka. A raw SASL token looks like a request that is never answered.
 
 use std::collections::VecDeque;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
+
+use parking_lot::{Mutex, MutexGuard};
 
 use super::lookups::Purpose;
 use super::rewrite::{LocalAddress, needs_rewriting, rewrite};
@@ -38,7 +39,7 @@ pub(super) struct Pending {
 
 impl Pending {
     fn lock(&self) -> MutexGuard<'_, VecDeque<(i32, (ApiKey, i16))>> {
-        self.requests.lock().unwrap_or_else(PoisonError::into_inner)
+        self.requests.lock()
     }
 
     /// Removes a request and those before it, which a broker would have answered first.

@@ -2,12 +2,14 @@
 
 use std::io;
 use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::{
     thread,
     time::{Duration, Instant},
 };
+
+use parking_lot::{Mutex, MutexGuard};
 
 use super::failure::{Failure, FailureKind};
 use super::lookups::{Lookup, Lookups, Waiter, Waiters};
@@ -174,7 +176,7 @@ impl Proxy {
         let oldest_lookup = Mutex::new(None::<Lookup>);
         let judge_lookup = || {
             if !self.is_reached()
-                && lock(&self.lookups).judge(&mut lock(&oldest_lookup), Instant::now())
+                && self.lookups.lock().judge(&mut oldest_lookup.lock(), Instant::now())
             {
                 self.has_reported_lookups.store(true, Ordering::Relaxed);
                 let failure = self.never_connected("the client keeps getting Metadata", &host);
@@ -187,12 +189,12 @@ impl Proxy {
                 && let Some(lookup) = (response.lookup)()
             {
                 judge_lookup();
-                lock(&self.waiters).add(Waiter {
+                self.waiters.lock().add(Waiter {
                     ends,
                     host: host.clone(),
                     lookup: lookup.clone(),
                 });
-                lock(&oldest_lookup).get_or_insert(lookup);
+                oldest_lookup.lock().get_or_insert(lookup);
             }
             Ok((host.clone(), ports))
         };
@@ -200,7 +202,7 @@ impl Proxy {
             relay.run(&local_addresses);
         }
         judge_lookup();
-        lock(&self.waiters).close(ends, Instant::now());
+        self.waiters.lock().close(ends, Instant::now());
     }
 
     /// Records a note about a client that never came to a broker's port. Only the end of the capture
@@ -209,7 +211,7 @@ impl Proxy {
         if self.is_reached() || self.has_reported_lookups.load(Ordering::Relaxed) {
             return;
         }
-        let Some(waiter) = lock(&self.waiters).find(Instant::now()) else {
+        let Some(waiter) = self.waiters.lock().find(Instant::now()) else {
             return;
         };
         let mut failure = self.never_connected("a client got Metadata and stayed", &waiter.host);
@@ -277,10 +279,6 @@ impl Proxy {
     }
 
     fn ports(&self) -> MutexGuard<'_, Ports> {
-        lock(&self.ports)
+        self.ports.lock()
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

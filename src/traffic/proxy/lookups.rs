@@ -6,9 +6,11 @@
 //! a new one. A Java 3.9 producer asks too seldom for that, and looks like an idle client.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
 
 use super::recorder::ClientEnds;
 use crate::protocol::decode::{self, Framing};
@@ -40,7 +42,7 @@ pub(super) struct Purpose {
 impl Purpose {
     /// Notes a request, of which `head` is the start.
     pub(super) fn note(&self, api: ApiKey, head: &[u8], now: Instant) {
-        let mut last = self.last_request.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut last = self.last_request.lock();
         let previous = last.replace(now);
         if previous.is_some_and(|time| now - time >= MIN_STAY) {
             self.has_stayed.store(true, Ordering::Relaxed);

@@ -4,9 +4,11 @@
 use std::collections::{HashMap, HashSet};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpStream};
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant, SystemTime};
 use std::{process, thread};
+
+use parking_lot::Mutex;
 
 use super::BrokerAddress;
 use super::failure::{Failure, FailureKind, has_left};
@@ -75,7 +77,7 @@ impl Recorder {
         let watched = Arc::downgrade(&open);
         thread::spawn(move || {
             while let Some(open) = watched.upgrade() {
-                lock(&open).retain(|recording| {
+                open.lock().retain(|recording| {
                     let recording = recording.upgrade();
                     recording.inspect(|it| it.note_blocked_write()).is_some()
                 });
@@ -156,11 +158,11 @@ impl Recorder {
 
     /// Remembers that `broker` has failed, or has left a connection unanswered.
     pub(super) fn distrust(&self, broker: &BrokerAddress) {
-        lock(&self.last_failures).insert(broker.clone(), Instant::now());
+        self.last_failures.lock().insert(broker.clone(), Instant::now());
     }
 
     pub(super) fn last_failure(&self, broker: &BrokerAddress) -> Option<Instant> {
-        lock(&self.last_failures).get(broker).copied()
+        self.last_failures.lock().get(broker).copied()
     }
 
     /// Records the opening of a connection to `broker`, the address of `host`.
@@ -177,12 +179,12 @@ impl Recorder {
         ]);
         let recording =
             Arc::new(Recording { feed: Arc::clone(&self.feed), state: Mutex::new(state) });
-        lock(&self.open).push(Arc::downgrade(&recording));
+        self.open.lock().push(Arc::downgrade(&recording));
         recording
     }
 
     fn begin(&self, mut client: SocketAddr, broker: SocketAddr, host: &str) -> State {
-        let mut named = lock(&self.named);
+        let mut named = self.named.lock();
         if !host.is_empty() && host.parse::<IpAddr>().is_err() && named.insert(broker.ip()) {
             self.feed.add_host(broker.ip(), host);
         }
@@ -212,7 +214,7 @@ impl Recording {
     }
 
     pub(super) fn segment(&self, sender: Sender, kind: SegmentKind, payload: &[u8]) {
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         // A stall is measured between bare ACKs, so one goes on either side of the client's data.
         let is_stalled = state.is_window_closed && sender == Sender::Client;
         if is_stalled {
@@ -226,7 +228,7 @@ impl Recording {
 
     /// Ends the recording with a RST that has the cause, even if recording has fallen behind.
     pub(super) fn fail(&self, sender: Sender, cause: &ResetCause) {
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         if !state.is_reset {
             let reset = state.advance(sender, SegmentKind::Reset, &cause.payload());
             self.feed.add(&[reset]);
@@ -235,9 +237,9 @@ impl Recording {
 
     /// Runs a write to the client. While that blocks, the client's window is recorded as closed.
     pub(super) fn writing<T>(&self, write: impl FnOnce() -> T) -> T {
-        lock(&self.state).zero_window_due = Some(Instant::now() + MIN_BLOCKED);
+        self.state.lock().zero_window_due = Some(Instant::now() + MIN_BLOCKED);
         let written = write();
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         state.zero_window_due = None;
         if std::mem::take(&mut state.is_window_closed) {
             self.add(&mut state, Sender::Client, SegmentKind::Data, &[]);
@@ -246,7 +248,7 @@ impl Recording {
     }
 
     fn note_blocked_write(&self) {
-        let (mut state, now) = (lock(&self.state), Instant::now());
+        let (mut state, now) = (self.state.lock(), Instant::now());
         if state.zero_window_due.is_some_and(|due| due <= now) {
             state.zero_window_due = Some(now + ZERO_WINDOW_INTERVAL);
             state.is_window_closed = true;
@@ -287,8 +289,4 @@ impl State {
 
 fn canonical(address: SocketAddr) -> SocketAddr {
     SocketAddr::new(address.ip().to_canonical(), address.port())
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -2,9 +2,10 @@
 
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use parking_lot::{Mutex, MutexGuard};
 use rustls::ClientConnection;
 
 use super::failure::{Failure, FailureKind};
@@ -134,7 +135,7 @@ impl Upstream {
     }
 
     fn tls(&self) -> Option<MutexGuard<'_, ClientConnection>> {
-        Some(self.tls.as_ref()?.lock().unwrap_or_else(PoisonError::into_inner))
+        Some(self.tls.as_ref()?.lock())
     }
 
     pub(super) fn write_all(&self, bytes: &[u8]) -> io::Result<()> {

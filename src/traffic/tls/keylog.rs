@@ -203,7 +203,7 @@ impl KeyLog {
             _ => return Ok(()),
         };
         // The column at which `word`, a subslice of `line`, starts.
-        let column = |word: &[u8]| word.as_ptr() as usize - line.as_ptr() as usize + 1;
+        let column = |word: &[u8]| line.subslice_range(word).map_or(0, |range| range.start) + 1;
         let id_bytes = unhex(id).map_err(|at| KeyLogFault::Digit { column: column(id) + at })?;
         let random = Random::try_from(id_bytes.as_slice());
         if random.is_err() && session_id.is_none() {

@@ -117,7 +117,7 @@ impl FieldStatus {
 
 /// The problems of the message in the selected row of the list.
 pub(super) fn row_problems(shared: &Shared, areas: &Areas) -> Vec<Part> {
-    shared.panes.message().map(|message| problems(shared, message, areas)).unwrap_or_default()
+    shared.panes.message().map_or_default(|message| problems(shared, message, areas))
 }
 
 /// Where the time of the selected row went, if its latency does not tell.

@@ -209,7 +209,7 @@ impl App {
                 self.shared.seek(Target::Packet(offset as u64), Step::Forward)
             }
             Command::Sort(sort) if !view.is::<TableView>() && !view.is::<RecordsView>() => {
-                let name = sort.strip_prefix('-').unwrap_or(&sort);
+                let name = sort.trim_prefix('-');
                 let names = BATCH_COLUMNS.iter().map(|column| column.name);
                 if !sort.is_empty() && !names.clone().any(|known| known == name) {
                     return Err(unknown_name("column", name, names));

@@ -332,7 +332,7 @@ impl App {
 
     fn on_table_reply(&mut self, ticket: u64, reply: TableReply) -> Effect {
         let correction =
-            |app: &App| app.shared.tables.findings().map(|it| it.correction).unwrap_or_default();
+            |app: &App| app.shared.tables.findings().map_or_default(|it| it.correction);
         let before = correction(self);
         self.shared.tables.apply(ticket, reply);
         let relisting =

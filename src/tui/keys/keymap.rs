@@ -50,7 +50,7 @@ impl Keymap {
 
     /// The name of that key; empty if the action is unbound.
     pub(crate) fn name_of(&self, action: Action) -> String {
-        self.key_of(action).map_or(String::new(), Key::name)
+        self.key_of(action).map_or_default(Key::name)
     }
 
     /// Replaces the keys of the named action in every scope. Where two bindings of that name apply
@@ -187,7 +187,7 @@ fn overlap(one: Scope, other: Scope) -> bool {
 impl ActiveBinding {
     /// The name of the first key; empty if there is none.
     pub(crate) fn name(&self) -> String {
-        self.keys.first().map_or(String::new(), |key| key.name())
+        self.keys.first().map_or_default(|key| key.name())
     }
 
     fn matches(&self, first: Option<char>, event: KeyEvent) -> bool {

@@ -337,7 +337,7 @@ fn aligned(text: &str, width: usize, right: bool) -> String {
 fn server_end(server: &str, width: usize) -> String {
     let mut separators = server.rmatch_indices(['.', ':']).skip(1);
     let end = separators.next().and_then(|(at, _)| server.get(at + 1..));
-    let text = end.map(|end| format!("…{}", end.replace(']', ""))).unwrap_or_default();
+    let text = end.map_or_default(|end| format!("…{}", end.replace(']', "")));
     truncate_start(&text, width).into_owned()
 }
 

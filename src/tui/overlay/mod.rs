@@ -5,8 +5,9 @@ mod help;
 pub(super) mod legend;
 mod row_details;
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use ratatui::{
     buffer::Buffer,
     crossterm::event::{KeyCode, KeyEvent, KeyModifiers},
@@ -326,9 +327,10 @@ impl Overlay {
     }
 
     fn lines(&self, ui: DrawContext<'_>) -> Lines {
-        let (Content::Field { .. }, Ok(mut wrapped)) = (&self.content, self.wrapped.lock()) else {
+        if !matches!(self.content, Content::Field { .. }) {
             return self.format_lines(ui).into();
-        };
+        }
+        let mut wrapped = self.wrapped.lock();
         wrapped.take_if(|(width, _)| *width != ui.screen.width);
         let (_, lines) =
             wrapped.get_or_insert_with(|| (ui.screen.width, self.format_lines(ui).into()));

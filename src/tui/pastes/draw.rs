@@ -163,15 +163,15 @@ fn draw_cells(
 
 fn cells(n: usize, tree: &Tree, decoded: Option<&Decoded>) -> [String; 5] {
     let root = node_text(tree, NodeId::ROOT, Wording::Counted, Truncation::Short);
-    let name = root.map(|root| root.name).unwrap_or_default();
+    let name = root.map_or_default(|root| root.name);
     let n_bytes = tree.frame_len();
     let correlation_id = decoded.and_then(|decoded| decoded.correlation_id);
     let client_id = decoded.and_then(|decoded| tree.client_id(decoded));
     [
         n.to_string(),
         decoded.map_or(name.clone(), |it| format!("{name} v{}", it.version)),
-        correlation_id.map(|id| id.to_string()).unwrap_or_default(),
-        client_id.map(escape_str).unwrap_or_default(),
+        correlation_id.map_or_default(|id| id.to_string()),
+        client_id.map_or_default(escape_str),
         n_bytes.to_string(),
     ]
 }

@@ -196,12 +196,12 @@ fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Tabl
         TableCell::text(direction),
         TableCell::text(presentation.client(row).unwrap_or_default()),
         TableCell::text(row.topic.clone().unwrap_or_default()),
-        TableCell::text(row.partition.map(|index| index.to_string()).unwrap_or_default()),
+        TableCell::text(row.partition.map_or_default(|index| index.to_string())),
         offset.unwrap_or_else(|| TableCell::text("-").toned(Tone::Dim)),
         data(key.as_deref()),
         data(row.value.as_deref()),
         data(Some(&row.headers)),
         TableCell::text(&row.outcome).toned(outcome),
-        TableCell::text(age.map(|ms| ms.to_string()).unwrap_or_default()),
+        TableCell::text(age.map_or_default(|ms| ms.to_string())),
     ]
 }

@@ -114,8 +114,7 @@ impl RecordSearch {
             } else {
                 list.overview
                     .hidden()
-                    .map(|kinds| format!("; {kinds} records are hidden"))
-                    .unwrap_or_default()
+                    .map_or_default(|kinds| format!("; {kinds} records are hidden"))
             };
             return Some(skipped.qualify(&format!("no key or value matches{scope}"), None));
         }

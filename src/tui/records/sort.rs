@@ -33,7 +33,7 @@ pub(super) fn by_name(name: &str, unit: Unit) -> Result<Option<RecordSort>, Stri
     if name.is_empty() {
         return Ok(None);
     }
-    let title = name.strip_prefix('-').unwrap_or(name);
+    let title = name.trim_prefix('-');
     let all = columns(unit);
     let mut named = all.iter().zip(RecordColumn::ALL);
     match named.find(|(it, _)| it.has_title(title)) {

@@ -105,7 +105,7 @@ impl MessageLayout {
 
     pub(super) fn versions(self) -> Vec<i16> {
         let definition = Catalogue::current().api(self.api, self.direction());
-        definition.map_or_else(Vec::new, |it| it.ever.iter().collect())
+        definition.map_or_default(|it| it.ever.iter().collect())
     }
 
     fn direction(self) -> Direction {

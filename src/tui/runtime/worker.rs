@@ -7,13 +7,15 @@ use std::{
     collections::HashMap,
     panic::{self, AssertUnwindSafe},
     sync::{
-        Arc, Condvar, Mutex, MutexGuard, PoisonError,
+        Arc,
         atomic::{AtomicU64, Ordering},
         mpsc::{self, Receiver, Sender},
     },
     thread::{self, Scope},
     time::{Duration, Instant},
 };
+
+use parking_lot::{Condvar, Mutex, MutexGuard};
 
 use super::job::perform;
 use crate::platform::lower_priority;
@@ -127,7 +129,7 @@ impl Drop for Worker<'_, '_> {
 
 impl Queue {
     fn state(&self) -> MutexGuard<'_, QueueState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     fn is_busy(&self) -> bool {
@@ -164,8 +166,7 @@ impl Queue {
         let mut state = self.state();
         state.is_running = false;
         let is_idle = |state: &mut QueueState| state.waiting.is_none() && !state.is_closed;
-        let waited = self.changed.wait_timeout_while(state, IDLE_TIMEOUT, is_idle);
-        let (mut state, _) = waited.unwrap_or_else(PoisonError::into_inner);
+        self.changed.wait_while_for(&mut state, is_idle, IDLE_TIMEOUT);
         let task = state.waiting.take();
         (state.is_running, state.has_thread) = (task.is_some(), task.is_some());
         Some((self.generation.load(Ordering::SeqCst), task?))

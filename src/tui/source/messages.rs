@@ -1,6 +1,8 @@
 //! Decodes and searches the messages of a capture for the panes.
 
-use std::{collections::HashMap, sync::Mutex};
+use std::collections::HashMap;
+
+use parking_lot::Mutex;
 
 use super::{
     exchanges::{DecodedMessage, Side},
@@ -83,8 +85,7 @@ impl<'s> Messages<'s> {
             let revision = session.index().topics_revision();
             (exchange.n as usize, side, revision + session.cluster().n_addresses())
         };
-        let last = self.last_outline.lock().ok().and_then(|last| {
-            let (known, message) = last.as_ref()?;
+        let last = self.last_outline.lock().as_ref().and_then(|(known, message)| {
             let is_same = message.tree.budget().max_weight == budget.max_weight && *known == key();
             is_same.then(|| message.clone())
         });
@@ -105,8 +106,8 @@ impl<'s> Messages<'s> {
             files: Vec::new(),
             comments: Vec::new(),
         };
-        if is_kept && let (key, Ok(mut last)) = (key(), self.last_outline.lock()) {
-            *last = Some((key, message.clone()));
+        if is_kept {
+            *self.last_outline.lock() = Some((key(), message.clone()));
         }
         Some(message)
     }

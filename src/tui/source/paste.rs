@@ -239,6 +239,8 @@ fn annotated(
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::analysis::model::DecodedAs;
     use crate::tui::message::OpenMessage;
@@ -288,10 +290,10 @@ mod tests {
         let Some(DecodedAs::Structure(plan)) = message.head() else {
             panic!("not a structure: {}", message.name());
         };
-        assert!(matches!(
+        assert_matches!(
             message.reread_request(None).interpretation,
             Interpretation::Structure { name, .. } if name == plan.name
-        ));
+        );
         assert!(!redecoded(&message).tree.has_errors());
     }
 

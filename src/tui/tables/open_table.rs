@@ -209,7 +209,7 @@ impl OpenTable {
     /// Sorts by the column with this title, descending if it starts with `-`. An empty name
     /// restores the default order.
     pub(crate) fn sort_by_name(&mut self, name: &str) -> Result<(), String> {
-        let title = name.strip_prefix('-').unwrap_or(name);
+        let title = name.trim_prefix('-');
         let columns = self.data.iter().flat_map(|data| &data.columns);
         let column = columns.clone().position(|column| column.has_title(title));
         let titles = columns.map(|column| column.title);

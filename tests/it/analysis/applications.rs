@@ -1,6 +1,6 @@
 //! Healthy applications get no warning and no untrue statement, however their capture is cut.
 
-use std::{collections::BTreeSet, time::Duration};
+use std::{assert_matches, collections::BTreeSet, time::Duration};
 
 use serde_json::Value;
 
@@ -170,6 +170,6 @@ fn finding(recording: &Recording, kind: &str) -> Option<Value> {
 
 fn json_lines(args: &[&str], recording: &Recording) -> Vec<Value> {
     let run = kafscope(&[args, &["--json", "-"]].concat(), recording.to_pcap().as_slice());
-    assert!(matches!(run.status, 0 | 1), "{}", run.stderr);
+    assert_matches!(run.status, 0 | 1, "{}", run.stderr);
     run.stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }

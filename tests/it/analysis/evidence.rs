@@ -1,6 +1,6 @@
 //! Every piece of evidence is a field or a segment, and the most telling one proves its finding.
 
-use std::{collections::HashMap, fs, path::Path};
+use std::{assert_matches, collections::HashMap, fs, path::Path};
 
 use kafscope::{Field, Message, OpenOptions, Trace, Value};
 use serde_json::{Value as Json, json};
@@ -230,7 +230,7 @@ fn masked_keys_are_never_evidence() {
 
 fn json_lines(args: &[&str]) -> Vec<Json> {
     let run = kafscope(&[args, &["--json"]].concat(), "");
-    assert!(matches!(run.status, 0 | 1), "{}", run.stderr);
+    assert_matches!(run.status, 0 | 1, "{}", run.stderr);
     let lines = run.stdout.lines();
     Vec::from_iter(lines.map(|line| serde_json::from_str(line).unwrap()))
 }

@@ -1,5 +1,7 @@
 //! Views tell apart the hosts that share a client id, and a topic is charged only its own bytes.
 
+use std::assert_matches;
+
 use kafscope::internals::tui::{Effect, Msg, Task};
 use ratatui::crossterm::event::KeyCode;
 use serde_json::{Value as Json, json};
@@ -60,7 +62,7 @@ fn a_name_entered_before_the_names_are_known_is_looked_up_later() {
     let mut tui = Tui::open(&pods(), 120, 40);
     // The request for the names is not carried out.
     let effect = tui.session.app.update(Msg::Key(KeyCode::Char('f').into()));
-    assert!(matches!(effect, Effect::Run(Task::CollectValues)));
+    assert_matches!(effect, Effect::Run(Task::CollectValues));
     tui.session.enter("", "audit");
     tui.lacks("unknown variable");
     tui.lacks("sarama");

@@ -1,7 +1,7 @@
 //! Merges each recording with a copy from another cluster, which has the same topics, groups, client
 //! ids and producer ids. Every result must then appear twice.
 
-use std::{collections::BTreeMap, fs, time::Duration};
+use std::{assert_matches, collections::BTreeMap, fs, time::Duration};
 
 use serde_json::Value;
 
@@ -120,7 +120,7 @@ fn output(args: &[&str], recording: &Recording) -> String {
     let file = tempfile::NamedTempFile::new().unwrap();
     fs::write(&file, recording.to_pcap()).unwrap();
     let run = kafscope(&[args, &[file.path().to_str().unwrap()]].concat(), "");
-    assert!(matches!(run.status, 0 | 1), "{}", run.stderr);
+    assert_matches!(run.status, 0 | 1, "{}", run.stderr);
     run.stdout
 }
 

@@ -1,5 +1,7 @@
 //! Values that outgrow a row can be read, compared and filtered.
 
+use std::assert_matches;
+
 use serde_json::json;
 
 use crate::support::{
@@ -80,7 +82,7 @@ fn each_repeated_field_is_compared_alone_and_a_map_has_no_order() {
     let values = [format!("{x}{y}\x1a\x01q"), format!("{y}{x}\x12\x01p\x1a\x01q")];
     let text = diff(values, &["--value-schema", schema.to_str().unwrap()]).stdout;
     let changes = Vec::from_iter(text.lines().filter(|line| line.contains(".value")));
-    assert!(matches!(changes[..], [it] if it.starts_with('+') && it.contains("\"p\"")), "{text}");
+    assert_matches!(changes[..], [it] if it.starts_with('+') && it.contains("\"p\""), "{text}");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! schemas is escaped.
 
 use std::{
+    assert_matches,
     collections::{BTreeMap, BTreeSet},
     fs,
     path::{Path, PathBuf},
@@ -481,7 +482,7 @@ fn search_has_every_section_of_the_page_on_types() {
 fn the_schema_marks_tagged_fields() {
     let lines = reference()["CreateTopics-v7.html"].lines();
     let marked = Vec::from_iter(lines.filter(|line| line.contains("(<span class=\"w\">tag<")));
-    assert!(matches!(marked[..], [line] if line.contains("TopicConfigErrorCode")), "{marked:?}");
+    assert_matches!(marked[..], [line] if line.contains("TopicConfigErrorCode"));
 }
 
 #[test]

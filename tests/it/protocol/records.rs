@@ -1,6 +1,8 @@
 //! Record decoding in every format and codec: offsets, timestamps, keys, values, headers, checksums
 //! and consistency checks.
 
+use std::assert_matches;
+
 use kafscope::internals::{
     decode::{StructurePrefix, structure},
     event::{Code, Severity},
@@ -358,7 +360,7 @@ fn non_record_bytes_stay_a_single_value() {
     for bytes in [&[0, 1][..], &[0; 40], &[0xff; 80], b"GET / HTTP/1.1\r\nHost: example.com\r\n"] {
         assert!(!looks_like_records(bytes), "{bytes:?}");
         let (tree, json) = decode_fetch(bytes);
-        assert!(matches!(problems(&tree)[..], [(Severity::Note, Code::Embedded, _)]));
+        assert_matches!(problems(&tree)[..], [(Severity::Note, Code::Embedded, _)]);
         assert!(json.is_string());
     }
     // Deterministic pseudo-random bytes.

@@ -1,5 +1,7 @@
 //! Reads the findings that `check` raises for a capture.
 
+use std::assert_matches;
+
 use serde_json::Value;
 
 use crate::support::{capture_builder::lines, program::kafscope, recording::findings_of};
@@ -7,7 +9,7 @@ use crate::support::{capture_builder::lines, program::kafscope, recording::findi
 /// The severity, kind and subject of the warnings, errors and incident notes, in the order printed.
 pub(crate) fn raised(capture: &[u8]) -> Vec<[String; 3]> {
     let run = kafscope(&["check", "-", "--json"], capture);
-    assert!(matches!(run.status, 0 | 1), "{}", run.stderr);
+    assert_matches!(run.status, 0 | 1, "{}", run.stderr);
     raised_among(&lines(&run))
 }
 

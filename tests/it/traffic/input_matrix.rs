@@ -2,6 +2,7 @@
 //! the buffers and the window, and its connections end in every order of FIN and RST.
 
 use std::{
+    assert_matches,
     collections::BTreeMap,
     fs::{self, File},
     io::Write,
@@ -429,7 +430,7 @@ impl Process {
             self.terminate();
         }
         let (status, stderr) = (self.wait().code(), self.read("stderr"));
-        assert!(matches!(status, Some(0 | 1)), "{}: {stderr}", self.description);
+        assert_matches!(status, Some(0 | 1), "{}: {stderr}", self.description);
         let mut rows = BTreeMap::new();
         for (idx, row) in (1..).zip(self.read("stdout").lines()) {
             let json: Json = serde_json::from_str(row).unwrap_or_default();

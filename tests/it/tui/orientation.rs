@@ -1,5 +1,7 @@
 //! Every screen describes its fields, says where the selection is, and offers only keys that work.
 
+use std::assert_matches;
+
 use kafscope::internals::{
     records::Codec,
     schema::Catalogue,
@@ -84,11 +86,11 @@ fn a_struct_that_opens_selected_leaves_the_grid_alone() {
             assert_eq!(marked_digits(&tui), (0, 0), "{}", tui.text());
         }
         // The body of 30 bytes, and then a string of 6.
-        assert!(matches!(marked_digits(tui.run("1").press("<tab>")), (0, 54..)));
+        assert_matches!(marked_digits(tui.run("1").press("<tab>")), (0, 54..));
         assert_eq!(marked_digits(tui.press("j k")), (0, 60));
         assert_eq!(marked_digits(tui.press("j j")), (0, 12));
         assert_eq!(marked_digits(tui.press("<tab>")), (2, 10));
-        assert!(matches!(marked_digits(tui.press("<esc> g")), (0, 96..)));
+        assert_matches!(marked_digits(tui.press("<esc> g")), (0, 96..));
     }
 }
 

@@ -1,6 +1,6 @@
 //! The list, the tree and the grid show the same thing.
 
-use std::{collections::BTreeMap, ops::Range};
+use std::{assert_matches, collections::BTreeMap, ops::Range};
 
 use kafscope::internals::{
     records::Codec,
@@ -175,7 +175,7 @@ fn a_response_stays_open_while_a_new_filter_runs() {
     tui.press("f n > 1");
     let app = &mut tui.session.app;
     let query = app.update(Msg::Key(KeyCode::Enter.into()));
-    assert!(matches!(query, Effect::Run(Task::Query { .. })), "{query:?}");
+    assert_matches!(query, Effect::Run(Task::Query { .. }));
     let (first, wanted) = app.wanted_rows();
     assert!(wanted.is_empty(), "{wanted:?}");
     app.update(Msg::Rows { first, rows: Vec::new() });

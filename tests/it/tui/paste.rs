@@ -1,5 +1,7 @@
 //! Several messages pasted into the TUI: listing, navigation and search.
 
+use std::assert_matches;
+
 use crate::support::{tui_session::Session, tui_workload::capture};
 use kafscope::internals::{
     schema::Catalogue,
@@ -102,7 +104,7 @@ fn search_runs_in_the_background_on_the_edited_bytes() {
     session.enter(":", "offset 18");
     session.press("c 6 1 <esc> n");
     assert!(lines(&session)[2].contains("edited"));
-    assert!(matches!(session.enter("/", "arders"), Effect::Run(Task::SearchPasted(_))));
+    assert_matches!(session.enter("/", "arders"), Effect::Run(Task::SearchPasted(_)));
     assert_eq!(heading(&session), "pasted message 1 of 2");
     let screen = session.screen(80, 24);
     assert!(screen.contains("1 of 1 in message 1"), "{screen}");
@@ -116,7 +118,7 @@ fn search_runs_in_the_background_on_the_edited_bytes() {
     assert!(session.screen(80, 24).contains("1 of 1 in message 1"));
     // Esc cancels a running search.
     let effect = session.app.update(Msg::Key(KeyCode::Char('.').into()));
-    assert!(matches!(effect, Effect::Run(Task::SearchPasted(_))));
+    assert_matches!(effect, Effect::Run(Task::SearchPasted(_)));
     let screen = session.screen(80, 24);
     assert!(screen.contains("searching, 0 messages so far"), "{screen}");
     let effect = session.app.update(Msg::Key(KeyCode::Esc.into()));

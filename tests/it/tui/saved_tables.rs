@@ -1,6 +1,6 @@
 //! What the TUI's tables save, and the names that the save prompts offer.
 
-use std::{fs, io::ErrorKind, path::Path};
+use std::{assert_matches, fs, io::ErrorKind, path::Path};
 
 use kafscope::internals::{
     schema::Catalogue,
@@ -34,7 +34,7 @@ fn saved(tui: &mut Tui, extension: &str) -> String {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join(format!("rows.{extension}"));
     let effect = tui.enter(":", &format!("save {}", path.display()));
-    assert!(matches!(effect, Effect::Run(Task::Save(_))), "{}", tui.screen(80, 24));
+    assert_matches!(effect, Effect::Run(Task::Save(_)), "{}", tui.screen(80, 24));
     // The driver only pretends to save, and asks whether to overwrite.
     tui.press("n");
     replies_to(&tui.sample, effect);
@@ -234,7 +234,7 @@ fn typing_continues_a_name_that_could_not_be_saved() {
     tui.app.update(Msg::Key(KeyCode::Enter.into()));
     tui.send(Msg::Saved { name: "a.csv".to_owned(), result: Err(ErrorKind::NotFound.into()) });
     let effect = tui.press(". c s v <enter>");
-    assert!(matches!(effect, Effect::Run(Task::Save(request)) if request.name == "a.csv.csv"));
+    assert_matches!(effect, Effect::Run(Task::Save(request)) if request.name == "a.csv.csv");
 }
 
 #[test]

@@ -119,7 +119,7 @@ fn find_fields<'w, M: Sync>(
     places: &mut [Option<Place>],
 ) {
     let find = |(message, wanted): &(M, &'w Wanted<'w>)| {
-        decode(message).map(|tree| places_in(&tree, wanted)).unwrap_or_default()
+        decode(message).map_or_default(|tree| places_in(&tree, wanted))
     };
     // The result is ignored because the callback that stores the paths never fails.
     let _ = map_in_order(

@@ -241,7 +241,7 @@ fn describe(
     onset: i64,
 ) -> Option<Circumstance> {
     let exchange = index.exchange(response.n as usize)?;
-    let topic = sole_topic(index, &exchange).map(|name| format!(" for {name}")).unwrap_or_default();
+    let topic = sole_topic(index, &exchange).map_or_default(|name| format!(" for {name}"));
     let text = format!(
         "{} {} it began, {} got {} from {}{topic}",
         duration(onset.saturating_sub(response.time).saturating_abs()),

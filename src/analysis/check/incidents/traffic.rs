@@ -82,7 +82,7 @@ impl<'a> Traffic<'a> {
     /// The results in the response, if [`Self::response`] would rely on it.
     pub(super) fn outcomes(&self, exchange: &Exchange) -> Vec<Outcome> {
         let usable = usable_exchange(self.session, exchange);
-        usable.map(|usable| self.session.outcomes(self.index, &usable)).unwrap_or_default()
+        usable.map_or_default(|usable| self.session.outcomes(self.index, &usable))
     }
 
     /// The sender of the request.

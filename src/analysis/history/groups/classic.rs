@@ -394,7 +394,7 @@ fn leave_errors(response: &Fields, row: &Fields) -> Vec<i16> {
             .all(|name| text(result, name) == text(row, name))
     };
     let result = response.rows("Members").find(is_same_member);
-    let mut errors = result.map(Fields::errors).unwrap_or_default();
+    let mut errors = result.map_or_default(Fields::errors);
     let top_level = response.int("ErrorCode").unwrap_or(0) as i16;
     if top_level != 0 && !errors.contains(&top_level) {
         errors.push(top_level);

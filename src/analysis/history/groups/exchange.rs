@@ -26,7 +26,7 @@ impl<'s> GroupExchange<'s> {
             (None, index.sent_errors(&exchange).to_vec())
         } else {
             let response = fields(session, &exchange, Direction::Response);
-            let errors = response.as_ref().map(Fields::errors).unwrap_or_default();
+            let errors = response.as_ref().map_or_default(Fields::errors);
             (response, errors)
         };
         let previous = index.served_before(&exchange).and_then(|previous| previous.response);

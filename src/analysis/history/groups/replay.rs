@@ -181,7 +181,7 @@ impl<'s> Replay<'s> {
         for row in exchange.request.rows("Groups") {
             let mut results = exchange.response.iter().flat_map(|response| response.rows("Groups"));
             let result = results.find(|result| result.text("GroupId") == row.text("GroupId"));
-            fetched(row, &result.map(Fields::errors).unwrap_or_default());
+            fetched(row, &result.map_or_default(Fields::errors));
         }
     }
 

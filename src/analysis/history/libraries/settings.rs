@@ -74,7 +74,7 @@ impl Library {
             }
             _ => {
                 let name = self.name(setting);
-                return name.map_or(String::new(), |name| format!("{lead}{name}"));
+                return name.map_or_default(|name| format!("{lead}{name}"));
             }
         };
         match names {

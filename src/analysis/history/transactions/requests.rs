@@ -41,7 +41,7 @@ fn decode_accepted(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) -
     let id = builder.id(request.text("TransactionalId").unwrap_or_default(), exchange);
     let producer = read_producer(&request, "ProducerId", "ProducerEpoch");
     builder.record_producer_use(producer.id, Some(id), exchange);
-    let errors = response.as_ref().map(Fields::errors).unwrap_or_default();
+    let errors = response.as_ref().map_or_default(Fields::errors);
     if !errors.is_empty() {
         builder.errors(id, producer, exchange, &errors);
         return None;
@@ -101,7 +101,7 @@ pub(super) fn add_partitions(builder: &mut TransactionsBuilder<'_>, exchange: &E
     };
     if let Some(id) = request.text("V3AndBelowTransactionalId") {
         let producer = read_producer(&request, "V3AndBelowProducerId", "V3AndBelowProducerEpoch");
-        let errors = response.as_ref().map(Fields::errors).unwrap_or_default();
+        let errors = response.as_ref().map_or_default(Fields::errors);
         let partitions = topic_partitions(builder, request.rows("V3AndBelowTopics"), "Partitions");
         record_added_partitions(builder, exchange, id, producer, &errors, partitions);
     }
@@ -110,7 +110,7 @@ pub(super) fn add_partitions(builder: &mut TransactionsBuilder<'_>, exchange: &E
         let mut results =
             response.iter().flat_map(|response| response.rows("ResultsByTransaction"));
         let result = results.find(|result| result.text("TransactionalId") == Some(id));
-        let mut errors = result.map(Fields::errors).unwrap_or_default();
+        let mut errors = result.map_or_default(Fields::errors);
         let top_level = response.as_ref().and_then(|response| response.int("ErrorCode"));
         errors.extend(top_level.filter(|&code| code != 0).map(|code| code as i16));
         // A verify-only request adds no partitions.

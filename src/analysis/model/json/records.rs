@@ -353,5 +353,5 @@ impl EntryMessages {
 }
 
 fn role(tree: &Tree, id: NodeId) -> Role {
-    tree.node(id).map(|node| node.role).unwrap_or_default()
+    tree.node(id).map_or_default(|node| node.role)
 }

@@ -40,12 +40,10 @@ pub use literal::{conjunction, text_literal, time_literal};
 pub(crate) use record::RecordFilter;
 pub(crate) use undecided::{Undecided, UndecidedCounts};
 
-use std::{
-    collections::HashMap,
-    sync::{Arc, Mutex},
-};
+use std::{collections::HashMap, sync::Arc};
 
 use cel::{Context, Env, IdedExpr, Value, common::types::CelBool, context::VariableResolver};
+use parking_lot::Mutex;
 
 use self::{
     aliases::{exchange_alias, expand_aliases},
@@ -145,9 +143,7 @@ impl Filter {
     /// How many exchanges have been rejected although they might match.
     pub(crate) fn undecided(&self) -> UndecidedCounts {
         let mut counts = UndecidedCounts::default();
-        if let Ok(undecided) = self.undecided.lock() {
-            undecided.values().for_each(|&reason| counts.count(reason));
-        }
+        self.undecided.lock().values().for_each(|&reason| counts.count(reason));
         counts
     }
 
@@ -255,10 +251,8 @@ impl Filter {
             session.list_all_problems();
         }
         let result = self.test(&self.expr, ExchangeFields { session, index, exchange }, assumed);
-        if let Err(reason) = result
-            && let Ok(mut undecided) = self.undecided.lock()
-        {
-            undecided.insert(exchange.n, reason);
+        if let Err(reason) = result {
+            self.undecided.lock().insert(exchange.n, reason);
         }
         result == Ok(true)
     }

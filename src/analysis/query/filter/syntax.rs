@@ -68,7 +68,7 @@ fn syntax_message(text: &str, at: usize, parser_message: &str) -> String {
         }
         Some(c) => c.to_string(),
     };
-    let parser_message = parser_message.strip_prefix("Syntax error: ").unwrap_or(parser_message);
+    let parser_message = parser_message.trim_prefix("Syntax error: ");
     if found == "=" && !rest.trim_start().starts_with("==") {
         return "found =, expected ==".to_owned();
     }

@@ -1,9 +1,8 @@
 //! Reads a Metadata response that lists a whole cluster. Its line has only counts, and every client that
 //! asks gets the same large response, so equal ones are decoded once.
 
-use std::sync::{Mutex, PoisonError};
-
 use foldhash::HashMap;
+use parking_lot::Mutex;
 
 use super::{
     digest::Digest,
@@ -40,7 +39,7 @@ pub(super) fn read(messages: Messages<'_>, paths: Paths) -> Digest {
         return decode();
     };
     let listings = session.derive(index, Listings::default);
-    let known = || listings.0.lock().unwrap_or_else(PoisonError::into_inner);
+    let known = || listings.0.lock();
     if let Some(lengths) = known().get(&hash).cloned() {
         return Digest { is_whole: true, lengths, ..Digest::default() };
     }

@@ -169,7 +169,7 @@ impl<'a> Info<'a> {
             true => (entry.ask)(sides),
             false => sides.first_subject(),
         };
-        let forwarded = self.forwarded.map(|it| it.to_string()).unwrap_or_default();
+        let forwarded = self.forwarded.map_or_default(|it| it.to_string());
         let asked = Text::joined(" ", [forwarded.into(), asked]);
         self.with_trouble(sides, Text::joined(" → ", [asked, self.answer(sides)]))
     }

@@ -296,7 +296,7 @@ pub(super) fn amount(n: usize, noun: &str) -> String {
 /// `label` and the number, unless that is absent or negative, which stands for none.
 pub(super) fn numbered(label: &str, number: Option<i64>) -> Text {
     let number = number.filter(|&number| number >= 0);
-    number.map(|it| format!("{label} {it}").into()).unwrap_or_default()
+    number.map_or_default(|it| format!("{label} {it}").into())
 }
 
 /// The distinct `items` in ascending order.

@@ -200,7 +200,7 @@ impl<'h, 'a> TransferReader<'h, 'a> {
         draft.topics.extend(topics.iter().map(|topic| topic.name.to_string()));
         let n_topic_partitions: Option<usize> =
             topics.iter().map(|topic| self.partition_counts.get(topic)).sum();
-        let last_batches = draft.last.map(|(_, n)| self.batches(n, direction)).unwrap_or_default();
+        let last_batches = draft.last.map_or_default(|(_, n)| self.batches(n, direction));
         let newest = last_batches
             .iter()
             .filter(|batch| !batch.attributes.is_control())

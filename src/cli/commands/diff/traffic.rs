@@ -37,7 +37,7 @@ impl<'a> Checked<'a> {
         capture @ (session, index, _): (&'a Session, &'a Index, ExchangeFilter<'a>),
         filter: Option<&Filter>,
     ) -> Checked<'a> {
-        let focus = filter.map(|filter| filter.focus(session, index)).unwrap_or_default();
+        let focus = filter.map_or_default(|filter| filter.focus(session, index));
         Checked { capture, period: focus.period(index), known: Known::of(capture, &focus) }
     }
 

@@ -27,7 +27,7 @@ impl Contents {
         max_messages: usize,
         preferred: &[Entry],
     ) -> Contents {
-        let entries = overview.map(|it| it.entries.as_slice()).unwrap_or_default();
+        let entries = overview.map_or_default(|it| it.entries.as_slice());
         let selected: HashSet<usize> = if entries.is_empty() && preferred.is_empty() {
             HashSet::new()
         } else {
@@ -92,7 +92,7 @@ pub(super) fn overview(
     }
     let keep = |exchange: &Exchange| is_selected.get(exchange.n as usize) == Some(&true);
     let exchanges = numbers.iter().filter_map(|&n| index.exchange(n));
-    let focus = filter.map(|filter| filter.focus(session, index)).unwrap_or_default();
+    let focus = filter.map_or_default(|filter| filter.focus(session, index));
     Overview::of(session, index, exchanges, &keep, &focus, entries, CHECK_OPTIONS)
 }
 

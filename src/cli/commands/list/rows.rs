@@ -3,13 +3,11 @@
 use std::{
     io::Write,
     ops::RangeInclusive,
-    sync::{
-        Mutex, PoisonError,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::atomic::{AtomicBool, Ordering},
 };
 
 use anyhow::Context;
+use parking_lot::Mutex;
 use ratatui::crossterm::terminal;
 
 use crate::analysis::model::{ExchangeField, ExchangeFields, date, escape_str};
@@ -307,7 +305,7 @@ impl RowWriter {
                     }
                 }
             }
-            stalls.lock().unwrap_or_else(PoisonError::into_inner).merge(found);
+            stalls.lock().merge(found);
         };
         write_in_order(
             numbers.len().div_ceil(CHUNK_ROWS),
@@ -317,7 +315,7 @@ impl RowWriter {
             |text| output.raw().write_all(text),
         )?;
         self.has_omitted_mark = has_omitted_mark.into_inner();
-        self.stalls = stalls.into_inner().unwrap_or_else(PoisonError::into_inner);
+        self.stalls = stalls.into_inner();
         Ok(())
     }
 

@@ -199,7 +199,7 @@ fn print_timeline(
     let (session, index, keep) = (scope.session, scope.index, scope.keep);
     let options = Options { extent: Extent::All, slow: None };
     let endings = Endings::of(session, index);
-    let focus = scope.filter.map(|filter| filter.focus(session, index)).unwrap_or_default();
+    let focus = scope.filter.map_or_default(|filter| filter.focus(session, index));
     let (entries, history) = check_with_history(session, index, &endings, keep, &focus, options);
     let timeline = Timeline::of(&history, keep, spans(&entries));
     match &timeline {

@@ -22,7 +22,7 @@ pub(super) enum Syntax {
 
 /// A file is Java's unless it has keys of librdkafka and none of Java. Connection keys decide first.
 pub(super) fn parse(bytes: &[u8]) -> Result<(Syntax, Properties), String> {
-    let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
+    let bytes = bytes.trim_prefix("\u{feff}".as_bytes());
     if bytes.contains(&0) {
         return Err("it is binary or UTF-16, not a properties file".to_owned());
     }
@@ -100,7 +100,7 @@ fn split_key(text: &str) -> (&str, &str) {
     });
     let (key, rest) = text.split_at(end.unwrap_or(text.len()));
     let rest = rest.trim_start_matches(BLANKS);
-    (key, rest.strip_prefix(['=', ':']).unwrap_or(rest))
+    (key, rest.trim_prefix(['=', ':']))
 }
 
 fn unescape(text: &str) -> Option<String> {

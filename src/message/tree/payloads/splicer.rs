@@ -251,7 +251,7 @@ impl Splicer {
     fn field(&mut self, parent: NodeId, name: Option<&'static str>, field: &Field) {
         let ty = field.ty;
         let logical_value = self.logical_values.get(&field.range.start);
-        let mut detail = logical_value.map(|value| remark(&scalar_text(value))).unwrap_or_default();
+        let mut detail = logical_value.map_or_default(|value| remark(&scalar_text(value)));
         let name = name.unwrap_or_else(|| match &field.name {
             Cow::Borrowed(name) => *name,
             Cow::Owned(name) => {

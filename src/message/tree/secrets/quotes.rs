@@ -221,7 +221,7 @@ impl<'a> SecretText<'a> {
     fn names_in(&self, tree: &Tree, span: Span) -> Vec<Span> {
         let (mut names, mut at) = (Vec::new(), 0);
         for word in tree.raw_bytes(span).split(|byte| b" ,:'\"[]".contains(byte)) {
-            let name = word.strip_suffix(b".").unwrap_or(word);
+            let name = word.trim_suffix(b".");
             if name.contains(&b'.') && self.config_names.contains(name) {
                 names.push(within(span, at..at + name.len()));
             }

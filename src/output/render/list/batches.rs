@@ -51,7 +51,7 @@ pub(crate) fn batch_cells(batch: &Batch) -> [String; 9] {
     };
     let times = [overview.base_timestamp, overview.max_timestamp];
     let time = times.into_iter().flatten().find_map(explain::time);
-    let records = overview.count().map_or(String::new(), |count| count.to_string());
+    let records = overview.count().map_or_default(|count| count.to_string());
     let producer = match overview.batch.filter(|batch| batch.producer_id >= 0) {
         Some(batch) => {
             format!("{}/{}/{}", batch.producer_id, batch.producer_epoch, batch.base_sequence)

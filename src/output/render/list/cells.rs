@@ -138,7 +138,7 @@ pub(crate) fn info_forms(fields: ExchangeFields<'_>) -> Vec<Form> {
 pub(crate) fn push_cell(out: &mut Vec<u8>, field: F, index: &Index, exchange: &Exchange) {
     let endpoints = || {
         let connection = index.connection(exchange.connection);
-        connection.map_or_else(Default::default, |conn| (conn.client, conn.server))
+        connection.map_or_default(|conn| (conn.client, conn.server))
     };
     match field {
         F::N => push_integer(out, exchange.n),

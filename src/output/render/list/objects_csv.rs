@@ -22,7 +22,7 @@ pub(crate) fn write_objects_csv(
     let names = Vec::from_iter(columns.iter().map(|name| csv_text(name)));
     write!(out, "{}\r\n", names.join(","))?;
     for row in rows {
-        let cells = columns.iter().map(|name| row.get(name).map(cell).unwrap_or_default());
+        let cells = columns.iter().map(|name| row.get(name).map_or_default(cell));
         write!(out, "{}\r\n", Vec::from_iter(cells).join(","))?;
     }
     Ok(())

@@ -191,7 +191,7 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
     }
 
     fn write_omitted(&mut self, levels: &[bool], text: &str) -> fmt::Result {
-        let branch = self.format.as_ref().map(|it| it.printed_branch(levels)).unwrap_or_default();
+        let branch = self.format.as_ref().map_or_default(|it| it.printed_branch(levels));
         let dim = self.palette.dim();
         writeln!(self.out, "{dim}{branch}... {text}{dim:#}")
     }
@@ -200,7 +200,7 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
         let Some(format) = &self.format else {
             return Ok(());
         };
-        let section = self.tree.node(id).map(|node| node.section).unwrap_or_default();
+        let section = self.tree.node(id).map_or_default(|node| node.section);
         let mut cells = format.row(&format.printed_branch(&row.levels), row, Names::NONE);
         let is_faulty = self.tree.fault(id).is_some() || self.tree.is_blamed(id);
         let fault = self.palette.severity(self.tree.fault_severity());

@@ -185,7 +185,7 @@ impl<'t> Rows<'t> {
 }
 
 fn role_of(tree: &Tree, id: NodeId) -> Role {
-    tree.node(id).map(|node| node.role).unwrap_or_default()
+    tree.node(id).map_or_default(|node| node.role)
 }
 
 /// Node `root` and its descendants, without those below a node that `is_closed`.

@@ -87,7 +87,7 @@ impl Indentation {
 
     /// The guide lines and the `joint` before the name of a row.
     pub(crate) fn branch(self, levels: &[bool], joint: &str) -> String {
-        levels.split_last().map_or(String::new(), |(_, outer)| self.guides(outer) + joint)
+        levels.split_last().map_or_default(|(_, outer)| self.guides(outer) + joint)
     }
 
     fn level(self, idx: usize) -> usize {

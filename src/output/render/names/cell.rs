@@ -149,7 +149,7 @@ impl Names {
             Piece::SharedId(host) => {
                 self.label_of(text, beside(host).unwrap_or(label_width)).into_owned()
             }
-            Piece::Host(host) => beside(host).map(|_| text.to_owned()).unwrap_or_default(),
+            Piece::Host(host) => beside(host).map_or_default(|_| text.to_owned()),
         }
     }
 

@@ -208,7 +208,7 @@ pub fn differences_text(
             (None, None) => continue,
         };
         let (style, dim) = (mark_style(mark, palette), palette.dim());
-        let key = key.map(|key| format!("  for {key}")).unwrap_or_default();
+        let key = key.map_or_default(|key| format!("  for {key}"));
         writeln!(out, "{style}{mark} {path}{style:#}  {text}{key}  {dim}{range}{dim:#}")?;
     }
     Ok(())

@@ -84,7 +84,7 @@ impl Formatter for EscapingFormatter {
 
 /// The name of the boolean that marks the member `name` as a figure from partial data.
 pub(in crate::output::render) fn partial_member(name: &str) -> String {
-    format!("{}_partial", name.strip_suffix("_ms").unwrap_or(name))
+    format!("{}_partial", name.trim_suffix("_ms"))
 }
 
 #[cfg(test)]

@@ -1,9 +1,10 @@
 //! Finds what requests say about the bytes fields of an exchange: the request that an Envelope
 //! wraps, and the protocol type of a group.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use foldhash::HashMap;
+use parking_lot::Mutex;
 
 use super::{api_and_version, request};
 use crate::protocol::decode::Framing;
@@ -65,7 +66,7 @@ impl Contexts {
 
     /// The type that a request has `stated`, or else the only one that was stated for its group.
     fn group_type(&self, id: Membership, stated: GroupType) -> GroupType {
-        let mut groups = self.groups.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut groups = self.groups.lock();
         if stated == GroupType::Unknown {
             return groups.get(&id).copied().unwrap_or_default();
         }

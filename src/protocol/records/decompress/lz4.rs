@@ -307,7 +307,7 @@ impl<'a> FrameReader<'a> {
 
 #[cfg(test)]
 mod tests {
-    use std::io::Write;
+    use std::{assert_matches, io::Write};
 
     use lz4_flex::frame::{BlockMode, BlockSize, FrameEncoder, FrameInfo};
 
@@ -383,9 +383,7 @@ mod tests {
             input[6] = (twox_hash::XxHash32::oneshot(0, &input[4..6]) >> 8) as u8;
             let out = lz4(&input, 2, 100);
             assert_eq!(out.bytes, b"hello");
-            assert!(
-                matches!(&out.problems[..], [it] if it.severity == Severity::Warning && it.range.start == at)
-            );
+            assert_matches!(&out.problems[..], [it] if it.severity == Severity::Warning && it.range.start == at);
         }
     }
 

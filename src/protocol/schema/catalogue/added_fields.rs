@@ -12,7 +12,7 @@ type Leaf<'d> = (Vec<&'d str>, &'d str);
 /// The names of the string and bytes fields of a loaded definition that the embedded one lacks at the
 /// same place, and of the fields that enclose those.
 pub(super) fn of(entry: &Entry) -> BTreeSet<String> {
-    let known = entry.embedded.as_deref().map(leaves).unwrap_or_default();
+    let known = entry.embedded.as_deref().map_or_default(leaves);
     let own = leaves(entry);
     let added = own.difference(&known);
     let is_data = |ty: &str| matches!(ty.trim_start_matches("[]"), "string" | "bytes");

@@ -44,5 +44,5 @@ fn between(text: &[u8], before: &str, after: &str) -> impl Iterator<Item = Range
 /// The config name that starts `text`, without the full stop of its sentence.
 fn leading_name(text: &[u8]) -> &[u8] {
     let word = text.split(|byte| !is_in_name(byte)).next().unwrap_or_default();
-    word.strip_suffix(b".").unwrap_or(word)
+    word.trim_suffix(b".")
 }

@@ -5,11 +5,9 @@ mod fetch;
 mod http;
 mod proxy;
 
-use std::{
-    collections::HashMap,
-    sync::{Mutex, OnceLock, PoisonError, RwLock},
-    time::Duration,
-};
+use std::{collections::HashMap, sync::OnceLock, time::Duration};
+
+use parking_lot::{Mutex, RwLock};
 
 use super::{
     framing::SchemaId,
@@ -60,7 +58,7 @@ impl Registry {
 
     /// The result of a lookup that needs no request.
     fn known(&self, id: SchemaId) -> Option<Result<Schema, String>> {
-        let cache = self.cache.read().unwrap_or_else(PoisonError::into_inner);
+        let cache = self.cache.read();
         let outage = || self.outage.get().map(|why| Err(unavailable(id, why)));
         cache.get(&id).cloned().or_else(outage)
     }
@@ -83,7 +81,7 @@ impl SchemaLookup for Registry {
         if let Some(known) = self.known(id) {
             return known;
         }
-        let mut fetcher = self.fetcher.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut fetcher = self.fetcher.lock();
         if let Some(known) = self.known(id) {
             return known;
         }
@@ -93,7 +91,7 @@ impl SchemaLookup for Registry {
             Err(Failure::Request(why)) => Err(format!("cannot load schema {id}: {why}")),
             Err(Failure::Registry(why)) => return Err(unavailable(id, self.give_up(why))),
         };
-        let mut cache = self.cache.write().unwrap_or_else(PoisonError::into_inner);
+        let mut cache = self.cache.write();
         cache.insert(id, result.clone());
         if let Err(why) = &result {
             match cache.values().filter(|known| known.is_err()).count() {

@@ -74,7 +74,7 @@ impl NoteLog {
     ) {
         let connection = Some(connection);
         if !self.count(NoteKind::of(connection, sender, &subject(String::new()))) {
-            let address = sender.map(|sender| sender.to_string()).unwrap_or_default();
+            let address = sender.map_or_default(|sender| sender.to_string());
             self.store(Note { connection, subject: subject(address) });
         }
     }

@@ -2,9 +2,10 @@
 //! built on first use and extended as the index grows, so indexing does not pay for them.
 
 use std::iter;
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
+use std::sync::Arc;
 
 use foldhash::HashMap;
+use parking_lot::{RwLock, RwLockReadGuard};
 
 use super::{Exchange, Index, RowFlags};
 
@@ -74,9 +75,9 @@ impl Index {
     }
 
     fn links(&self) -> RwLockReadGuard<'_, Links> {
-        let read = || self.order.read().unwrap_or_else(PoisonError::into_inner);
+        let read = || self.order.read();
         if self.n_discarded + read().previous.len() < self.len() {
-            self.link(&mut self.order.write().unwrap_or_else(PoisonError::into_inner));
+            self.link(&mut self.order.write());
         }
         read()
     }

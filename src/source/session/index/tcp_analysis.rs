@@ -43,7 +43,7 @@ impl TcpTrouble {
     pub(crate) fn abbreviated(word: &str) -> Option<TcpTrouble> {
         let word = word.to_ascii_lowercase().replace([' ', '_'], "-");
         let is_verb = ["retransmit", "retransmitted"].contains(&word.trim_end_matches('s'));
-        let stem = if is_verb { "retrans" } else { word.strip_suffix("ions").unwrap_or(&word) };
+        let stem = if is_verb { "retrans" } else { word.trim_suffix("ions") };
         let mut all = TcpTrouble::ALL.into_iter();
         all.find(|trouble| stem.len() >= MIN_ABBREVIATION && trouble.name().starts_with(stem))
     }

@@ -10,8 +10,9 @@
 //! of the capture: smaller ones wake threads too often, and larger ones leave the CPU cache.
 
 use std::collections::VecDeque;
-use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
+
+use parking_lot::{Condvar, Mutex, MutexGuard};
 
 use super::segment_reader::{MorePackets, SegmentBatch, SegmentReader};
 use crate::source::session::{
@@ -165,7 +166,7 @@ impl<'a> Scheduler<'a> {
     }
 
     fn lock(&self) -> QueuesGuard<'_, 'a> {
-        self.queues.lock().unwrap_or_else(PoisonError::into_inner)
+        self.queues.lock()
     }
 
     /// Runs `job` with the lock released or, without a job, blocks until the queues change.
@@ -179,8 +180,7 @@ impl<'a> Scheduler<'a> {
             return self.run(job);
         }
         queues.n_waiting += 1;
-        let woken = self.changed.wait(queues);
-        let mut queues = woken.unwrap_or_else(PoisonError::into_inner);
+        self.changed.wait(&mut queues);
         queues.n_waiting -= 1;
         queues
     }

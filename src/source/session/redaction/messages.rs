@@ -1,9 +1,8 @@
 //! Redacts the messages of a capture to wire bytes, on any number of threads.
 
-use std::{
-    io,
-    sync::{PoisonError, RwLock},
-};
+use std::io;
+
+use parking_lot::RwLock;
 
 use crate::message::redact::{RedactionReport, Serialized};
 use crate::protocol::{schema::ApiKey, wire::Pieces};
@@ -41,7 +40,7 @@ impl<'s> MessageRedactor<'s> {
         let ((_, version), original) = (exchange.api?, self.session.bytes(message));
         let pieces = [original.bytes.as_slice()];
         let frame = Pieces::new(&pieces);
-        let unchanged = self.unchanged.read().unwrap_or_else(PoisonError::into_inner);
+        let unchanged = self.unchanged.read();
         if let Some(known) = unchanged.get(version, frame)
             && original.missing.is_empty()
         {
@@ -53,7 +52,7 @@ impl<'s> MessageRedactor<'s> {
         let (serialized, origins) = self.session.redacted_bytes(exchange, direction, &mut own)?;
         report.merge(&own);
         if serialized.as_ref().is_ok_and(|redacted| redacted.bytes == original.bytes) {
-            let mut unchanged = self.unchanged.write().unwrap_or_else(PoisonError::into_inner);
+            let mut unchanged = self.unchanged.write();
             unchanged.insert(version, frame, own);
         }
         Some((serialized, origins))

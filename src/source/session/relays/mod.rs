@@ -8,7 +8,7 @@ mod scan;
 mod totals;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
@@ -41,7 +41,7 @@ impl Session {
     /// The relayed connections in `index`, which must be this session's or a copy of it. The cost depends
     /// only on what has been indexed since the last call.
     pub(crate) fn relays(&self, index: &Index) -> Arc<Relays> {
-        let mut scan = self.relay_scan.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut scan = self.relay_scan.lock();
         scan.advance(self, index)
     }
 

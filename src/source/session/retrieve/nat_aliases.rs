@@ -3,9 +3,8 @@
 //! The few packets of one message may not reveal the translation, so reassembly relies on the
 //! translations detected during indexing.
 
-use std::sync::{PoisonError, RwLock};
-
 use foldhash::{HashMap, HashSet};
+use parking_lot::RwLock;
 
 use crate::traffic::capture::Capture;
 use crate::traffic::flow::{EndpointPairs, Joiner, Redirect, Translation};
@@ -22,9 +21,9 @@ pub(crate) struct NatAliases {
 
 impl NatAliases {
     pub(crate) fn add(&self, translations: &[Translation], redirects: &[Redirect]) {
-        let mut all = self.pairs.write().unwrap_or_else(PoisonError::into_inner);
+        let mut all = self.pairs.write();
         all.extend(translations.iter().map(|new| (new.original, new.alias)));
-        let mut all = self.redirects.write().unwrap_or_else(PoisonError::into_inner);
+        let mut all = self.redirects.write();
         for redirect in redirects {
             all.entry(redirect.translation.alias).or_default().push(*redirect);
         }
@@ -32,19 +31,19 @@ impl NatAliases {
 
     /// Starts another pass over the capture.
     pub(crate) fn restorer(&self) -> AddressRestorer {
-        let redirects = self.redirects.read().unwrap_or_else(PoisonError::into_inner).clone();
+        let redirects = self.redirects.read().clone();
         AddressRestorer { redirects, ..AddressRestorer::default() }
     }
 
     /// Whether the stream `original` was also captured under other addresses.
     pub(crate) fn is_translated(&self, original: Ends) -> bool {
-        let all = self.pairs.read().unwrap_or_else(PoisonError::into_inner);
+        let all = self.pairs.read();
         all.iter().any(|&(ends, _)| ends == original || ends == (original.1, original.0))
     }
 
     /// The streams that were redirected to a port on the sender's own host, as to a sidecar.
     pub(crate) fn redirected(&self) -> HashSet<Ends> {
-        let all = self.pairs.read().unwrap_or_else(PoisonError::into_inner);
+        let all = self.pairs.read();
         let local = all.iter().filter(|((_, dialled), (_, reached))| {
             reached.addr.is_loopback() && !dialled.addr.is_loopback()
         });
@@ -57,7 +56,7 @@ impl NatAliases {
             return true;
         }
         let reversed = |(source, destination)| (destination, source);
-        let all = self.pairs.read().unwrap_or_else(PoisonError::into_inner);
+        let all = self.pairs.read();
         all.contains(&(original, ends)) || all.contains(&(reversed(original), reversed(ends)))
     }
 }

@@ -216,7 +216,7 @@ impl<'s> PartitionReader<'s> {
     /// Which of the topics with its name a topic number stands for.
     pub(crate) fn instance(&self, topic: usize) -> TopicInstance {
         let topic = self.topics.get(topic);
-        topic.map(|&(_, instance)| instance).unwrap_or_default()
+        topic.map_or_default(|&(_, instance)| instance)
     }
 
     /// The partition with this topic name and index, if a message has named the topic.

@@ -23,8 +23,7 @@ impl Session {
             .message(direction)
             .map(|message| self.bytes(message))
             .filter(|original| original.bytes.len() == bytes.len())
-            .map(|original| original.missing)
-            .unwrap_or_default();
+            .map_or_default(|original| original.missing);
         let framing = super::frame::framing(&missing);
         if *interpretation != Interpretation::Captured {
             let builder = Builder::with_cluster(self.cluster());

@@ -1,10 +1,8 @@
 //! Runs a [`Summariser`] over batches of messages and interns the results for the index.
 
-use std::{
-    ops::Range,
-    slice,
-    sync::{Arc, Mutex, PoisonError},
-};
+use std::{ops::Range, slice, sync::Arc};
+
+use parking_lot::Mutex;
 
 use super::batch::{MessageBatch, MessageBytes, MessageKind, QueuedMessage};
 use super::facts::{Facts, Summariser};
@@ -362,7 +360,7 @@ fn concatenate(scratch: &mut Vec<u8>, pieces: Pieces<'_>) {
 fn update_cluster(cluster: &Mutex<Arc<Cluster>>, facts: &Facts) {
     let names = facts.names();
     if names.len() > 0 {
-        let mut cluster = cluster.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut cluster = cluster.lock();
         let cluster = Arc::make_mut(&mut cluster);
         names.for_each(|fact| cluster.learn(fact));
     }

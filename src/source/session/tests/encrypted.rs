@@ -1,5 +1,7 @@
 //! Kafka over TLS: with a key log, with secrets embedded in the capture, and without secrets.
 
+use std::assert_matches;
+
 use super::*;
 use crate::source::session::{KeyLogError, KeyLogFile};
 use std::io::Write;
@@ -297,9 +299,6 @@ fn requests_with_undecrypted_responses_are_not_unanswered() {
     assert_eq!(requests(&session), requests(&with_all));
     for exchange in index.exchanges() {
         let status = exchange.status;
-        assert!(
-            matches!(status, Status::ResponseNotCaptured | Status::NoResponseExpected),
-            "{exchange:?}"
-        );
+        assert_matches!(status, Status::ResponseNotCaptured | Status::NoResponseExpected);
     }
 }

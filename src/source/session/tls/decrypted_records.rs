@@ -4,7 +4,8 @@
 //! and messages can be reassembled while indexing continues.
 
 use std::collections::VecDeque;
-use std::sync::{PoisonError, RwLock, RwLockReadGuard};
+
+use parking_lot::{RwLock, RwLockReadGuard};
 
 use crate::traffic::capture::{FileOffset, Piece};
 
@@ -82,7 +83,7 @@ impl DecryptedRecord {
 impl DecryptedRecords {
     /// Appends the successor of record number `before`; returns its one-based number.
     pub(super) fn push(&self, before: u32, entry: DecryptedRecord) -> u32 {
-        let mut entries = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let mut entries = self.0.write();
         entries.list.push_back(entry);
         let n = entries.n_discarded.wrapping_add(entries.list.len() as u32);
         let before = entries.position(before);
@@ -94,7 +95,7 @@ impl DecryptedRecords {
 
     /// Forgets the records whose plaintext starts before `place`.
     pub(crate) fn discard_before(&self, place: FileOffset) {
-        let mut entries = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let mut entries = self.0.write();
         let n = entries.list.partition_point(|entry| entry.place < place);
         entries.list.drain(..n);
         entries.n_discarded = entries.n_discarded.wrapping_add(n as u32);
@@ -122,6 +123,6 @@ impl DecryptedRecords {
     }
 
     fn entries(&self) -> RwLockReadGuard<'_, Entries> {
-        self.0.read().unwrap_or_else(PoisonError::into_inner)
+        self.0.read()
     }
 }

@@ -3,8 +3,9 @@
 use std::collections::HashSet;
 use std::io;
 use std::path::Path;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::{Mutex, MutexGuard};
 use thiserror::Error;
 
 use crate::files::TextFile;
@@ -122,7 +123,7 @@ fn lines_for(text: &str, ids: &HashSet<String>) -> Vec<u8> {
 
 impl SharedFile {
     fn content(&self) -> MutexGuard<'_, Content> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

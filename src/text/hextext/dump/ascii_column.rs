@@ -20,7 +20,7 @@ pub(crate) enum ColumnMatch {
 pub(crate) fn compare(bytes: impl Iterator<Item = u8> + Clone, text: &[u8]) -> ColumnMatch {
     let text = text.trim_ascii();
     // Ignore an empty column's `|` and the `$` that `cat -e` appends.
-    let bare = text.strip_suffix(b"$").unwrap_or(text).trim_ascii();
+    let bare = text.trim_suffix(b"$").trim_ascii();
     if bare.is_empty() || bare == b"|" || bare == b"||" {
         return ColumnMatch::Blank;
     }

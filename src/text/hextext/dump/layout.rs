@@ -88,7 +88,7 @@ impl DumpRows {
 
     fn line(&mut self, code: &[u8], line: Range<usize>, skip: usize) {
         let text = slice(code, line.clone());
-        let text = text.strip_suffix(b"$").unwrap_or(text).trim_ascii();
+        let text = text.trim_suffix(b"$").trim_ascii();
         if text.is_empty() || is_legend(text) || is_ruler(text) {
             return;
         }
@@ -312,7 +312,7 @@ impl DumpRows {
 /// Whether only punctuation and whitespace precede a row's offset.
 fn starts_with_offset(code: &[u8], row: &DumpRow) -> bool {
     let before = slice(code, row.line.start..row.offset.start);
-    let before = before.strip_suffix(b"0x").unwrap_or(before);
+    let before = before.trim_suffix(b"0x");
     !before.iter().any(u8::is_ascii_alphanumeric)
 }
 

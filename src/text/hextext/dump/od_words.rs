@@ -92,7 +92,7 @@ fn cells(code: &[u8]) -> Option<Vec<Word>> {
             if word.is_empty() {
                 continue;
             }
-            let digits = word.strip_prefix(b"-").unwrap_or(word);
+            let digits = word.trim_prefix(b"-");
             let is_number = digits.iter().all(u8::is_ascii_digit) && digits.len() <= 20;
             // Padded numbers are hex or octal.
             if !is_number || digits.len() > 1 && digits.starts_with(b"0") {

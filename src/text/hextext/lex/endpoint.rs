@@ -129,7 +129,7 @@ fn is_ip_address(text: &[u8]) -> bool {
 /// Whether the word before a colon is the offset of a dump row, or the previous group of hex.
 fn is_hex_group(host: &[u8]) -> bool {
     let word = tail(host, |byte| byte != b':');
-    let word = word.strip_prefix(b"0x").unwrap_or(word);
+    let word = word.trim_prefix(b"0x");
     let is_name = matches!(word, [] | [b'a'..=b'z'] | [b'a'..=b'z', _]) && word.len() == host.len();
     word.iter().all(u8::is_ascii_hexdigit) && !is_name
 }

@@ -99,7 +99,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) -> bool {
 }
 
 fn is_text(part: &RawPart) -> bool {
-    let text = part.bytes.strip_suffix(b"\0").unwrap_or(&part.bytes);
+    let text = part.bytes.trim_suffix(b"\0");
     text.iter().all(|b| matches!(b, b'\t' | b'\n' | 0x20..=0x7e))
 }
 

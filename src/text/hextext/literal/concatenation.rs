@@ -84,7 +84,7 @@ fn link(scan: &Scan, left: &StringLiteral, right: &StringLiteral) -> Link {
     let appended =
         text.strip_suffix(b"+=").or_else(|| text.strip_suffix(b"<<")).is_some_and(|name| {
             let name = name.trim_ascii();
-            let name = name.strip_prefix(b";").unwrap_or(name).trim_ascii_start();
+            let name = name.trim_prefix(b";").trim_ascii_start();
             !name.is_empty()
                 && name.len() <= 64
                 && name.iter().all(|b| b.is_ascii_alphanumeric() || b"_$ ".contains(b))

@@ -141,7 +141,7 @@ fn interpolates(before: &[u8]) -> bool {
     let has = |mark: &[u8]| memchr::memmem::find(before, mark).is_some();
     let is_name = |b: Option<&u8>| b.is_some_and(|b| b.is_ascii_alphanumeric() || *b == b'_');
     let assigned = before.strip_suffix(b"=");
-    let assigned = assigned.map(|name| name.strip_suffix(b"+").unwrap_or(name));
+    let assigned = assigned.map(|name| name.trim_suffix(b"+"));
     let has_sigil = || {
         let mut sigils = memchr::memchr_iter(b'$', before);
         sigils.any(|at| {

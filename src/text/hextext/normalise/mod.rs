@@ -118,7 +118,7 @@ fn normalise_line_ends(source: String) -> String {
     }
     let mut ended = String::with_capacity(source.len());
     for line in source.split_inclusive('\n') {
-        let content = line.strip_suffix('\n').unwrap_or(line);
+        let content = line.trim_suffix('\n');
         let inner =
             if content.len() < line.len() { content.trim_end_matches('\r') } else { content };
         ended.extend(inner.chars().map(|c| if c == '\r' { '\n' } else { c }));

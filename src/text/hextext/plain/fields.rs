@@ -95,7 +95,7 @@ fn join_fields(code: &[u8], layout: FieldLayout) -> Option<(RawPart, Vec<Range<u
         let end = line_end(code, at);
         let text = slice(code, at..end).trim_ascii_end();
         // The border of a table.
-        let text = text.strip_suffix(b"|").unwrap_or(text).trim_ascii_end();
+        let text = text.trim_suffix(b"|").trim_ascii_end();
         let line = at..at + text.len();
         at = end + 1;
         if line.is_empty() {
@@ -152,7 +152,7 @@ pub(super) fn bytes(code: &[u8], line: Range<usize>) -> Option<(RawPart, usize)>
             let word_end = (at..line.end).find(|at| !is_word_char(at));
             let word_end = word_end.unwrap_or(line.end);
             let word = slice(code, at..word_end);
-            let digits = word.strip_prefix(b"0x").unwrap_or(word);
+            let digits = word.trim_prefix(b"0x");
             let is_hex = digits.iter().all(u8::is_ascii_hexdigit);
             if !is_hex || digits.is_empty() || !digits.len().is_multiple_of(2) {
                 break;

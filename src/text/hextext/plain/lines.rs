@@ -91,8 +91,8 @@ fn is_identifier(label: &[u8], code: &[u8], cells: Option<&[Cell]>) -> bool {
 
 /// Whether a label ends like a field name: `size:`, `size =`, `| size |`, or with wide spacing.
 fn is_name(label: &[u8]) -> bool {
-    let label = label.strip_suffix(b"0x").unwrap_or(label);
-    let label = label.strip_suffix(b"`").unwrap_or(label);
+    let label = label.trim_suffix(b"0x");
+    let label = label.trim_suffix(b"`");
     let text = label.trim_ascii_end();
     let gap = label.len() - text.len();
     matches!(text.last(), Some(b':' | b'=' | b'|')) || gap >= 2 || label.ends_with(b"\t")
@@ -219,7 +219,7 @@ impl HexLines {
         });
         let bare = |label: Range<usize>| {
             let words = slice(code, label.clone());
-            let words = words.strip_suffix(b"0x").unwrap_or(words);
+            let words = words.trim_suffix(b"0x");
             let mark = |byte: &&u8| b" \t:=|".contains(byte);
             let marks = words.iter().rev().take_while(mark).count();
             label.start..label.start + words.len() - marks

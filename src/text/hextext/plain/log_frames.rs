@@ -221,7 +221,7 @@ fn may_be_bytes(code: &[u8], line: Range<usize>) -> bool {
     let mut separator: &[u8] = &[];
     let is_found = words(code, line).any(|word| {
         let digits = slice(code, word.clone());
-        let digits = digits.strip_prefix(b"0x").unwrap_or(digits);
+        let digits = digits.trim_prefix(b"0x");
         let is_hex = digits.iter().all(u8::is_ascii_hexdigit);
         n_words += 1;
         n_hex += usize::from(is_hex);

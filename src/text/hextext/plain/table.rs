@@ -133,7 +133,7 @@ fn rows(code: &[u8], separator: Separator) -> Vec<Row> {
             continue;
         }
         // The border of a table.
-        let line = line.strip_suffix(b"|").unwrap_or(line);
+        let line = line.trim_suffix(b"|");
         let cells = line.split(|&byte| byte == delimiter).scan(start, |at, cell| {
             let range = *at..*at + cell.trim_ascii_end().len();
             *at += cell.len() + 1;
@@ -227,7 +227,7 @@ impl<'r> Column<'r> {
     /// Whether it is the first column and all rows but the last are equally long, as in a dump
     /// without offsets.
     fn resembles_dump(&self) -> bool {
-        let full_rows = self.cells.split_last().map(|(_, rows)| rows).unwrap_or_default();
+        let full_rows = self.cells.split_last().map_or_default(|(_, rows)| rows);
         self.cells.iter().all(|cell| cell.row.cells.first() == Some(&cell.range))
             && full_rows.is_sorted_by(|one, next| one.part.bytes.len() == next.part.bytes.len())
     }
@@ -331,7 +331,7 @@ fn is_hex(code: &[u8], cell: &Range<usize>) -> bool {
 }
 
 fn is_decimal(text: &[u8]) -> bool {
-    let digits = text.strip_prefix(b"-").unwrap_or(text);
+    let digits = text.trim_prefix(b"-");
     digits.iter().all(u8::is_ascii_digit) && (digits.len() < 2 || byte(digits, 0) != b'0')
 }
 

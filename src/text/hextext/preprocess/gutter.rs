@@ -215,7 +215,7 @@ fn blank_bullets(code: &mut Cow<'_, [u8]>) {
 
 /// Whether the text looks like a byte literal.
 pub(super) fn is_element(number: &[u8]) -> bool {
-    let digits = number.strip_prefix(b"-").unwrap_or(number);
+    let digits = number.trim_prefix(b"-");
     match digits {
         [b'0', b'x' | b'X', digits @ ..] => {
             (1..=2).contains(&digits.len()) && digits.iter().all(u8::is_ascii_hexdigit)

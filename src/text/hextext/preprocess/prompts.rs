@@ -99,7 +99,7 @@ fn split_prompt(line: &[u8], idx: usize) -> Option<(&[u8], usize)> {
 
 /// Whether `text` is a user name, with the bracket that may open a prompt.
 fn is_user(text: &[u8]) -> bool {
-    let name = text.strip_prefix(b"[").unwrap_or(text);
+    let name = text.trim_prefix(b"[");
     name.len() <= MAX_PLACE_LEN
         && name.first().is_some_and(u8::is_ascii_lowercase)
         && name.iter().copied().all(is_in_name)

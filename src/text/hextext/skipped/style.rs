@@ -94,12 +94,12 @@ fn is_time_of_day(word: &[u8]) -> bool {
 
 /// `word` without its `0x`.
 pub(super) fn digits(word: &[u8]) -> &[u8] {
-    word.strip_prefix(b"0x").unwrap_or(word)
+    word.trim_prefix(b"0x")
 }
 
 /// The value of `word` in `radix`. A colon may follow it, as it does an offset.
 pub(super) fn number(word: &[u8], radix: u32) -> Option<i128> {
-    let word = digits(word.strip_suffix(b":").unwrap_or(word));
+    let word = digits(word.trim_suffix(b":"));
     i128::from_str_radix(str::from_utf8(word).ok()?, radix).ok()
 }
 

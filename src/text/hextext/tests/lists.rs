@@ -1,5 +1,7 @@
 //! Lists whose elements have indexes, prefixes or suffixes.
 
+use std::assert_matches;
+
 use super::*;
 
 /// The request, with each byte formatted by `print` from its index and value.
@@ -172,14 +174,14 @@ fn lisp_vectors_are_not_comments() {
 #[test]
 fn hours_are_not_bytes() {
     let outcome = read(b"kept for 24h, 48h, 72h, 96h; Invalid receive (size = 1195725856)");
-    assert!(matches!(outcome, ParseOutcome::Numbers(_)), "{outcome:?}");
+    assert_matches!(outcome, ParseOutcome::Numbers(_));
 }
 
 #[test]
 fn years_are_not_bytes() {
     let outcome =
         read(b"kept 10y, 5y, 7y, 2y, 1y, 3y, 4y, 6y; Invalid receive (size = 1195725856)");
-    assert!(matches!(outcome, ParseOutcome::Numbers(_)), "{outcome:?}");
+    assert_matches!(outcome, ParseOutcome::Numbers(_));
     let pair = "[10y, 5y] 00 00 00 12 00 03 00 00 00 00 01 2c";
     assert_eq!(parts(pair), [&METADATA[..12]]);
     // F# signed bytes have the suffix on every element.

@@ -1,5 +1,7 @@
 //! Pastes that contain no bytes, or none that can be trusted.
 
+use std::assert_matches;
+
 use super::*;
 
 #[track_caller]
@@ -81,8 +83,9 @@ fn rejects_text_without_bytes() {
         // Wireshark's "printable text" drops all unprintable bytes.
         "...3.......)..kafscope-1...ordersoL+...NX....?@Qb...u0.",
     ] {
-        assert!(
-            matches!(read(paste.as_bytes()), ParseOutcome::Refused(_)),
+        assert_matches!(
+            read(paste.as_bytes()),
+            ParseOutcome::Refused(_),
             "{paste:?}: {:?}",
             read(paste.as_bytes())
         );
@@ -145,7 +148,7 @@ fn finds_numbers_in_log_messages() {
 
 #[test]
 fn distinguishes_binary_from_text() {
-    assert!(matches!(read(METADATA), ParseOutcome::Binary(_)));
-    assert!(matches!(read(&[0xa2, 0xd9, 0x9e]), ParseOutcome::Binary(_)));
-    assert!(matches!(read(b"\x00"), ParseOutcome::Binary(_)));
+    assert_matches!(read(METADATA), ParseOutcome::Binary(_));
+    assert_matches!(read(&[0xa2, 0xd9, 0x9e]), ParseOutcome::Binary(_));
+    assert_matches!(read(b"\x00"), ParseOutcome::Binary(_));
 }

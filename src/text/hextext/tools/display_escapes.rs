@@ -213,7 +213,7 @@ impl RunParser<'_> {
         let indent = before.iter().take_while(|byte| byte.is_ascii_whitespace());
         if self.style.keeps_lines() && line.start + indent.count() == start {
             let text = slice(self.code, start..end);
-            let text = text.strip_suffix(b"\r").unwrap_or(text);
+            let text = text.trim_suffix(b"\r");
             return start..start + text.len();
         }
         let mut last = start;
@@ -366,7 +366,7 @@ impl RunParser<'_> {
     /// Decodes the line at `start` without its line break, and returns its end.
     fn decode_line(&mut self, start: usize, part: &mut RawPart) -> usize {
         let line = slice(self.code, start..line_end(self.code, start));
-        let end = start + line.strip_suffix(b"\r").unwrap_or(line).len();
+        let end = start + line.trim_suffix(b"\r").len();
         self.decode_run(start..end, part);
         end
     }

@@ -27,7 +27,7 @@ pub(crate) fn find(scan: &Scan, found: &mut Findings) -> bool {
     while at < scan.code.len() {
         let end = line_end(&scan.code, at);
         let line = slice(&scan.code, at..end);
-        let len = line.strip_suffix(b"\r").unwrap_or(line).len();
+        let len = line.trim_suffix(b"\r").len();
         if is_sed_line(slice(&scan.code, at..at + len)) {
             block.push(at..at + len)
         } else {

@@ -316,7 +316,7 @@ pub(crate) fn describe(scored: &Scored, ranking: &[Scored]) -> Alternative {
 
 fn flags(alternative: &Alternative) -> String {
     let flags = alternative.flags.as_ref();
-    flags.map(|flags| format!(" ({flags})")).unwrap_or_default()
+    flags.map_or_default(|flags| format!(" ({flags})"))
 }
 
 /// The bytes of `tree` before the first that is masked.

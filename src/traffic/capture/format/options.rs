@@ -80,7 +80,7 @@ impl<'a> Options<'a> {
         let values = self.iter().filter(move |&(code, _)| code == wanted);
         values.map(|(_, value)| {
             // Some writers include a terminating NUL in the length.
-            let value = value.strip_suffix(&[0]).unwrap_or(value);
+            let value = value.trim_suffix(&[0]);
             String::from_utf8_lossy(value).into_owned()
         })
     }

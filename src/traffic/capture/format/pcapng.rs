@@ -2,8 +2,8 @@
 //! of each section.
 
 use std::net::IpAddr;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use parking_lot::{Mutex, MutexGuard};
 use pcap_parser::{
     Block as ParsedBlock, EnhancedPacketBlock, NameRecordType, NameResolutionBlock, SHB_MAGIC,
     parse_block_be, parse_block_le, parse_enhancedpacketblock_be, parse_enhancedpacketblock_le,
@@ -250,7 +250,7 @@ impl Section {
     }
 
     fn interfaces(&self) -> MutexGuard<'_, Vec<(u64, Interface)>> {
-        self.interfaces.lock().unwrap_or_else(PoisonError::into_inner)
+        self.interfaces.lock()
     }
 }
 

@@ -71,7 +71,7 @@ pub(crate) fn remove_returns(bytes: &[u8], n: usize) -> Vec<u8> {
 
 /// `bytes` without up to `n` final CRs.
 pub(crate) fn trim_returns(bytes: &[u8], n: usize) -> &[u8] {
-    (0..n).fold(bytes, |bytes, _| bytes.strip_suffix(b"\r").unwrap_or(bytes))
+    (0..n).fold(bytes, |bytes, _| bytes.trim_suffix(b"\r"))
 }
 
 /// The leading bytes that are the same whether or not a terminal has added CRs.

@@ -2,7 +2,9 @@
 //! the bytes of any input.
 
 use std::io;
-use std::sync::{Mutex, OnceLock};
+use std::sync::OnceLock;
+
+use parking_lot::Mutex;
 
 use super::{spool::SpoolScheduler, spool_file::SpoolFile};
 use crate::traffic::capture::{FileOffset, WindowSize};

@@ -130,7 +130,7 @@ impl Finder {
             let paths = match name {
                 Argument::Input(Input::Stdin) => continue,
                 Argument::Input(Input::File(path) | Input::Found(path)) => vec![path.clone()],
-                name => name.files().map(|(paths, _)| paths).unwrap_or_default(),
+                name => name.files().map_or_default(|(paths, _)| paths),
             };
             for path in paths {
                 let Ok((mut prefix, file)) = read_prefix(&path, SNIFF_LEN) else {

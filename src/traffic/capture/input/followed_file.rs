@@ -6,9 +6,11 @@ use std::fs::{File, Metadata};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::thread;
 use std::time::{Duration, Instant};
+
+use parking_lot::{Mutex, MutexGuard};
 
 use super::finder::read_prefix;
 use crate::platform::file_id;
@@ -79,7 +81,7 @@ impl FollowedFile {
     }
 
     fn idle_since(&self) -> MutexGuard<'_, Option<Instant>> {
-        self.idle_since.lock().unwrap_or_else(PoisonError::into_inner)
+        self.idle_since.lock()
     }
 
     /// Whether the name of a superseded file now belongs to another, as in a ring of files.

@@ -2,7 +2,8 @@
 
 use std::collections::VecDeque;
 use std::io::{self, Read};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::traffic::capture::format::{SNIFF_LEN, transit::Start};
 
@@ -41,7 +42,7 @@ impl StandardInput {
     fn peeked() -> MutexGuard<'static, Peeked> {
         static PEEKED: Mutex<Peeked> =
             Mutex::new(Peeked { bytes: VecDeque::new(), complete: false });
-        PEEKED.lock().unwrap_or_else(PoisonError::into_inner)
+        PEEKED.lock()
     }
 }
 

@@ -1,10 +1,9 @@
 //! Tracks the reads that follow indexing, so that a pass over all messages neither keeps the whole
 //! capture resident nor makes a system call per message.
 
-use std::{
-    sync::{Mutex, MutexGuard, PoisonError},
-    time::{Duration, Instant},
-};
+use std::time::{Duration, Instant};
+
+use parking_lot::{Mutex, MutexGuard};
 
 /// Reads are counted in aligned regions of this size, because the kernel also maps the pages around
 /// the one that is accessed.
@@ -58,6 +57,6 @@ impl Rereads {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }

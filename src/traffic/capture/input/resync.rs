@@ -1,6 +1,6 @@
 //! Scans a damaged capture for the next record or block, up to the limit on invalid bytes.
 
-use std::sync::{Mutex, PoisonError};
+use parking_lot::Mutex;
 
 use super::limits::Limit;
 
@@ -43,7 +43,7 @@ impl Resync {
         complete: bool,
         is_start: impl Fn(&[u8]) -> Option<bool>,
     ) -> Scan {
-        let mut progress = self.progress.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut progress = self.progress.lock();
         let mut at = if progress.0 == offset { progress.1 } else { 1 };
         let scan = loop {
             if at as u64 > self.limit.bytes {

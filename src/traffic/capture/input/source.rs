@@ -5,8 +5,10 @@ use std::fmt;
 use std::fs::File;
 use std::io;
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
+
+use parking_lot::{Mutex, MutexGuard};
 
 use super::comment_count::CommentCount;
 use super::content::Content;
@@ -337,7 +339,7 @@ impl Source {
 
     /// The pcapng sections read so far, sorted by offset.
     pub(crate) fn sections(&self) -> MutexGuard<'_, Vec<Arc<Section>>> {
-        self.sections.lock().unwrap_or_else(PoisonError::into_inner)
+        self.sections.lock()
     }
 
     /// The section that contains offset `at`, if it has been read.
@@ -360,14 +362,14 @@ impl Source {
 
     /// Records the statistics of the interface described at `interface_at`. They are cumulative.
     pub(crate) fn add_drops(&self, interface_at: u64, n_dropped: u64) {
-        let mut drops = self.drops.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut drops = self.drops.lock();
         let known = drops.entry(interface_at).or_default();
         *known = n_dropped.max(*known);
     }
 
     /// The packets dropped on all interfaces, according to the blocks read so far.
     pub(crate) fn n_dropped(&self) -> u64 {
-        let drops = self.drops.lock().unwrap_or_else(PoisonError::into_inner);
+        let drops = self.drops.lock();
         drops.values().copied().fold(0, u64::saturating_add)
     }
 
@@ -388,11 +390,11 @@ impl Source {
     }
 
     fn hosts(&self) -> MutexGuard<'_, Hosts> {
-        self.hosts.lock().unwrap_or_else(PoisonError::into_inner)
+        self.hosts.lock()
     }
 
     pub(crate) fn add_secret(&self, secret: Secret) {
-        let mut secrets = self.secrets.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut secrets = self.secrets.lock();
         if secrets.last().is_none_or(|last| last.place < secret.place) {
             secrets.push(secret);
         }
@@ -400,12 +402,12 @@ impl Source {
 
     /// Discards the secrets found so far; the next reader adds them again.
     pub(crate) fn forget_secrets(&self) {
-        let mut secrets = self.secrets.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut secrets = self.secrets.lock();
         secrets.clear();
     }
 
     pub(crate) fn secrets(&self) -> Vec<Secret> {
-        let secrets = self.secrets.lock().unwrap_or_else(PoisonError::into_inner);
+        let secrets = self.secrets.lock();
         secrets.clone()
     }
 }
@@ -421,6 +423,8 @@ impl Drop for Source {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::traffic::capture::Input;
     use std::io::Write;
@@ -440,6 +444,6 @@ mod tests {
         file.as_file().set_len(5000).unwrap();
         source.check_length();
         assert_eq!(source.bytes_from(4990).len(), 10);
-        assert!(matches!(source.failure(), Some(CaptureWarning::Read { .. })));
+        assert_matches!(source.failure(), Some(CaptureWarning::Read { .. }));
     }
 }

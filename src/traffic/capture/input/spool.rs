@@ -5,10 +5,12 @@
 
 use std::collections::BTreeSet;
 use std::io::{self, Read};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
+
+use parking_lot::{Condvar, Mutex, MutexGuard};
 
 use super::restore::{Repairs, Restorer};
 use super::{limits::LimitReport, map::Map, quota::SpoolQuota, spool_file::SpoolFile};
@@ -123,10 +125,9 @@ impl SpoolScheduler {
     fn acquire_slot(&self, rank: usize) {
         let mut state = self.state();
         state.waiting.insert(rank);
-        let mut state = self
-            .freed
-            .wait_while(state, |state| state.n_free == 0 || state.waiting.first() != Some(&rank))
-            .unwrap_or_else(PoisonError::into_inner);
+        self.freed.wait_while(&mut state, |state| {
+            state.n_free == 0 || state.waiting.first() != Some(&rank)
+        });
         state.waiting.remove(&rank);
         state.n_free -= 1;
         drop(state);
@@ -140,7 +141,7 @@ impl SpoolScheduler {
     }
 
     fn state(&self) -> MutexGuard<'_, Slots> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 }
 
@@ -194,7 +195,7 @@ impl SpoolProgress {
     pub(crate) fn wait_for(&self, len: u64) {
         let mut end = self.end();
         while end.is_none() && self.filled() < len {
-            end = self.grown.wait(end).unwrap_or_else(PoisonError::into_inner);
+            self.grown.wait(&mut end);
         }
     }
 
@@ -207,10 +208,12 @@ impl SpoolProgress {
     /// Waits for more bytes or until the timeout.
     pub(crate) fn wait(&self, timeout: Duration) {
         let before = self.filled();
-        let end = self.end();
-        let _ = self
-            .grown
-            .wait_timeout_while(end, timeout, |end| end.is_none() && self.filled() == before);
+        let mut end = self.end();
+        self.grown.wait_while_for(
+            &mut end,
+            |end| end.is_none() && self.filled() == before,
+            timeout,
+        );
     }
 
     pub(crate) fn filled(&self) -> u64 {
@@ -223,7 +226,7 @@ impl SpoolProgress {
 
     /// How spooling ended; `None` while it continues.
     pub(crate) fn end(&self) -> MutexGuard<'_, Option<SpoolEnd>> {
-        self.end.lock().unwrap_or_else(PoisonError::into_inner)
+        self.end.lock()
     }
 
     /// Records that the input was truncated to `len` bytes.
@@ -249,7 +252,7 @@ impl SpoolProgress {
     /// Waits until `must_wait` is false or spooling is abandoned.
     fn wait_for_reader(&self, must_wait: impl Fn() -> bool) {
         let is_waiting = |_: &mut _| must_wait() && !self.abandoned.load(Ordering::Relaxed);
-        drop(self.requested.wait_while(self.end(), is_waiting));
+        self.requested.wait_while(&mut self.end(), is_waiting);
     }
 }
 

@@ -8,8 +8,10 @@
 
 use std::fs::File;
 use std::io::{self, Seek, SeekFrom, Write};
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+
+use parking_lot::{Mutex, MutexGuard};
 
 use super::window_size::WindowSize;
 use super::{map::Map, quota::SpoolQuota};
@@ -194,7 +196,7 @@ impl SpoolFile {
     }
 
     fn writer(&self) -> MutexGuard<'_, Option<(File, SpoolQuota)>> {
-        self.writer.lock().unwrap_or_else(PoisonError::into_inner)
+        self.writer.lock()
     }
 }
 

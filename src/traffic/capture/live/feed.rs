@@ -5,9 +5,11 @@
 
 use std::io::{self, Read};
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime};
+
+use parking_lot::Mutex;
 
 use super::batching::BatchingReader;
 use super::copy_file::{CopyFile, CopyOptions};
@@ -75,7 +77,7 @@ impl PacketFeed {
             let n_dropped = own_monitor.lock().n_dropped.unwrap_or(0);
             let now = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
             // The lock is free only between two blocks.
-            let mut writer = lock(&own_writer);
+            let mut writer = own_writer.lock();
             let _ = writer.drops(now.as_nanos() as i64, n_dropped);
             writer.output().close();
             drop(writer);
@@ -112,7 +114,7 @@ impl PacketFeed {
     /// Adds packets with the current time.
     pub(crate) fn add(&self, packets: &[Vec<u8>]) {
         self.monitor.lock().last_delivery = Instant::now();
-        let mut writer = lock(&self.writer);
+        let mut writer = self.writer.lock();
         let time = self.start.0 + self.start.1.elapsed().as_nanos() as i64;
         for bytes in packets {
             // Writing to the queue cannot fail.
@@ -121,7 +123,7 @@ impl PacketFeed {
     }
 
     pub(crate) fn add_host(&self, address: IpAddr, name: &str) {
-        let _ = lock(&self.writer).host(address, name);
+        let _ = self.writer.lock().host(address, name);
     }
 
     /// Gives the user a line of information, once.
@@ -141,8 +143,4 @@ impl PacketFeed {
             status.n_warnings += 1;
         }
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

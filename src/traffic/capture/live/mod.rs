@@ -16,9 +16,11 @@ mod status;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
 use std::process::{ChildStderr, Command, ExitStatus, Stdio};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
 
 use crate::platform;
 

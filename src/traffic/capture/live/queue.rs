@@ -3,7 +3,9 @@
 
 use std::io::{self, Cursor, Read, Write};
 use std::mem;
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
+
+use parking_lot::{Condvar, Mutex, MutexGuard};
 
 /// A tenth of a second of a busy broker's traffic. The reader holds as much again.
 const CAPACITY: usize = 16 << 20;
@@ -48,10 +50,10 @@ pub(super) fn new() -> (QueueWriter, QueueReader) {
 impl Queue {
     /// Locks the state once `must_wait` is false or the queue is closed.
     fn wait_while(&self, must_wait: impl Fn(&State) -> bool) -> MutexGuard<'_, State> {
-        let state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut state = self.state.lock();
         let is_waiting = |state: &mut State| !state.is_closed && must_wait(state);
-        let state = self.changed.wait_while(state, is_waiting);
-        state.unwrap_or_else(PoisonError::into_inner)
+        self.changed.wait_while(&mut state, is_waiting);
+        state
     }
 
     fn close(&self) {

@@ -1,8 +1,10 @@
 //! What is known about a live capture so far.
 
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
+
+use parking_lot::{Mutex, MutexGuard};
 
 /// Where the packets come from.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -141,6 +143,6 @@ impl LiveMonitor {
     }
 
     pub(super) fn lock(&self) -> MutexGuard<'_, LiveStatus> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }

@@ -2,7 +2,8 @@
 //! ignored an idle file are recorded too, so that packets get the same numbers on every pass.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::traffic::capture::FileOffset;
 
@@ -81,7 +82,7 @@ impl Checkpoints {
     }
 
     fn checkpoints(&self) -> MutexGuard<'_, Vec<Checkpoint>> {
-        self.checkpoints.lock().unwrap_or_else(PoisonError::into_inner)
+        self.checkpoints.lock()
     }
 
     /// Records that the merge continues without `file` after packet `number`.
@@ -108,6 +109,6 @@ impl Checkpoints {
     }
 
     fn holds(&self) -> MutexGuard<'_, Vec<Hold>> {
-        self.holds.lock().unwrap_or_else(PoisonError::into_inner)
+        self.holds.lock()
     }
 }

@@ -221,7 +221,7 @@ impl Merge {
             _ => Instant::now(),
         };
         // The waits for the files of a fast rotation must not add up.
-        let idle_time = capture.source(file).map(|source| source.idle_time()).unwrap_or_default();
+        let idle_time = capture.source(file).map_or_default(|source| source.idle_time());
         // A rotated file is freed only after it has ended, so reading on could exhaust the space.
         let must_end_first = !idle_time.is_zero() && capture.scheduler.is_short_of_space();
         let timed_out = !must_end_first && since.elapsed().max(idle_time) >= MAX_IDLE_WAIT;

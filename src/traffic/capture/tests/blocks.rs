@@ -1,5 +1,7 @@
 //! Unusual and damaged pcapng files.
 
+use std::assert_matches;
+
 use super::*;
 use crate::traffic::capture::annotation::Annotation;
 
@@ -204,7 +206,7 @@ fn skips_but_counts_a_packet_longer_than_its_block() {
             .concat();
     let (found, notes) = packets(&open(&file));
     assert_eq!((found.len(), found[0].0), (1, 2));
-    assert!(matches!(notes[0].trouble, CaptureWarning::BadBlock { .. }));
+    assert_matches!(notes[0].trouble, CaptureWarning::BadBlock { .. });
 }
 
 #[test]

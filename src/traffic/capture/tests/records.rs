@@ -1,5 +1,7 @@
 //! Unusual and damaged pcap files.
 
+use std::assert_matches;
+
 use super::*;
 
 const DAY: u32 = 86_400;
@@ -219,7 +221,7 @@ fn assert_paths_agree(files: Vec<Vec<u8>>) {
         assert!(n_batched > 0);
         for (packet, _) in batched.0.iter().step_by(97) {
             let mut again = PacketReader::at(&capture, packet.record, packet.number, packet.time);
-            assert!(matches!(again.next(&capture), Step::Packet(found) if found == *packet));
+            assert_matches!(again.next(&capture), Step::Packet(found) if found == *packet);
         }
     }
 }

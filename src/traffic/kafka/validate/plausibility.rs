@@ -52,7 +52,7 @@ impl Plausibility {
     ) -> Plausibility {
         let plan = catalogue.api_plan(ApiKey(header.api_key), Direction::Request, header.version);
         let body = prefix.get(header.body_at as usize..);
-        plan.zip(body).map(|(plan, body)| Plausibility::of(plan, body)).unwrap_or_default()
+        plan.zip(body).map_or_default(|(plan, body)| Plausibility::of(plan, body))
     }
 
     /// Whether a real peer could have sent the body. Unknown tagged fields are limited because they

@@ -1,5 +1,7 @@
 //! TLS 1.3 records with padding, some of which are lost.
 
+use std::assert_matches;
+
 use aes_gcm::{Aes128Gcm, KeyInit, aead::AeadInOut};
 use proptest::prelude::*;
 
@@ -49,6 +51,6 @@ proptest! {
         }
         assert_eq!(decrypted.plain(Peer::Client), expected);
         let gap = &decrypted.client[usize::from(lost)];
-        assert!(matches!(*gap, Part::Lost(len) if len == constant.and(Some(n_missing))), "{gap:?}");
+        assert_matches!(*gap, Part::Lost(len) if len == constant.and(Some(n_missing)));
     }
 }

@@ -74,7 +74,7 @@ pub(in crate::tui::message) fn draw(
         return area;
     };
     let (width, height) = (usize::from(area.width), usize::from(area.height) - 1);
-    let section = tree.node(id).map(|node| node.section).unwrap_or_default();
+    let section = tree.node(id).map_or_default(|node| node.section);
     let style = ui.theme.section(section).add_modifier(Modifier::BOLD);
     let x = text_at(buffer, area, 0, 0, &cut_to_width(&text.name, width), style) + 2;
     let ty = cut_to_width(&text.ty, width.saturating_sub(x.into()));
@@ -151,7 +151,7 @@ fn whole_value(message: &OpenMessage, n_cells: usize) -> String {
         let printed = text.and_then(|text| text.value);
         let value =
             ValueCell::new(message, id, printed.as_deref()).text.fitted(usize::MAX, Names::NONE);
-        value.strip_prefix(EQUALS).unwrap_or(&value).to_owned()
+        value.trim_prefix(EQUALS).to_owned()
     })
 }
 

@@ -182,6 +182,8 @@ fn expand(line: &str, side: Side) -> Result<String, String> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     fn parse_interpretation(
@@ -216,7 +218,7 @@ mod tests {
             })
         );
         let structure = read("DeleteTopicsRequest:6@0x1f");
-        assert!(matches!(structure, Ok(Interpretation::Structure { at: 31, .. })));
+        assert_matches!(structure, Ok(Interpretation::Structure { at: 31, .. }));
         let decompressed = parse_interpretation("DeleteTopicsRequest:6", Side::Request, None);
         assert!(decompressed.unwrap_err().contains("decompressed"));
         for invalid in [

@@ -43,7 +43,7 @@ impl LeafIndex {
             if span.len == 0 || tree.children(id).next().is_some() {
                 continue;
             }
-            let section = tree.node(id).map(|node| node.section).unwrap_or_default();
+            let section = tree.node(id).map_or_default(|node| node.section);
             if error_code(tree, id).is_some() {
                 errors.push(id);
             }
@@ -125,11 +125,8 @@ impl LeafIndex {
         buffer: BufferId,
         at: usize,
     ) -> impl Iterator<Item = (usize, NodeId)> + use<'_> {
-        let leaves = self
-            .buffers
-            .get(usize::from(buffer.0))
-            .map(|entry| entry.leaves.as_slice())
-            .unwrap_or_default();
+        let leaves =
+            self.buffers.get(usize::from(buffer.0)).map_or_default(|entry| entry.leaves.as_slice());
         let first = leaves.partition_point(|&id| tree.span(id).end() <= at);
         (first..).zip(leaves.iter().skip(first).copied())
     }

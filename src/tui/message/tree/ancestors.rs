@@ -46,7 +46,7 @@ pub(super) fn ancestors_line(message: &OpenMessage, names: &Names, width: usize)
         return line;
     }
     let Some(record) = record else {
-        return partition.map(|it| names.fit(it, width)).unwrap_or_default();
+        return partition.map_or_default(|it| names.fit(it, width));
     };
     match (partition, width.saturating_sub(record.width() + SEPARATOR.width())) {
         (Some(partition), room @ MIN_PARTITION_WIDTH..) => {

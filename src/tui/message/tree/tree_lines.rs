@@ -202,7 +202,7 @@ struct RowStyles {
 impl RowStyles {
     fn new(theme: Theme, message: &OpenMessage, row: &Row) -> RowStyles {
         let (tree, id) = (&message.tree, row.id);
-        let section = tree.node(id).map(|node| node.section).unwrap_or_default();
+        let section = tree.node(id).map_or_default(|node| node.section);
         let (mut name, mut value) = (theme.section(section), Style::new());
         let mut secondary = theme.dim();
         if message.is_faulty(id) {

@@ -3,9 +3,11 @@
 use std::{
     collections::HashMap,
     ops::ControlFlow,
-    sync::{Arc, PoisonError, RwLock},
+    sync::Arc,
     time::{Duration, Instant},
 };
+
+use parking_lot::RwLock;
 
 use super::{
     content::Content,
@@ -174,7 +176,7 @@ impl RecordReader<'_> {
         let Some(input) = self.input().filter(|_| !(self.stop)()) else {
             return false;
         };
-        let partial = self.history.0.read().unwrap_or_else(PoisonError::into_inner);
+        let partial = self.history.0.read();
         let scanner = Scanner { history: &partial.history, secrecy: self.secrecy };
         let mut visitor = Adapter {
             on_record: |record: &Record<'_>| {
@@ -194,7 +196,7 @@ impl RecordReader<'_> {
         };
         let n_discarded = self.exchanges.n_discarded();
         loop {
-            let mut partial = self.history.0.write().unwrap_or_else(PoisonError::into_inner);
+            let mut partial = self.history.0.write();
             if input.is_numbering_final() && !partial.is_numbering_final {
                 *partial = PartialHistory::default();
                 partial.is_numbering_final = true;

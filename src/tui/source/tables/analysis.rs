@@ -71,7 +71,7 @@ impl Findings {
     ) -> (Findings, History<'a>) {
         let TableInput { session, index, keep, .. } = input;
         let options = Options { extent: Extent::All, slow: None };
-        let focus = input.filter.map(|filter| filter.focus(session, index)).unwrap_or_default();
+        let focus = input.filter.map_or_default(|filter| filter.focus(session, index));
         let (entries, history) =
             check_beside(session, index, endings, keep, &focus, options, beside);
         let timeline = Timeline::of(&history, keep, spans(&entries)).map(|mut timeline| {

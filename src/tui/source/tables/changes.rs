@@ -44,7 +44,7 @@ pub(super) fn changes(input: TableInput<'_>, baseline: &Baseline) -> TableData {
     let findings = selected.as_ref().unwrap_or(&analysis.findings);
     let (entries, groups) = (Arc::clone(&findings.entries), Arc::clone(&analysis.groups));
     let known = Known { entries, events: findings.events.clone(), groups };
-    let focus = filter.map(|filter| filter.focus(session, index)).unwrap_or_default();
+    let focus = filter.map_or_default(|filter| filter.focus(session, index));
     let own = Side::new((session, index, keep), focus.period(index), &known);
     match baseline {
         Baseline::Before(marked) => of_period(own, *marked),
@@ -84,7 +84,7 @@ fn of_captures(own: Side<'_>, other: &OtherCapture, filter: Option<&Filter>) -> 
     let index = &*session.index();
     let matches = Matches::new(filter, session, index);
     let keep = &|exchange: &Exchange| matches.contains(exchange);
-    let focus: Focus<'_> = filter.map(|filter| filter.focus(session, index)).unwrap_or_default();
+    let focus: Focus<'_> = filter.map_or_default(|filter| filter.focus(session, index));
     let known = Known::of((session, index, keep), &focus);
     let mut sides = [Side::new((session, index, keep), focus.period(index), &known), own];
     let mut names = [format!("{}, ", other.name), "this capture, ".to_owned()];

@@ -146,8 +146,8 @@ impl Piece {
             evidence: evidence.clone(),
             counterpart: index.and_then(|index| evidence.counterpart(index)),
             kind,
-            api: api.map(|api| api.to_string()).unwrap_or_default(),
-            server: connection.map(|it| it.server.to_string()).unwrap_or_default(),
+            api: api.map_or_default(|api| api.to_string()),
+            server: connection.map_or_default(|it| it.server.to_string()),
         }
     }
 
@@ -193,7 +193,7 @@ impl Piece {
             id: idx.to_string(),
             cells: vec![
                 number(batch.or(n.map(u64::from))),
-                self.evidence.time.map(time).unwrap_or_default(),
+                self.evidence.time.map_or_default(time),
                 number(connection.map(u64::from)).toned(Tone::Dim),
                 TableCell::text(&self.server).toned(Tone::Dim),
                 TableCell::text(if shows_kind { self.kind } else { "" }),

@@ -155,7 +155,7 @@ fn group_row(
     cells.push(text(main_cause.unwrap_or_default()));
     let summary = worst.map(|incident| escape_unquoted(&incident.summary));
     let about = format!("{}: {}", escape_str(&id), wording::group_summary(group));
-    let mut lines = offsets.map(|it| partition_lines(it, lag_precision)).unwrap_or_default();
+    let mut lines = offsets.map_or_default(|it| partition_lines(it, lag_precision));
     lines.extend(details([
         ("finding", summary.unwrap_or_default()),
         ("causes", list(causes).into()),
@@ -194,8 +194,7 @@ fn group_values(group: SharedGroup, trouble: Trouble) -> RowValues {
 pub(super) fn rebalances(input: TableInput<'_>, id: &str) -> TableData {
     of_group(input, id, |analysis, exchanges, shared| {
         let group = analysis.group;
-        let values =
-            RowValues::by_index(move || shared.get().map(rebalances_json).unwrap_or_default());
+        let values = RowValues::by_index(move || shared.get().map_or_default(rebalances_json));
         let rebalances = analysis.rebalances.iter().zip(&group.epochs).enumerate();
         let rows = rebalances.map(|(idx, (rebalance, epoch))| TableRow {
             values: values(idx),
@@ -245,7 +244,7 @@ pub(super) fn events(input: TableInput<'_>, id: &str) -> TableData {
         let events = &analysis.group.events;
         let numbers = exchanges.iter().map(|&(_, n)| n).chain(events.iter().map(|event| event.n));
         let all = ExchangeSet::of_numbers(format!("group {}", escape_str(id)), numbers);
-        let values = RowValues::by_index(move || shared.get().map(events_json).unwrap_or_default());
+        let values = RowValues::by_index(move || shared.get().map_or_default(events_json));
         let rows = events.iter().enumerate().map(|(nth, event)| TableRow {
             values: values(nth),
             ..event_row(analysis, nth, event, &all)
@@ -394,8 +393,7 @@ fn event_row(
     event: &Event,
     all: &ExchangeSet,
 ) -> TableRow {
-    let member =
-        event.member.map(|at| analysis.member_name(at).escaped(escape_str)).unwrap_or_default();
+    let member = event.member.map_or_default(|at| analysis.member_name(at).escaped(escape_str));
     let what = wording::group_event(analysis, event);
     let mut about = vec![Detail::new("event", format!("{member} {what}").trim_start())];
     let tone = match event.what {

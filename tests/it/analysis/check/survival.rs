@@ -1,6 +1,6 @@
 //! Findings survive lost packets and partial captures, and are ranked by harm.
 
-use std::{fs, net::IpAddr};
+use std::{assert_matches, fs, net::IpAddr};
 
 use etherparse::{LaxNetSlice, LaxSlicedPacket, TransportSlice};
 use serde_json::{Value as Json, json};
@@ -118,7 +118,7 @@ fn capture_loss_is_one_finding_in_text_and_one_for_each_host_in_json() {
     let text = kafscope(&["check", "-", "--wide"], &capture).stdout;
     let warnings = Vec::from_iter(text.lines().filter(|line| line.contains("[gap]")));
     let expected = format!("[gap] capture: packets from {} hosts", gaps.len());
-    assert!(matches!(warnings[..], [only] if only.contains(&expected)), "{text}");
+    assert_matches!(warnings[..], [only] if only.contains(&expected), "{text}");
     assert!(!text.contains("[lost-framing]"), "{text}");
     assert!(!text.contains("note [unanswered]"), "{text}");
 }

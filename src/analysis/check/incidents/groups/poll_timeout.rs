@@ -46,7 +46,7 @@ pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> O
         list(&clients),
         if is_stated { "" } else { "apparently " },
         library.name(Setting::PollInterval).unwrap_or("the poll interval"),
-        limit_ms.map_or(String::new(), |ms| format!(
+        limit_ms.map_or_default(|ms| format!(
             " ({origin}{})",
             duration(ms.saturating_mul(MILLISECOND))
         )),

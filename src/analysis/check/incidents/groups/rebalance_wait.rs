@@ -199,7 +199,7 @@ fn absence(traffic: &Traffic<'_>, wait: &MemberWait, member: Option<&Member>) ->
 }
 
 fn describe(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>, wait: &MemberWait) -> Text {
-    let name = wait.member.map(|member_idx| analysis.member_name(member_idx)).unwrap_or_default();
+    let name = wait.member.map_or_default(|member_idx| analysis.member_name(member_idx));
     let member = wait.member.and_then(|member_idx| analysis.group.members.get(member_idx));
     let at_least = if wait.is_over { "" } else { "at least " };
     let time = format!("{at_least}{}", duration(wait.duration()));

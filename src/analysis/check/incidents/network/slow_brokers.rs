@@ -291,7 +291,7 @@ fn incident(
         _ => format!("responses were overdue {occasions}"),
     };
     let evidence: Vec<_> = delays.iter().map(|delay| cite(delay)).collect();
-    let transit = transfer.as_ref().map(|it| format!(". {}", it.summary())).unwrap_or_default();
+    let transit = transfer.as_ref().map_or_default(|it| format!(". {}", it.summary()));
     let mut incident = Incident {
         summary: format!(
             "{what}. {} waited; at worst, {}{transit}{comparison}",

@@ -325,12 +325,12 @@ impl Format {
 }
 
 fn describe(key: Option<&[u8]>, value: Option<&[u8]>) -> String {
-    let key = quoted_key(key).map_or(String::new(), |key| format!("the key {key} and "));
+    let key = quoted_key(key).map_or_default(|key| format!("the key {key} and "));
     let Some(value) = value else {
         return format!("has {key}a null value");
     };
     let format = guess(value)
         .filter(|_| !is_mask(value))
-        .map_or(String::new(), |name| format!(" that looks like {name}"));
+        .map_or_default(|name| format!(" that looks like {name}"));
     format!("has {key}a value of {}{format}", counted(value.len(), "byte"))
 }

@@ -143,7 +143,7 @@ fn shared_instance_id(traffic: &Traffic<'_>, failed: &Exchange, request: &Fields
     Remedy {
         reason: format!(
             "Another member holds its instance id{}",
-            id.map(|id| format!(", {id}")).unwrap_or_default()
+            id.map_or_default(|id| format!(", {id}"))
         ),
         advice: format!(
             "give each process its own {}, and close a consumer before its successor starts",

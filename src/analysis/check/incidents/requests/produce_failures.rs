@@ -288,8 +288,7 @@ fn report(
     };
     let library = traffic.library_of(&incident);
     let diagnosis = streaks.first().and_then(|streak| diagnose(traffic, streak, library));
-    let cause =
-        diagnosis.as_ref().map_or(String::new(), |diagnosis| format!("; {}", diagnosis.cause));
+    let cause = diagnosis.as_ref().map_or_default(|diagnosis| format!("; {}", diagnosis.cause));
     let Diagnosis { remedy, refused, .. } = diagnosis.unwrap_or_default();
     let message = streaks.iter().find_map(|streak| streak.message.as_deref());
     incident.summary = format!(

@@ -114,7 +114,7 @@ impl Refusal<'_, '_> {
             _ if missing.is_empty() => return None,
             _ => format!("bring the replicas on broker {} back in sync", list(missing)),
         };
-        let needed = minimum.map_or(String::new(), |n| format!(", and min.insync.replicas is {n}"));
+        let needed = minimum.map_or_default(|n| format!(", and min.insync.replicas is {n}"));
         Some(Diagnosis {
             cause: format!(
                 "{} had {} of {} in sync{needed}",

@@ -101,9 +101,8 @@ fn metadata(it: Sides<'_>) -> Text {
 }
 
 fn cluster(it: Sides<'_>) -> Text {
-    let count = |path, noun| {
-        it.response.len(path).filter(|&n| n > 0).map(|n| counted(n, noun)).unwrap_or_default()
-    };
+    let count =
+        |path, noun| it.response.len(path).filter(|&n| n > 0).map_or_default(|n| counted(n, noun));
     let (brokers, partitions) =
         (count("Brokers", "broker"), count("Topics.Partitions", "partition"));
     if it.request.topics.is_empty() {

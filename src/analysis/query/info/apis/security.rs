@@ -100,7 +100,7 @@ fn login(Sides { request, .. }: Sides<'_>) -> Text {
 fn session(Sides { response, .. }: Sides<'_>) -> Text {
     let lifetime = response.int("SessionLifetimeMs").filter(|&ms| ms > 0);
     let nanos = lifetime.map(|ms| i128::from(ms) * i128::from(MILLISECOND));
-    after("session of", nanos.map(duration).unwrap_or_default())
+    after("session of", nanos.map_or_default(duration))
 }
 
 /// The ACLs or filters at `path`, as in `allow` and `User:alice read on topic orders`. The `fields` are

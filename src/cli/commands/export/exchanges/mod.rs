@@ -147,7 +147,7 @@ pub(super) fn run(
     if args.redact && format != ExportFormat::Pcap {
         if format == ExportFormat::Html && !is_single_page(args, format, &numbers) {
             let index = session.index();
-            let focus = filter.map(|filter| filter.focus(&session, &index)).unwrap_or_default();
+            let focus = filter.map_or_default(|filter| filter.focus(&session, &index));
             redacted_findings =
                 Some(check_redacted(&session, &numbers, focus, contents::CHECK_OPTIONS)?);
         }

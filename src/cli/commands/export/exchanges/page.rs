@@ -252,7 +252,7 @@ impl SelectedExchanges<'_> {
                 continue;
             };
             let citations = fields.get(&(exchange.n, direction));
-            let cited = citations.map(|it| it.open(&mut opened.tree)).unwrap_or_default();
+            let cited = citations.map_or_default(|it| it.open(&mut opened.tree));
             let mut sheet = self.section(&opened, exchange, direction);
             sheet.facts.extend(message_facts(message));
             document.message(&sheet, level, limit, &cited)?;

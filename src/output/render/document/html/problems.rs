@@ -69,7 +69,7 @@ pub(super) fn problems(
             _ => "not retriable",
         };
         let explanation = ErrorExplanation::of(tree, node, code);
-        let quotation = explanation.quotation().map(|it| it + " ").unwrap_or_default();
+        let quotation = explanation.quotation().map_or_default(|it| it + " ");
         writeln!(
             out,
             "<strong>{}</strong> ({retriable}). {}{} {}</li>",

@@ -129,7 +129,7 @@ impl TreeRow<'_> {
         copy_data: &CopyData<'_>,
     ) -> fmt::Result {
         let node = self.tree.node(self.id);
-        let section = node.map(|node| node.section).unwrap_or_default();
+        let section = node.map_or_default(|node| node.section);
         write!(
             out,
             "<tr id=\"{}\" class=\"d{} {}",

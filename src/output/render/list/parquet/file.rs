@@ -3,11 +3,12 @@
 use std::{
     io::{self, Write},
     num::NonZero,
-    sync::{Arc, Mutex, PoisonError},
+    sync::Arc,
     thread,
 };
 
 use bytes::Bytes;
+use parking_lot::Mutex;
 use parquet::{
     basic::{Compression, Encoding},
     column::writer::get_column_writer,
@@ -111,7 +112,7 @@ impl<W: Write + Send> ParquetFile<W> {
         let columns = self.writer.schema_descr().columns().to_vec();
         let properties = Arc::clone(self.writer.properties());
         let encode = |rows: &Mutex<&mut Leaves>| -> Result<Vec<_>> {
-            let mut rows = rows.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut rows = rows.lock();
             rows.n_rows = 0;
             let chunks = rows.columns.iter_mut().zip(&columns).map(|(leaf, column)| {
                 let mut pages = TrackedWrite::new(Vec::with_capacity(leaf.size()));

@@ -225,7 +225,7 @@ impl LeafColumn {
         let chunk = writer.close()?;
         // Fresh memory for each row group would cost a page fault per 4 KiB.
         if let Some((buffer, text)) = shared {
-            *buffer = text.try_into_mut().map(Vec::from).unwrap_or_default();
+            *buffer = text.try_into_mut().map_or_default(Vec::from);
             buffer.clear();
         }
         Ok(chunk)

@@ -79,7 +79,7 @@ pub(crate) fn is_unscaled(segment: &TcpSegment) -> bool {
 }
 
 fn flag_names(segment: &TcpSegment) -> Vec<&'static str> {
-    let flags = segment.packet.map(|it| it.flags).unwrap_or_default();
+    let flags = segment.packet.map_or_default(|it| it.flags);
     let set = (0..).zip(FLAG_NAMES).filter(|(bit, _)| flags.has(TcpFlags(1 << bit)));
     set.map(|(_, name)| name).collect()
 }
@@ -88,7 +88,7 @@ fn flag_names(segment: &TcpSegment) -> Vec<&'static str> {
 fn carried_text(segment: &TcpSegment) -> String {
     let side = segment.direction.name();
     match segment.carried.as_slice() {
-        [] => segment.alert.map_or_else(String::new, |(_, record)| {
+        [] => segment.alert.map_or_default(|(_, record)| {
             format!("TLS {}", record.map(|byte| format!("{byte:02x}")).join(" "))
         }),
         [only] => {

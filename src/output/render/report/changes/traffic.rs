@@ -228,7 +228,7 @@ pub(crate) fn traffic_text(
     style: ReportStyle,
 ) -> fmt::Result {
     let mut above = Vec::from(When::BOTH.map(|side| {
-        let name = names.as_ref().map(|names| format!("{}, ", side.of(names))).unwrap_or_default();
+        let name = names.as_ref().map_or_default(|names| format!("{}, ", side.of(names)));
         format!("{}: {name}{}", side.name(), side_text(comparison, side))
     }));
     above.extend(caveats(comparison));

@@ -118,7 +118,7 @@ fn replication_cells(of: &Replication) -> [TableCell; 5] {
 
 /// The escaped name and version of client software.
 fn software_text(software: Option<&Software>) -> String {
-    software.map_or(String::new(), |software| {
+    software.map_or_default(|software| {
         let text = format!("{} {}", escape_str(&software.name), escape_str(&software.version));
         text.trim().to_owned()
     })

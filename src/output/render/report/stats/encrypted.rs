@@ -46,9 +46,9 @@ pub fn encrypted_text(
             number(connection.connection),
             text(connection.client.to_string()),
             text(connection.server.to_string()),
-            text(host.map(escape_str).unwrap_or_default()),
-            text(version.map(|it| it.to_string()).unwrap_or_default()),
-            text(suite.map(|it| it.to_string()).unwrap_or_default()),
+            text(host.map_or_default(escape_str)),
+            text(version.map_or_default(|it| it.to_string())),
+            text(suite.map_or_default(|it| it.to_string())),
             bytes(connection.client_bytes),
             bytes(connection.server_bytes),
         ]

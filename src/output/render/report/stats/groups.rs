@@ -260,7 +260,7 @@ fn workload_text(partitions: Option<&[Assigned]>, workload: &Workload) -> Text {
         _ => format!("{noun}s {}", escape_str(&names.join(", "))).into(),
     };
     let given = [
-        partitions.map(assigned).unwrap_or_default(),
+        partitions.map_or_default(assigned),
         list("connector", &workload.connectors),
         list("task", &workload.tasks),
         list("standby task", &workload.standby_tasks),

@@ -155,7 +155,7 @@ fn row(
     }
     let label = Text::topic(offsets.reader.topic(partition), &suffix, is_inferred);
     let label = label.escaped(escape_unquoted);
-    let name = consumer.map(Consumer::text).unwrap_or_default().escaped(escape_unquoted);
+    let name = consumer.map_or_default(Consumer::text).escaped(escape_unquoted);
     let optional = |n: Option<i64>| n.map_or_else(TableCell::missing, number);
     let range = |ends: Option<(Position, Position)>| match ends {
         Some((first, last)) => {

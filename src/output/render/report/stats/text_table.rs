@@ -237,7 +237,7 @@ impl TextLayout {
         let padded = self.shown.iter().map(|slot| {
             let text = match cells.get(slot.idx) {
                 Some(cell) if self.is_fitted => slot.text(cell, names),
-                cell => cell.map(|cell| cell.text.to_string()).unwrap_or_default(),
+                cell => cell.map_or_default(|cell| cell.text.to_string()),
             };
             let before = slot.indent(&text);
             let after = slot.room.width.saturating_sub(before + text.width());

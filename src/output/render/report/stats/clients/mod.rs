@@ -124,7 +124,7 @@ fn write_line(
 }
 
 fn host(account: &ClientAccount<'_>) -> String {
-    account.client.address.map(|address| address.to_string()).unwrap_or_default()
+    account.client.address.map_or_default(|address| address.to_string())
 }
 
 /// The accounts that belong to each row of the table by client: one for each host of its client id.

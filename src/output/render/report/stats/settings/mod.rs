@@ -81,8 +81,7 @@ pub(crate) fn settings_by_client<'a>(
         for row in variants {
             let mut text = paragraph(row, Naming::Both);
             if variants.len() > 1 {
-                let software =
-                    software(row).map(|name| format!(" with {name}")).unwrap_or_default();
+                let software = software(row).map_or_default(|name| format!(" with {name}"));
                 text = format!("at {}{software}: {text}", Text::list(MAX_LISTED_HOSTS, hosts(row)));
             }
             clients
