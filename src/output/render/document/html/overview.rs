@@ -156,8 +156,8 @@ impl Charts {
             figures.out,
             "<p>The charts cover the exported exchanges. Brokers and clients show the longest \
              unintended wait, which is the latency without long polls, joins and throttling; groups \
-             show lag. A bar is {} wide and links to an exchange, and the peak is on the right. The \
-             capture is incomplete where a lane is shaded.</p></section>",
+             show lag. The resolution is {}. Each wait, lag and count links to an exchange, and the \
+             peak is on the right. The capture is incomplete where a lane is shaded.</p></section>",
             latency_text(axis.step),
         )
     }

@@ -1,12 +1,13 @@
 //! Draws the lanes of the timeline, and the time axis of all charts.
 
 use std::{
+    cmp,
     collections::BTreeSet,
     fmt::{self, Write},
     ops::Range,
 };
 
-use crate::analysis::stats::timeline::{Axis, CellValue, Lane, Timeline};
+use crate::analysis::stats::timeline::{Axis, CellValue, Lane, Sample, Timeline};
 use crate::output::render::{
     report::stats::timeline::{level, wording},
     text::Markup,
@@ -16,6 +17,9 @@ use crate::output::render::{
 const MAX_LANES: usize = 24;
 const MAX_FINDINGS: usize = 8;
 const MAX_TICKS: usize = 7;
+
+/// A lane with more bars than this merges those at the baseline, since each adds an exchange to the list.
+const MAX_UNMERGED_BARS: usize = 10;
 
 /// The height of the lowest bar in percent, at which it can still be seen and clicked.
 const MIN_HEIGHT: f64 = 6.0;
@@ -30,16 +34,22 @@ pub(super) struct Figures<'a> {
     pub(super) anchor: Anchor<'a>,
 }
 
-/// The exchanges that the lanes link to: those of raised bars and of marks.
+/// Adjacent cells of a lane, and the sample that they link to.
+struct Bar<'l> {
+    cells: Range<usize>,
+    sample: &'l Sample,
+    is_raised: bool,
+    /// Whether the bar stands for several samples, of which `sample` is the largest.
+    is_merged: bool,
+}
+
+/// The exchanges that the bars and marks of the lanes link to.
 pub(super) fn linked(timeline: &Timeline, axis: &Axis) -> Vec<u32> {
     let mut numbers = Vec::new();
     for lane in timeline.lanes.iter().take(MAX_LANES) {
-        let scale = timeline.scale(lane);
-        for reading in lane.readings(axis) {
-            let raised = reading.sample.filter(|sample| level(sample.height, scale) > 0);
-            numbers.extend(raised.map(|sample| sample.n));
-            numbers.extend(reading.mark.and_then(|mark| mark.n));
-        }
+        let readings = lane.readings(axis);
+        numbers.extend(bars(&readings, timeline.scale(lane)).iter().map(|bar| bar.sample.n));
+        numbers.extend(readings.iter().filter_map(|reading| reading.mark?.n));
     }
     numbers
 }
@@ -95,20 +105,14 @@ impl Figures<'_> {
                 self.bar(cells, 1.0, "blind", wording::CAPTURE_GAP, None)?;
             }
         }
-        // All that stay at the baseline make one bar.
-        let raised = |reading: &CellValue<'_>| {
-            let sample = reading.sample?;
-            Some((level(sample.height, scale) > 0).then_some((sample.n, sample.height)))
-        };
-        for (cells, reading) in runs(&readings, raised) {
-            match (raised(reading), reading.sample) {
-                (Some(Some((n, height))), Some(sample)) => {
-                    let (share, title) =
-                        (height as f64 / scale as f64, wording::sample_text(sample));
-                    self.bar(cells, share, class, &title, Some(n))?;
-                }
-                (Some(_), _) => self.bar(cells, 0.0, "value", "quiet", None)?,
-                (None, _) => {}
+        for Bar { cells, sample, is_raised, is_merged } in bars(&readings, scale) {
+            let (text, n) = (wording::sample_text(sample), Some(sample.n));
+            if is_raised {
+                self.bar(cells, sample.height as f64 / scale as f64, class, &text, n)?;
+            } else if is_merged {
+                self.bar(cells, 0.0, "value", &format!("quiet; at most: {text}"), n)?;
+            } else {
+                self.bar(cells, 0.0, "value", &text, n)?;
             }
         }
         for (cell, reading) in readings.iter().enumerate() {
@@ -194,6 +198,28 @@ impl Figures<'_> {
     fn percent(&self, n_cells: usize) -> f64 {
         100.0 * n_cells as f64 / self.axis.n_cells as f64
     }
+}
+
+fn bars<'l>(readings: &[CellValue<'l>], scale: i64) -> Vec<Bar<'l>> {
+    let key = |reading: &CellValue<'_>| reading.sample.map(|it| (it.n, it.height, it.value));
+    let bars = runs(readings, key).into_iter().filter_map(|(cells, reading)| {
+        let sample = reading.sample?;
+        Some(Bar { cells, sample, is_raised: level(sample.height, scale) > 0, is_merged: false })
+    });
+    let mut bars = Vec::from_iter(bars);
+    if bars.len() > MAX_UNMERGED_BARS {
+        bars.dedup_by(|later, earlier| {
+            let is_quiet = !later.is_raised && !earlier.is_raised;
+            if !is_quiet || earlier.cells.end != later.cells.start {
+                return false;
+            }
+            earlier.cells.end = later.cells.end;
+            earlier.sample = cmp::max_by_key(later.sample, earlier.sample, |it| it.value);
+            earlier.is_merged = true;
+            true
+        });
+    }
+    bars
 }
 
 /// The cells of each run of readings with the same `key`, and its first reading.

@@ -14,6 +14,12 @@
     return { name, side, version: version?.replace("v", "") };
   }
 
+  /** Splits `TopicId:13` into the name of a field and the newest version that has it. */
+  function parseField(text) {
+    const [name, version] = text.split(":");
+    return { name, key: bare(name), version };
+  }
+
   /** An item of the list that is searched. */
   class Entry {
     constructor(item) {
@@ -25,7 +31,7 @@
       this.link = item.querySelector("a");
       this.name = bare(this.link.textContent);
       this.otherNames = (item.dataset.names || "").split(" ").map(bare);
-      this.fields = item.dataset.fields?.split(" ").map((name) => ({ name, key: bare(name) })) ?? [];
+      this.fields = item.dataset.fields?.split(" ").map(parseField) ?? [];
       this.versions = [...item.querySelectorAll(".vs a")];
       this.isOtherPage = Boolean(item.closest(".others"));
     }
@@ -38,9 +44,19 @@
       if (query && this.otherNames.includes(query)) return this.result(1);
       const message = this.matchMessage(parseMessage(terms));
       if (message) return message;
-      if (!terms.every((term) => this.has(term))) return this.namedFields(terms).length ? this.result(8) : null;
+      const fields = this.namedFields(terms);
+      const exact = fields.find(({ key }) => key === query);
+      if (exact && !this.name.includes(query)) return this.fieldResult(exact, 5);
+      if (!terms.every((term) => this.has(term))) return fields.length ? this.fieldResult(fields[0], 9) : null;
       if (query === this.item.dataset.key) return this.result(2);
       return this.result(this.rank(query));
+    }
+
+    /** Opens the row of a field, in the newest layout that has it. */
+    fieldResult({ name, version }, rank) {
+      const layout = this.versions.find((link) => link.textContent === version) ?? this.link;
+      const url = `${layout.href.split("#")[0]}#field=${name}`;
+      return { rank, title: `${name} in ${this.link.textContent}`, url };
     }
 
     /** Matches a version or a side of an API, and opens the layout. */
@@ -57,7 +73,7 @@
     /** The fields whose names start with the whole query. Single terms would match almost every API. */
     namedFields(terms) {
       const query = bare(terms.join(""));
-      return this.fields.filter(({ key }) => query && key.startsWith(query)).map(({ name }) => name);
+      return this.fields.filter(({ key }) => query && key.startsWith(query));
     }
 
     result(rank) {
@@ -66,9 +82,9 @@
 
     rank(name) {
       if (this.name === name) return 0;
-      if (this.name.startsWith(name)) return this.isOtherPage ? 5 : 3;
-      if (this.name.includes(name)) return this.isOtherPage ? 6 : 4;
-      return 7;
+      if (this.name.startsWith(name)) return this.isOtherPage ? 6 : 3;
+      if (this.name.includes(name)) return this.isOtherPage ? 7 : 4;
+      return 8;
     }
 
     /** A number must equal an API key, error code or KIP; other terms match as substrings. */
@@ -83,7 +99,7 @@
     reason(terms) {
       const hidden = terms.filter((term) => !this.shown.includes(term));
       const keywords = this.words.filter((word) => hidden.some((term) => word.includes(term)));
-      const fields = hidden.length ? this.namedFields(terms) : [];
+      const fields = hidden.length ? this.namedFields(terms).map(({ name }) => name) : [];
       const words = fields.length ? fields : keywords.map((word) => word.toUpperCase());
       const named = words.slice(0, 3).join(", ");
       return words.length > 3 ? named + " \u2026" : named;

@@ -19,20 +19,26 @@
     return location.href.split("#")[0] + (target ? "#" + target.id : "");
   }
 
-  /** Makes the current history entry name `target`, or nothing. This may be forbidden inside a frame. */
-  function setUrl(target) {
-    // A saved scroll offset goes stale when other exchanges fold or unfold, so `follow` scrolls instead.
-    history.scrollRestoration = target ? "manual" : "auto";
+  /** Changes the current history entry. This may be forbidden inside a frame. */
+  function replaceEntry(state, url) {
     try {
-      history.replaceState(null, "", urlOf(target));
+      history.replaceState(state, "", url);
     } catch {
       // The selection still works.
     }
   }
 
+  /** Makes the current history entry name `target`, or nothing. */
+  function setUrl(target) {
+    // A saved scroll offset goes stale when other exchanges fold or unfold, so `follow` scrolls instead.
+    history.scrollRestoration = target ? "manual" : "auto";
+    replaceEntry(null, urlOf(target));
+  }
+
   /** One message: its tree rows and byte runs, indexed by node number. */
   class Message {
     constructor(article) {
+      this.article = article;
       this.prefix = article.dataset.prefix || "";
       this.table = article.querySelector("table.tree");
       this.bytes = article.querySelector(".bytes");
@@ -68,6 +74,8 @@
         for (const cell of row.cells) {
           cell.setAttribute("role", cell.tagName === "TH" ? "rowheader" : "gridcell");
         }
+        // The arrow keys move through the rows, so Tab can leave the tree.
+        row.querySelector("td.range a")?.setAttribute("tabindex", "-1");
         if (this.end(n) > n + 1) {
           row.setAttribute("aria-expanded", "true");
           const fold = document.createElement("span");
@@ -143,9 +151,11 @@
       this.highlighted = this.parts(n);
       for (const part of this.highlighted) part.classList.add("chosen");
       const row = this.rows[n];
+      const details = this.article.closest("details");
+      if (details) details.open = true;
+      // The height of the bar decides what is in view.
+      status.show(this, n);
       if (row) {
-        const details = row.closest("details");
-        if (details) details.open = true;
         this.reveal(n);
         for (const other of this.rows) if (other && other.tabIndex === 0) other.tabIndex = -1;
         row.tabIndex = 0;
@@ -155,12 +165,15 @@
       }
       setUrl(row);
       if (from !== "grid") this.showBytes();
-      status.show(this, n);
+    }
+
+    firstRun() {
+      return this.highlighted.find((part) => part.matches(".b"));
     }
 
     /** Scrolls the selected bytes into view within their pane. */
     showBytes() {
-      const run = this.highlighted.find((part) => part.matches(".b"));
+      const run = this.firstRun();
       if (!run) return;
       const pane = this.bytes.getBoundingClientRect();
       const rect = run.getBoundingClientRect();
@@ -256,8 +269,9 @@
       if (next === undefined) return;
       event.preventDefault();
       if (next === null) return;
-      this.choose(next, isGrid ? "grid" : "keys");
-      if (row && this.rows[next]) this.rows[next].focus({ preventScroll: true });
+      this.choose(next, "keys");
+      if (isGrid) this.firstRun()?.scrollIntoView({ block: "nearest" });
+      else this.rows[next]?.focus({ preventScroll: true });
     }
 
     /** The node that a key moves to; `null` for no movement, `undefined` for an unbound key. */
@@ -328,7 +342,10 @@
           else copy(text, button, name);
         });
       }
-      addButton("Close", dismiss);
+      addButton("Close", () => {
+        this.message.rows[this.n]?.focus({ preventScroll: true });
+        dismiss();
+      });
       document.body.append(this.bar);
     }
 
@@ -340,6 +357,8 @@
     }
 
     show(message, n) {
+      // The buttons are the next stops of Tab after the tree.
+      if (this.message !== message) message.article.append(this.bar);
       this.message = message;
       this.n = n;
       this.bar.hidden = false;
@@ -351,6 +370,7 @@
       const link = document.querySelector(`.evidence a[href="#${message.prefix}n${n}"]`);
       const parts = [link?.closest("li").querySelector(".code"), link?.nextElementSibling];
       this.evidence.textContent = parts.map((part) => part?.textContent).join(" ").trim();
+      root.style.setProperty("--bar", this.bar.offsetHeight + "px");
     }
 
     hide() {
@@ -377,6 +397,8 @@
   let chosen = null;
   const status = new Status();
   const messages = [];
+  /** The links by which history entries were left, by the key in each entry's state. */
+  const exits = new Map();
 
   function adopt(parent) {
     for (const article of parent.querySelectorAll(".message")) messages.push(new Message(article));
@@ -404,6 +426,18 @@
     setUrl(null);
   }
 
+  /** The message and node that the URL fragment names: by id, or as the first with `#field=Name`. */
+  function namedNode() {
+    const [, name] = /^#field=(\w+)$/.exec(location.hash) ?? [];
+    const [, prefix, n] = /^#(.*?)[nb](\d+)$/.exec(location.hash) ?? [];
+    for (const message of messages) {
+      const isNamed = (row, node) => row && message.text(node, ".name") === name;
+      const node = name ? message.rows.findIndex(isNamed) : Number(n);
+      if ((name || message.prefix === prefix) && message.rows[node]) return { message, node };
+    }
+    return null;
+  }
+
   /** Opens the exchange and selects the node named in the URL fragment, and no other. */
   function follow() {
     deselect();
@@ -421,16 +455,28 @@
         target.focus({ preventScroll: true });
       }
     }
-    const match = /^#(.*?)([nb])(\d+)$/.exec(location.hash);
-    if (!match) return;
-    const message = messages.find((message) => message.prefix === match[1]);
-    const row = message?.rows[Number(match[3])];
-    if (row) {
-      message.choose(Number(match[3]), "address");
-      row.focus({ preventScroll: true });
+    const { message, node } = namedNode() ?? {};
+    if (message) {
+      message.choose(node, "address");
+      message.rows[node].focus({ preventScroll: true });
+    } else if (!details) {
+      // Back restores the scroll offset, but not the focus.
+      exits.get(history.state)?.focus({ preventScroll: true });
     }
   }
 
+  document.addEventListener("click", (event) => {
+    const link = event.target.closest('a[href^="#"]');
+    if (!link || event.defaultPrevented || event.ctrlKey || event.metaKey || event.shiftKey) return;
+    if (link.getAttribute("href") === location.hash) {
+      // No `hashchange` follows, although the target may have been folded since.
+      setTimeout(follow);
+    } else {
+      const key = performance.timeOrigin + event.timeStamp;
+      exits.set(key, link);
+      replaceEntry(key, location.href);
+    }
+  });
   document.addEventListener("keydown", (event) => {
     if (event.key === "Escape" && chosen) dismiss();
   });
