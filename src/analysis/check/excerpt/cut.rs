@@ -17,8 +17,15 @@ const HANDSHAKE_APIS: [ApiKey; 2] = [ApiKey::API_VERSIONS, ApiKey::SASL_HANDSHAK
 /// The estimated size of the packet headers of one exchange, or of one connection's handshake.
 const OVERHEAD_BYTES: u64 = 200;
 
-/// A smaller excerpt is tried only if it saves 1/20 of the size, since each try reads the capture.
+/// A larger excerpt takes long to check, and many times longer to redact.
+pub(super) const MAX_CHEAP_BYTES: u64 = 4 << 20;
+
+/// A smaller excerpt is tried only if it saves 1/20 of a cheap one, or 1/3 of any other.
 const MIN_SAVING: u64 = 20;
+const MIN_COSTLY_SAVING: u64 = 3;
+
+/// A client is heavy if it has 1/10 of an excerpt's size.
+const HEAVY_SHARE: u64 = 10;
 
 /// A candidate for an excerpt: some exchanges and connections of a capture.
 pub(super) struct Cut {
@@ -29,6 +36,13 @@ pub(super) struct Cut {
     pub(super) period: Period,
     /// The estimated size of the excerpt in bytes.
     pub(super) n_bytes: u64,
+}
+
+/// The traffic of one client id in a [`Cut`].
+#[derive(Default)]
+pub(super) struct Client {
+    n_bytes: u64,
+    pub(super) connections: BTreeSet<u32>,
 }
 
 #[derive(Clone, Copy)]
@@ -76,7 +90,8 @@ impl Cut {
     }
 
     pub(super) fn is_clearly_smaller_than(&self, other: &Cut) -> bool {
-        self.n_bytes < other.n_bytes - other.n_bytes / MIN_SAVING
+        let share = if other.n_bytes > MAX_CHEAP_BYTES { MIN_COSTLY_SAVING } else { MIN_SAVING };
+        self.n_bytes < other.n_bytes - other.n_bytes / share
     }
 }
 
@@ -112,11 +127,42 @@ impl<'a> Cutter<'a> {
         cut
     }
 
+    /// The [widenings](Self::widenings) in the order in which to try them. A large one is first
+    /// tried without its heavy clients, which few findings need.
+    pub(super) fn candidates(&self) -> Vec<Cut> {
+        let (mut first, mut later) = (Vec::new(), Vec::new());
+        for cut in self.widenings() {
+            match self.without_heavy_clients(&cut) {
+                Some(light) => {
+                    first.push(light);
+                    later.push(cut);
+                }
+                None => first.push(cut),
+            }
+        }
+        first.dedup_by(|a, b| a.connections == b.connections);
+        first.append(&mut later);
+        first
+    }
+
+    /// Drops the largest uncited client while it is heavy and the excerpt is not cheap.
+    fn without_heavy_clients(&self, cut: &Cut) -> Option<Cut> {
+        let (mut n_bytes, mut heavy) = (cut.n_bytes, BTreeSet::new());
+        for client in self.uncited_clients(cut) {
+            if n_bytes <= MAX_CHEAP_BYTES || client.n_bytes < n_bytes / HEAVY_SHARE {
+                break;
+            }
+            n_bytes -= client.n_bytes;
+            heavy.extend(client.connections);
+        }
+        (!heavy.is_empty()).then(|| self.without(cut, &heavy))
+    }
+
     /// Successively larger excerpts that span the whole capture. The first has the cited
     /// connections. The next ones add the connections of the same clients, those that use the same
     /// topics, the one with the last message, which dates the end of a lasting fault, and all
     /// connections to a broker's port.
-    pub(super) fn widenings(&self) -> Vec<Cut> {
+    fn widenings(&self) -> Vec<Cut> {
         let index = self.index;
         let client_id = |exchange: &Exchange| Some(index.name(exchange.client_id?));
         let mut client_ids: HashSet<&str> = self.exchanges.iter().filter_map(client_id).collect();
@@ -162,20 +208,20 @@ impl<'a> Cutter<'a> {
     }
 
     /// The connections of `cut` that are not cited, by client id, largest client first.
-    pub(super) fn uncited_clients(&self, cut: &Cut) -> Vec<BTreeSet<u32>> {
-        let mut clients: BTreeMap<Option<&str>, (u64, BTreeSet<u32>)> = BTreeMap::new();
+    pub(super) fn uncited_clients(&self, cut: &Cut) -> Vec<Client> {
+        let mut clients: BTreeMap<Option<&str>, Client> = BTreeMap::new();
         let exchanges = cut.exchanges.iter().filter_map(|&n| self.index.exchange(n));
         for exchange in
             exchanges.filter(|exchange| !self.connections.contains(&exchange.connection))
         {
             let client_id = exchange.client_id.map(|id| self.index.name(id));
-            let (n_bytes, connections) = clients.entry(client_id).or_default();
-            *n_bytes += size(&exchange);
-            connections.insert(exchange.connection);
+            let client = clients.entry(client_id).or_default();
+            client.n_bytes += size(&exchange);
+            client.connections.insert(exchange.connection);
         }
         let mut clients: Vec<_> = clients.into_values().collect();
-        clients.sort_by_key(|&(n_bytes, _)| Reverse(n_bytes));
-        clients.into_iter().map(|(_, connections)| connections).collect()
+        clients.sort_by_key(|client| Reverse(client.n_bytes));
+        clients
     }
 
     pub(super) fn without(&self, cut: &Cut, connections: &BTreeSet<u32>) -> Cut {

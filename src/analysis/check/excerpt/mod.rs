@@ -17,7 +17,7 @@ use super::{
 use crate::message::tree::Secrecy;
 use crate::source::session::{Excerpt, Index, RedactedCopy, Selection, Session, WriteOptions};
 pub(crate) use cut::cited_exchanges;
-use cut::{Cut, Cutter, Edge};
+use cut::{Cut, Cutter, Edge, MAX_CHEAP_BYTES};
 pub(crate) use exchanges::ExchangePackets;
 use fidelity::Fidelity;
 pub(crate) use fidelity::Loss;
@@ -27,9 +27,6 @@ const MARGINS: [i64; 4] = [0, 2, 15, 120];
 
 /// How many clients the search tries to drop from an excerpt. Each try reads the capture once.
 const MAX_DROPPED_CLIENTS: usize = 6;
-
-/// A larger candidate is first checked unredacted, because redaction costs many times more than a check.
-const MAX_CHEAP_BYTES: u64 = 4 << 20;
 
 /// Whether an excerpt has the original packets, which may be masked, or redacted ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -167,7 +164,7 @@ impl<'s> ExcerptSearch<'s, '_> {
             return Ok(best);
         }
         let mut is_widened = false;
-        for cut in cutter.widenings() {
+        for cut in cutter.candidates() {
             let wider = self.attempt(cut)?;
             if wider.excerpt.loss.is_none() && wider.excerpt.fidelity > best.excerpt.fidelity {
                 best = wider;
@@ -192,8 +189,8 @@ impl<'s> ExcerptSearch<'s, '_> {
             }
         }
         let clients = cutter.uncited_clients(&best.cut);
-        for connections in clients.iter().take(MAX_DROPPED_CLIENTS) {
-            self.accept(cutter.without(&best.cut, connections), best)?;
+        for client in clients.iter().take(MAX_DROPPED_CLIENTS) {
+            self.accept(cutter.without(&best.cut, &client.connections), best)?;
         }
         Ok(())
     }
