@@ -157,7 +157,7 @@ impl Tree {
 
     /// For a recovered tree, the sentence that says where the strict reading fails, and one for each
     /// further problem that only that reading has.
-    pub(crate) fn receiver_failures(&self) -> impl Iterator<Item = String> {
+    pub(crate) fn receiver_failures(&self) -> impl Iterator<Item = (Severity, String)> {
         let strict = self.strict();
         let consequences = strict.causes.consequences.iter().filter(|_| self.is_recovered());
         let mut problems = Vec::from_iter(consequences.filter_map(|&idx| strict.problems.get(idx)));
@@ -169,7 +169,8 @@ impl Tree {
                 _ => "in the strict reading",
             };
             let place = format!("0x{:04x} {}", span.at, strict.problem_path(found));
-            format!("{} [{code}] {lead} at {}: {message}", severity.name(), place.trim_end())
+            let (word, place) = (severity.name(), place.trim_end());
+            (*severity, format!("{word} [{code}] {lead} at {place}: {message}"))
         })
     }
 

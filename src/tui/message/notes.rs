@@ -63,7 +63,8 @@ pub(crate) fn notes_view(tree: &Tree, width: u16) -> PageText {
     let width = width.saturating_sub(4);
     let readings = reading_lines(tree, ":").into_iter().map(|line| line.text);
     let consequences = tree.consequences().map(|(_, summary)| summary);
-    let rest = readings.chain(consequences).chain(receiver_lines(tree, Truncation::Short));
+    let failures = receiver_lines(tree, Truncation::Short).map(|(_, line)| line);
+    let rest = readings.chain(consequences).chain(failures);
     let rest = rest.flat_map(|text| {
         // Wrapping would collapse the spaces that align the readings.
         if text.width() <= width.into() { vec![text] } else { wrap_anywhere(&text, width.into()) }

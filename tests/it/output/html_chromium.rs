@@ -16,6 +16,8 @@ const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap")
 const SLOW_CONSUMER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/slow-consumer.pcap.zst");
 const TWO_FAULTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/two-faults.txt");
 
+const PHONE: (u32, u32) = (390, 720);
+
 #[test]
 #[ignore = "slow"]
 fn url_fragment_selects_a_field_and_its_bytes() {
@@ -219,6 +221,23 @@ const isVisible = (element) => {
     observations(page, &harness)
 }
 
+/// Like [`after_steps`], in a frame of this size. Headless Chromium has no window as narrow as a phone.
+fn in_frame((width, height): (u32, u32), page: &str, steps: &str) -> Option<Vec<String>> {
+    let steps = format!(
+        r##"
+if (window === top) {{
+  const frame = Object.assign(document.createElement("iframe"), {{ src: "?framed", width: {width}, height: {height} }});
+  document.body.prepend(frame);
+  seen.push(...await new Promise((resolve) => addEventListener("message", (event) => resolve(event.data))));
+}} else {{
+  {steps}
+  top.postMessage(seen, "*");
+}}
+"##
+    );
+    after_steps(page, &steps)
+}
+
 #[test]
 #[ignore = "slow"]
 fn a_reload_shows_the_selected_field_although_other_exchanges_have_folded() {
@@ -261,29 +280,80 @@ seen.push(selection(), bar.hidden);
 #[test]
 #[ignore = "slow"]
 fn on_a_phone_the_bar_stays_on_top_fits_and_closes() {
-    // Headless Chromium has no window this narrow, so the page opens itself in a frame.
     let steps = r##"
-if (window === top) {
-  const frame = Object.assign(document.createElement("iframe"), { src: "?framed", width: 390, height: 720 });
-  document.body.prepend(frame);
-  seen.push(...await new Promise((resolve) => addEventListener("message", (event) => resolve(event.data))));
-} else {
-  const value = [...document.querySelectorAll(".value")].findLast((it) => it.textContent.includes("xxx"));
-  value.click();
-  seen.push(bar.scrollWidth <= bar.clientWidth, bar.offsetHeight < innerHeight / 3);
-  // Move the grid under the buttons.
-  scrollTo(0, 0);
-  const grid = document.querySelector(".bytes");
-  grid.before(Object.assign(document.createElement("div"), { style: `height: ${innerHeight - 100 - grid.getBoundingClientRect().top}px` }));
-  seen.push([...bar.querySelectorAll("button")].every(isVisible));
-  button("Close").click();
-  seen.push(selection(), bar.hidden, location.hash);
-  top.postMessage(seen, "*");
-}
+const value = [...document.querySelectorAll(".value")].findLast((it) => it.textContent.includes("xxx"));
+value.click();
+seen.push(bar.scrollWidth <= bar.clientWidth, bar.offsetHeight < innerHeight / 3);
+// Move the grid under the buttons.
+scrollTo(0, 0);
+const grid = document.querySelector(".bytes");
+grid.before(Object.assign(document.createElement("div"), { style: `height: ${innerHeight - 100 - grid.getBoundingClientRect().top}px` }));
+seen.push([...bar.querySelectorAll("button")].every(isVisible));
+button("Close").click();
+seen.push(selection(), bar.hidden, location.hash);
 "##;
     let page = export(&["-", "--format", "html", "--wide"], request(&[b'x'; 200]));
-    if let Some(seen) = after_steps(&page, steps) {
+    if let Some(seen) = in_frame(PHONE, &page, steps) {
         assert_eq!(seen, ["true", "true", "true", "none", "true", ""]);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_phone_shows_the_api_and_info_of_each_exchange_and_a_legible_grid() {
+    let steps = r##"
+const list = document.querySelector(".exchanges .scroll");
+seen.push([...list.querySelectorAll("th")].filter((it) => it.offsetWidth).map((it) => it.textContent).join());
+seen.push(list.scrollWidth <= list.clientWidth);
+await open("#x36");
+const grid = document.querySelector("#x36 .grid");
+seen.push(parseFloat(getComputedStyle(grid).fontSize) >= 10, grid.scrollWidth <= grid.clientWidth);
+"##;
+    if let Some(seen) = in_frame(PHONE, &export(&[SLOW_CONSUMER, "--format", "html"], ""), steps) {
+        assert_eq!(seen, ["n,api,info", "true", "true", "true"]);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_grid_follows_the_arrow_keys() {
+    let steps = r##"
+await navigate(() => { location.hash = "#x44r"; });
+const grid = document.querySelector("#x44r .grid");
+let [nMoves, nHidden] = [0, 0];
+for (let before; before !== selection(); nMoves++) {
+  before = selection();
+  grid.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
+  const run = document.querySelector(".b.chosen");
+  if (run && !isVisible(run)) nHidden++;
+}
+seen.push(nMoves > 50, nHidden);
+"##;
+    let page = export(&[SLOW_CONSUMER, "--format", "html"], "");
+    if let Some(seen) = in_frame((1280, 800), &page, steps) {
+        assert_eq!(seen, ["true", "0"]);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_link_works_twice_and_gets_the_focus_back() {
+    let steps = r##"
+const link = document.querySelector('.findings a[href^="#x36"]');
+await open("#x36");
+const row = document.activeElement;
+const stops = [...document.querySelectorAll("a[href], button, [tabindex]")].filter((it) => it.tabIndex >= 0);
+seen.push(stops[stops.indexOf(row) + 1].textContent);
+row.closest("tbody").querySelector(".fold").click();
+seen.push(row.hidden);
+link.click();
+await settle();
+seen.push(isVisible(row));
+await navigate(() => history.back());
+seen.push(document.activeElement === link);
+"##;
+    if let Some(seen) = after_steps(&export(&[SLOW_CONSUMER, "--format", "html"], ""), steps) {
+        assert_eq!(seen, ["Copy hex", "true", "true", "true"]);
     }
 }
 

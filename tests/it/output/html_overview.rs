@@ -2,12 +2,13 @@
 
 use std::{collections::BTreeSet, ops::Range};
 
-use serde_json::json;
+use serde_json::{Value as Json, json};
 
 use crate::support::{
-    capture_builder::Traffic,
+    capture_builder::{Traffic, lines},
     export::export,
     html_checker::{Element, elements},
+    program::kafscope,
 };
 
 /// 300 healthy heartbeats, then a producer whose records are too large, which leaves the evidence
@@ -90,9 +91,55 @@ fn the_charts_have_a_time_axis_the_findings_and_a_lane_for_each_broker_and_group
 #[ignore = "slow"]
 fn the_charts_count_exchanges_and_do_not_pass_a_wait_off_as_the_latency() {
     let page = sample_page("production.pcap.zst", &["--finding", "1"]);
-    for peak in ["peak 33", "0.089 ms unintended wait", "1 per 47.1 ms"] {
+    for peak in ["peak 29", "0.089 ms unintended wait", "1 per 47.1 ms"] {
         assert!(page.contains(&format!("<span>{peak}</span></figure>")), "{peak}");
     }
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_lag_of_a_finding_is_that_of_its_exchanges() {
+    let all = elements(&sample_page("production.pcap.zst", &["--finding", "1"]));
+    let lags = all.windows(3).filter_map(|bar| {
+        let (_, lag) = bar[2].text.split_once(": lag ")?;
+        Some((bar[0].attributes["href"].clone(), lag.parse().unwrap()))
+    });
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/production.pcap.zst");
+    let stated = ["9", "406", "834"].map(|n| {
+        let [request, response] = ["--request", "--response"].map(|side| {
+            lines(&kafscope(&["show", path, n, side, "--json"], "")).remove(0)["value"].take()
+        });
+        let stuck = |topics: &Json, index: &str| {
+            let mut partitions = topics[0]["Partitions"].as_array().unwrap().iter();
+            partitions.find(|it| it[index] == 37).unwrap().clone()
+        };
+        let from = stuck(&request["Topics"], "Partition")["FetchOffset"].as_i64().unwrap();
+        let end = stuck(&response["Responses"], "PartitionIndex")["HighWatermark"].as_i64();
+        (format!("#x{n}"), end.unwrap() - from)
+    });
+    assert_eq!(Vec::from_iter(lags), stated);
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_wait_and_lag_links_to_an_exchange() {
+    for args in [&[][..], &["--messages", "0"]] {
+        let all = elements(&sample_page("slow-consumer.pcap.zst", args));
+        let is_bar = |it: &Element| it.name == "rect" && !has_class(it, "blind");
+        let lanes = all.iter().position(|it| has_class(it, "lane")).unwrap();
+        let bars = Vec::from_iter(all[lanes..].windows(2).filter(|pair| is_bar(&pair[1])));
+        assert!(bars.len() > 50);
+        assert!(bars.iter().all(|pair| pair[0].attributes.contains_key("href")));
+    }
+}
+
+#[test]
+fn problems_have_distinct_links_and_the_colour_of_their_severity() {
+    let page = sample_page("two-faults.txt", &[]);
+    for path in ["ResponseHeader.unexpected", "ThrottleTimeMs"] {
+        assert!(page.contains(&format!("response, <code>{path}</code></a>")), "{path}");
+    }
+    assert!(page.contains("<li class=\"has-error\">error [unexpected-null]"));
 }
 
 #[test]
@@ -178,6 +225,6 @@ fn a_page_without_findings_opens_with_the_problems_of_its_messages() {
         assert_eq!(opening_links(&page), own);
     }
     let first_only = sample_page("two-faults.txt", &["--messages", "1"]);
-    assert!(first_only.contains("#2 ApiVersions 4 response (omitted): "));
+    assert!(first_only.contains("#2 ApiVersions 4 response (omitted), <code>"));
     assert!(!sample_page("topics.pcap", &["1"]).contains("<h2>Problems"));
 }

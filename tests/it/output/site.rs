@@ -479,6 +479,40 @@ fn search_has_every_section_of_the_page_on_types() {
 }
 
 #[test]
+fn every_field_of_the_search_has_a_row_on_its_page() {
+    let pages = reference();
+    let all = parsed(&pages["index.html"]);
+    let mut missing = Vec::new();
+    let mut n_fields = 0;
+    for (idx, item) in all.iter().enumerate() {
+        let Some(fields) = item.attributes.get("data-fields") else {
+            continue;
+        };
+        let url = all[idx..].iter().find_map(|it| it.attributes.get("href")).unwrap();
+        let (stem, _) = url.split_once(".html").unwrap();
+        for field in fields.split_whitespace() {
+            let (name, version) = field.split_once(':').unwrap_or((field, ""));
+            let layout = pages.get(&format!("{stem}-v{version}.html"));
+            let page = layout.unwrap_or(&pages[&format!("{stem}.html")]);
+            if !page.contains(&format!("<span class=\"name\">{name}</span>")) {
+                missing.push(format!("{stem} {field}"));
+            }
+            n_fields += 1;
+        }
+    }
+    assert!(n_fields > 1_000);
+    assert_eq!(missing, [""; 0]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_url_fragment_selects_a_field_by_its_name() {
+    if let Some(document) = document(&reference()["Produce-v13.html"], "#field=Acks") {
+        assert!(document.contains("<span class=\"path\">ProduceRequest › Acks</span>"));
+    }
+}
+
+#[test]
 fn the_schema_marks_tagged_fields() {
     let lines = reference()["CreateTopics-v7.html"].lines();
     let marked = Vec::from_iter(lines.filter(|line| line.contains("(<span class=\"w\">tag<")));
@@ -503,7 +537,11 @@ fn enter_opens_the_best_match() {
         ("RecordBatch", "types.html#records"),
         ("message set", "types.html#message-sets"),
         ("zstd", "types.html#attributes"),
-        ("TopicConfigErrorCode", "CreateTopics.html"),
+        ("TopicConfigErrorCode", "CreateTopics-v7.html#field=TopicConfigErrorCode"),
+        ("topic_id", "Produce-v13.html#field=TopicId"),
+        ("Acks", "Produce-v13.html#field=Acks"),
+        ("last_offset_delta", "types.html#field=last_offset_delta"),
+        ("__consumer_offsets", "structures.html#coordinators"),
         ("varint", "types.html#varints"),
         ("RequestHeader", "RequestHeader.html"),
     ];

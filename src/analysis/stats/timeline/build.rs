@@ -44,7 +44,7 @@ impl Timeline {
     ) -> Option<Timeline> {
         let History { session, index, .. } = *history;
         let copies = session.relays(index).copies(index, keep);
-        let counted = session.counting_once(index, keep);
+        let (counted, selected) = (session.counting_once(index, keep), keep);
         let keep = &|exchange: &Exchange| counted(*exchange).is_some();
         let mut connections = broker_connections(history);
         connections.retain(|(_, connection)| !copies.contains(&connection.n));
@@ -86,7 +86,7 @@ impl Timeline {
                 builder.add_connection(id, connection, &waits);
             }
         }
-        builder.add_groups();
+        builder.add_groups(selected);
         builder.add_evidence();
         for change in &history.changes().all {
             builder.add_change(change);
@@ -269,9 +269,10 @@ impl Builder<'_, '_> {
         self.mark(id, period, None, MarkKind::Unreachable, || text.into());
     }
 
-    fn add_groups(&mut self) {
+    /// `selected` has both copies of a relayed exchange, so that neither ends the lag of the other.
+    fn add_groups(&mut self, selected: ExchangeFilter<'_>) {
         let history = self.history;
-        let mut lags = Lags::new(history, self.slots);
+        let mut lags = Lags::new(history, selected, self.slots);
         let troubled: HashSet<_> = self
             .spans
             .iter()

@@ -1,7 +1,8 @@
 //! Measures the total lag of each group over time.
 //!
 //! A partition's lag is the end of its log less the committed offset, as in
-//! `kafka-consumer-groups.sh`. Without commits, it counts from the fetch offset.
+//! `kafka-consumer-groups.sh`. Without commits, it counts from the fetch offset. It is measured at
+//! the selected exchanges, in the partitions whose offsets they state.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +10,7 @@ use foldhash::HashMap;
 
 use super::{axis::Axis, lane::Sample};
 use crate::analysis::history::{
-    History,
+    ExchangeFilter, History,
     defaults::AUTO_COMMIT_INTERVAL,
     offsets::{Log, Position, Timeline as LogEnds, latest},
 };
@@ -25,12 +26,15 @@ const OVERDUE: i64 = AUTO_COMMIT_INTERVAL + SECOND;
 struct Step {
     lag: i64,
     overdue: i64,
+    /// The partitions whose latest offset is that of a selected exchange.
+    n_measured: i64,
     /// The time and number of the last exchange that showed a fetched or committed offset.
     stated: (i64, u32),
 }
 
 pub(super) struct Lags<'h, 'a> {
     history: &'h History<'a>,
+    keep: ExchangeFilter<'h>,
     slots: Axis,
     logs: HashMap<Partition, Vec<&'h Log>>,
     /// The end of each log over time, by partition and by whether the consumer is `read_committed`.
@@ -38,12 +42,12 @@ pub(super) struct Lags<'h, 'a> {
 }
 
 impl<'h, 'a> Lags<'h, 'a> {
-    pub(super) fn new(history: &'h History<'a>, slots: Axis) -> Self {
+    pub(super) fn new(history: &'h History<'a>, keep: ExchangeFilter<'h>, slots: Axis) -> Self {
         let mut logs: HashMap<_, Vec<_>> = HashMap::default();
         for (&(_, partition), log) in &history.offsets().logs {
             logs.entry(partition).or_default().push(log);
         }
-        Lags { history, slots, logs, ends: HashMap::default() }
+        Lags { history, keep, slots, logs, ends: HashMap::default() }
     }
 
     /// The lag of a group, in time order. A partition's lag stops growing at the last fetch or
@@ -59,10 +63,12 @@ impl<'h, 'a> Lags<'h, 'a> {
         if let Some(fetched) = attribution.fetches.get(group) {
             partitions.extend(fetched.keys().copied());
         }
+        let (index, keep) = (self.history.index, self.keep);
+        let is_kept = |at: &Position| index.exchange(at.n as usize).is_some_and(|it| keep(&it));
         let mut steps = BTreeMap::new();
         let mut last = i64::MIN;
         for partition in partitions {
-            let (positions, last_active) = self.positions(group, partition);
+            let (positions, last_active) = self.positions(group, partition, &is_kept);
             let until = troubled_until.unwrap_or(i64::MIN).max(last_active);
             let fetcher = attribution.fetcher(offsets, group, partition, until);
             let is_read_committed = fetcher.is_some_and(|fetcher| fetcher.is_read_committed);
@@ -71,31 +77,37 @@ impl<'h, 'a> Lags<'h, 'a> {
                 .ends
                 .entry((partition, is_read_committed))
                 .or_insert_with(|| LogEnds::of(logs, is_read_committed));
-            add_steps(&mut steps, self.slots, &positions, ends, until);
+            add_steps(&mut steps, self.slots, &positions, ends, until, &is_kept);
             last = last.max(until);
         }
         let mut total = Step::default();
         let next_starts = steps.keys().skip(1).map(|&slot| self.slots.start_of(slot));
         let ends = next_starts.map(|start| start - 1).chain([last]);
-        let samples = steps.iter().zip(ends).map(|((&slot, step), end)| {
+        let samples = steps.iter().zip(ends).filter_map(|((&slot, step), end)| {
             total.lag = total.lag.saturating_add(step.lag);
             total.overdue = total.overdue.saturating_add(step.overdue);
             total.stated = total.stated.max(step.stated);
-            Sample {
+            total.n_measured += step.n_measured;
+            (total.n_measured > 0).then(|| Sample {
                 start: self.slots.start_of(slot),
                 end,
                 value: total.lag,
                 height: total.overdue,
                 n: total.stated.1,
                 request: None,
-            }
+            })
         });
         samples.collect()
     }
 
     /// A group's offsets in a partition in time order, and the time of its last fetch or commit
     /// there.
-    fn positions(&self, group: &str, partition: Partition) -> (Vec<Position>, i64) {
+    fn positions(
+        &self,
+        group: &str,
+        partition: Partition,
+        is_kept: &impl Fn(&Position) -> bool,
+    ) -> (Vec<Position>, i64) {
         let offsets = self.history.offsets();
         let attribution = self.history.fetch_attribution();
         let connections = attribution.fetches_of(group, partition).iter();
@@ -105,7 +117,9 @@ impl<'h, 'a> Lags<'h, 'a> {
         let commits = offsets.commits(group, partition);
         let latest = positions.last().into_iter().chain(commits.last());
         let last_active = latest.map(|position| position.time).max();
-        if let Some(first) = commits.first() {
+        if let Some(first) = commits.first()
+            && commits.iter().any(is_kept)
+        {
             positions.retain(|fetch| fetch.time < first.time && fetch.offset <= first.offset);
             positions.extend(commits);
         }
@@ -121,29 +135,37 @@ fn add_steps(
     positions: &[Position],
     ends: &LogEnds,
     until: i64,
+    is_kept: &impl Fn(&Position) -> bool,
 ) {
-    let first_after = |positions: &[Position], time: i64| {
-        let later = positions.get(positions.partition_point(|position| position.time <= time));
-        later.map(|position| position.time)
-    };
-    let mut lag = 0;
-    let mut overdue = 0;
+    // Once a consumer has fallen silent, only the exchanges of others can show its lag.
+    let silent_from = positions.last().map_or(i64::MAX, |last| last.time);
+    let is_shown = |end: &&Position| end.time > silent_from || is_kept(end);
+    let mut previous = Step::default();
     let mut next = positions.first().map(|first| first.time);
     while let Some(change) = next.filter(|&change| change <= until) {
         let slot = slots.cell_at(change);
         let time = (slots.start_of(slot + 1) - 1).min(until).max(change);
-        if let Some(stated) = latest(positions, time)
-            && let Some(sample) = ends.sample(Position { time, ..stated })
-        {
-            let now_overdue = if sample.delay > OVERDUE { sample.lag } else { 0 };
+        let now = latest(positions, time).filter(is_kept).and_then(|stated| {
+            let sample = ends.sample(Position { time, ..stated })?;
+            let overdue = if sample.delay > OVERDUE { sample.lag } else { 0 };
+            Some(Step { lag: sample.lag, overdue, n_measured: 1, stated: (stated.time, stated.n) })
+        });
+        if now.is_some() || previous.n_measured > 0 {
+            let now = now.unwrap_or_default();
             let step = steps.entry(slot).or_default();
-            step.lag = step.lag.saturating_add(sample.lag - lag);
-            step.overdue = step.overdue.saturating_add(now_overdue - overdue);
-            step.stated = step.stated.max((stated.time, stated.n));
-            lag = sample.lag;
-            overdue = now_overdue;
+            step.lag = step.lag.saturating_add(now.lag - previous.lag);
+            step.overdue = step.overdue.saturating_add(now.overdue - previous.overdue);
+            step.n_measured += now.n_measured - previous.n_measured;
+            step.stated = step.stated.max(now.stated);
+            previous = now;
         }
-        let changes = [first_after(positions, time), first_after(&ends.0, time)];
-        next = changes.into_iter().flatten().min();
+        let moved = after(positions, time).first().map(|position| position.time);
+        let sooner = |end: &&Position| moved.is_none_or(|moved| end.time < moved);
+        let grown = after(&ends.0, time).iter().take_while(sooner).find(is_shown);
+        next = grown.map(|end| end.time).or(moved);
     }
+}
+
+fn after(positions: &[Position], time: i64) -> &[Position] {
+    positions.get(positions.partition_point(|position| position.time <= time)..).unwrap_or_default()
 }

@@ -128,7 +128,7 @@ pub(crate) fn message_about(
                 writeln!(out, "{style}fault{plural}:{style:#}")?;
             }
             problems::fitted_problems(out, tree, diagnosis, columns, palette, &source)?;
-            for line in receiver_lines(tree, truncation) {
+            for (_, line) in receiver_lines(tree, truncation) {
                 writeln!(out, "{line}")?;
             }
             let style = palette.severity(Severity::Warning);

@@ -53,10 +53,13 @@ pub(crate) fn problem_label(tree: &Tree, problem: &Problem) -> (&'static str, Se
 
 /// The escaped lines that say where a receiver fails on a recovered tree. If the diagnosis is a
 /// guess, all of the receiver's errors are listed.
-pub(crate) fn receiver_lines(tree: &Tree, truncation: Truncation) -> impl Iterator<Item = String> {
+pub(crate) fn receiver_lines(
+    tree: &Tree,
+    truncation: Truncation,
+) -> impl Iterator<Item = (Severity, String)> {
     let shows_all = truncation == Truncation::Wide || tree.is_guess();
     let lines = tree.receiver_failures().take(if shows_all { usize::MAX } else { 1 });
-    lines.map(|line| escape_str(&line))
+    lines.map(|(severity, line)| (severity, escape_str(&line)))
 }
 
 /// Bytes shown on each side of a diagnosed span.

@@ -91,12 +91,13 @@ impl ProblemSummary {
         for item in &self.listed {
             open_item(out, item.label, &item.code)?;
             let title = Markup(&item.message_title);
+            let path = match item.path.as_str() {
+                "" => String::new(),
+                path => format!(", <code>{}</code>", Markup(path)),
+            };
             match &item.anchor {
-                None => write!(out, "{title} (omitted): ")?,
-                Some(anchor) => write!(out, "<a href=\"#{}\">{title}</a>: ", Markup(anchor))?,
-            }
-            if !item.path.is_empty() {
-                write!(out, "<code>{}</code> ", Markup(&item.path))?;
+                None => write!(out, "{title} (omitted){path}: ")?,
+                Some(anchor) => write!(out, "<a href=\"#{}\">{title}{path}</a>: ", Markup(anchor))?,
             }
             writeln!(out, "{}</li>", Markup(&item.text))?;
         }

@@ -42,8 +42,8 @@ pub(super) fn problems(
         }
         writeln!(out, "</li>")?;
     }
-    for line in receiver_lines(tree, message_section.cut).take(MAX_PROBLEMS) {
-        writeln!(out, "<li class=\"has-note\">{}</li>", Markup(line))?;
+    for (severity, line) in receiver_lines(tree, message_section.cut).take(MAX_PROBLEMS) {
+        writeln!(out, "<li class=\"{}\">{}</li>", severity_class(severity), Markup(line))?;
     }
     for line in reading_lines(tree, ":") {
         writeln!(

@@ -36,7 +36,7 @@ pub(super) fn problems(image: &mut SvgImage, message_section: &MessageSection<'_
             ),
         );
     }
-    for line in receiver_lines(tree, message_section.cut).take(MAX_PROBLEMS) {
+    for (_, line) in receiver_lines(tree, message_section.cut).take(MAX_PROBLEMS) {
         image.wrapped("ink", &line);
     }
     for line in reading_lines(tree, ":") {
