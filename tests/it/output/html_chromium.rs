@@ -310,7 +310,7 @@ const grid = document.querySelector("#x36 .grid");
 seen.push(parseFloat(getComputedStyle(grid).fontSize) >= 10, grid.scrollWidth <= grid.clientWidth);
 "##;
     if let Some(seen) = in_frame(PHONE, &export(&[SLOW_CONSUMER, "--format", "html"], ""), steps) {
-        assert_eq!(seen, ["n,api,info", "true", "true", "true"]);
+        assert_eq!(seen, ["n,API,info", "true", "true", "true"]);
     }
 }
 

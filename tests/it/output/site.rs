@@ -479,7 +479,7 @@ fn search_has_every_section_of_the_page_on_types() {
 }
 
 #[test]
-fn every_field_of_the_search_has_a_row_on_its_page() {
+fn every_field_of_the_search_has_a_row_or_a_box_on_its_page() {
     let pages = reference();
     let all = parsed(&pages["index.html"]);
     let mut missing = Vec::new();
@@ -494,7 +494,9 @@ fn every_field_of_the_search_has_a_row_on_its_page() {
             let (name, version) = field.split_once(':').unwrap_or((field, ""));
             let layout = pages.get(&format!("{stem}-v{version}.html"));
             let page = layout.unwrap_or(&pages[&format!("{stem}.html")]);
-            if !page.contains(&format!("<span class=\"name\">{name}</span>")) {
+            let labels =
+                [format!("class=\"name\">{name}<"), format!("<b>{name}<"), format!("<b>{name}?<")];
+            if !labels.iter().any(|label| page.contains(label)) {
                 missing.push(format!("{stem} {field}"));
             }
             n_fields += 1;
@@ -509,6 +511,9 @@ fn every_field_of_the_search_has_a_row_on_its_page() {
 fn the_url_fragment_selects_a_field_by_its_name() {
     if let Some(document) = document(&reference()["Produce-v13.html"], "#field=Acks") {
         assert!(document.contains("<span class=\"path\">ProduceRequest › Acks</span>"));
+    }
+    if let Some(document) = document(&reference()["Produce-v13.html"], "#field=Rack") {
+        assert!(document.contains("tabindex=\"-1\"><b>Rack?</b>"));
     }
 }
 

@@ -26,10 +26,9 @@ const OVERDUE: i64 = AUTO_COMMIT_INTERVAL + SECOND;
 struct Step {
     lag: i64,
     overdue: i64,
-    /// The partitions whose latest offset is that of a selected exchange.
-    n_measured: i64,
-    /// The time and number of the last exchange that showed a fetched or committed offset.
-    stated: (i64, u32),
+    /// The time and number of the last exchange that showed a fetched or committed offset. `None` if
+    /// the lag only ceased to be known, because an exchange that is not selected moved an offset.
+    stated: Option<(i64, u32)>,
 }
 
 pub(super) struct Lags<'h, 'a> {
@@ -87,13 +86,13 @@ impl<'h, 'a> Lags<'h, 'a> {
             total.lag = total.lag.saturating_add(step.lag);
             total.overdue = total.overdue.saturating_add(step.overdue);
             total.stated = total.stated.max(step.stated);
-            total.n_measured += step.n_measured;
-            (total.n_measured > 0).then(|| Sample {
+            let (_, n) = step.stated.and(total.stated)?;
+            Some(Sample {
                 start: self.slots.start_of(slot),
                 end,
                 value: total.lag,
                 height: total.overdue,
-                n: total.stated.1,
+                n,
                 request: None,
             })
         });
@@ -148,14 +147,13 @@ fn add_steps(
         let now = latest(positions, time).filter(is_kept).and_then(|stated| {
             let sample = ends.sample(Position { time, ..stated })?;
             let overdue = if sample.delay > OVERDUE { sample.lag } else { 0 };
-            Some(Step { lag: sample.lag, overdue, n_measured: 1, stated: (stated.time, stated.n) })
+            Some(Step { lag: sample.lag, overdue, stated: Some((stated.time, stated.n)) })
         });
-        if now.is_some() || previous.n_measured > 0 {
+        if now.is_some() || previous.stated.is_some() {
             let now = now.unwrap_or_default();
             let step = steps.entry(slot).or_default();
             step.lag = step.lag.saturating_add(now.lag - previous.lag);
             step.overdue = step.overdue.saturating_add(now.overdue - previous.overdue);
-            step.n_measured += now.n_measured - previous.n_measured;
             step.stated = step.stated.max(now.stated);
             previous = now;
         }

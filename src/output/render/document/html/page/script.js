@@ -426,9 +426,23 @@
     setUrl(null);
   }
 
+  function fieldName() {
+    return /^#field=(\w+)$/.exec(location.hash)?.[1];
+  }
+
+  /** Focuses a field in a wire diagram. A sample has no row for a tagged field that it does not send. */
+  function showInDiagram(name) {
+    const label = [...document.querySelectorAll(".group li > b")].find((it) => it.textContent.replace("?", "") === name);
+    if (!label) return;
+    const box = label.parentNode;
+    box.tabIndex = -1;
+    box.scrollIntoView({ block: "center" });
+    box.focus({ preventScroll: true, focusVisible: true });
+  }
+
   /** The message and node that the URL fragment names: by id, or as the first with `#field=Name`. */
   function namedNode() {
-    const [, name] = /^#field=(\w+)$/.exec(location.hash) ?? [];
+    const name = fieldName();
     const [, prefix, n] = /^#(.*?)[nb](\d+)$/.exec(location.hash) ?? [];
     for (const message of messages) {
       const isNamed = (row, node) => row && message.text(node, ".name") === name;
@@ -459,6 +473,8 @@
     if (message) {
       message.choose(node, "address");
       message.rows[node].focus({ preventScroll: true });
+    } else if (fieldName()) {
+      showInDiagram(fieldName());
     } else if (!details) {
       // Back restores the scroll offset, but not the focus.
       exits.get(history.state)?.focus({ preventScroll: true });
