@@ -1,8 +1,5 @@
 //! Reports the rules that responses break, each once for each broker.
 
-use foldhash::HashSet;
-use parking_lot::Mutex;
-
 use super::{
     collector::{FindingKey, Findings},
     evidence::{Evidence, FieldRef},
@@ -11,7 +8,7 @@ use super::{
 use crate::analysis::history::ExchangeFilter;
 use crate::parallel::map_in_order;
 use crate::protocol::rules::Violation;
-use crate::protocol::schema::{ApiKey, Direction};
+use crate::protocol::schema::Direction;
 use crate::source::session::{Exchange, Index, Session};
 
 pub(super) fn check(
@@ -20,7 +17,6 @@ pub(super) fn check(
     keep: ExchangeFilter<'_>,
     findings: &mut Findings,
 ) {
-    let judge = Judge { session, sound_metadata: Mutex::default() };
     let exchanges = index.exchanges().filter(|exchange| exchange.is_judged() && keep(exchange));
     let size = |exchange: &Exchange| exchange.response.map_or(0, |it| it.captured as usize);
     let report = |exchange: &Exchange, violations: Vec<Violation>| {
@@ -32,32 +28,7 @@ pub(super) fn check(
         Ok(())
     };
     // The result is ignored because the callback that reports findings never fails.
-    let _ = map_in_order(exchanges, size, |exchange| judge.violations(exchange), report);
-}
-
-struct Judge<'s> {
-    session: &'s Session,
-    /// The hashes of the Metadata exchanges that break no rule. Clients repeat these, and on a large
-    /// cluster they are most of a capture's bytes.
-    sound_metadata: Mutex<HashSet<u64>>,
-}
-
-impl Judge<'_> {
-    fn violations(&self, exchange: &Exchange) -> Vec<Violation> {
-        if exchange.api_key() != ApiKey::METADATA {
-            return self.session.violations(exchange);
-        }
-        let sound = || self.sound_metadata.lock();
-        let hash = self.session.exchange_hash(exchange);
-        if sound().contains(&hash) {
-            return Vec::new();
-        }
-        let violations = self.session.violations(exchange);
-        if violations.is_empty() {
-            sound().insert(hash);
-        }
-        violations
-    }
+    let _ = map_in_order(exchanges, size, |exchange| session.violations(exchange), report);
 }
 
 fn add(exchange: &Exchange, Violation { rule, problem }: &Violation, findings: &mut Findings) {

@@ -14,17 +14,17 @@ impl Tree {
         framing: Framing<'_>,
         request: Option<Encoded<'_>>,
     ) {
-        let bytes = self.raw_bytes(self.span(NodeId::ROOT));
-        self.add_violations(violations(layout, (framing, bytes), request));
+        self.judge_with(|bytes| violations(layout, (framing, bytes), request));
     }
 
     /// Like [`Tree::judge`], if this is the body of a response without its header.
     pub(crate) fn judge_body(&mut self, plan: &'static Plan) {
-        self.add_violations(body_violations(plan, self.raw_bytes(self.span(NodeId::ROOT))));
+        self.judge_with(|bytes| body_violations(plan, bytes));
     }
 
-    fn add_violations(&mut self, violations: Vec<Violation>) {
-        for violation in violations {
+    /// Attaches the violations that `judge` finds in the bytes of this message.
+    pub(crate) fn judge_with(&mut self, judge: impl FnOnce(&[u8]) -> Vec<Violation>) {
+        for violation in judge(self.raw_bytes(self.span(NodeId::ROOT))) {
             let field = self.nodes().find(|&id| self.is_place_of(id, &violation.problem));
             if let Some(id) = field {
                 self.contradict(id, violation.rule.requirement(), violation.problem);

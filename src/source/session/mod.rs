@@ -154,6 +154,9 @@ pub struct Session {
     cluster: Mutex<Arc<Cluster>>,
     /// Shared with the summariser.
     contexts: Contexts,
+    /// The hashes of the Metadata exchanges that break no rule. Clients repeat these, and on a large
+    /// cluster they are most of a capture's bytes.
+    sound_metadata: Mutex<foldhash::HashSet<u64>>,
     /// The names that the indexing thread has yet to put into the live index.
     offered_names: Mutex<Option<Arc<InferredNames>>>,
     search_budget: Arc<SearchBudget>,
@@ -201,6 +204,7 @@ impl Session {
             relay_scan: Mutex::default(),
             cluster: Mutex::default(),
             contexts: Contexts::default(),
+            sound_metadata: Mutex::default(),
             bytes_read: AtomicU64::new(0),
             last_packet: LastPacket::default(),
             finished: AtomicBool::new(false),

@@ -185,8 +185,8 @@ impl Session {
                 if may_quote_secrets(ApiKey(key)) {
                     tree.mask_quotes_of(request);
                 }
-                self.with_judged_request(exchange, |request| {
-                    tree.judge((ApiKey(key), version), framing, request);
+                tree.judge_with(|bytes| {
+                    self.violations_of(exchange, (ApiKey(key), version), (framing, bytes))
                 });
                 (tree, Some(decoded))
             }

@@ -8,11 +8,11 @@ use crate::protocol::decode::Framing;
 use crate::source::session::{Exchange, Message, Session};
 
 /// The bytes before the content of a response: the size prefix and the correlation id.
-const BODY_AT: usize = 8;
+pub(super) const BODY_AT: usize = 8;
 
 /// The bytes before the client id of a request: the size prefix, the API, its version and the
 /// correlation id.
-const CLIENT_ID_AT: usize = 12;
+pub(super) const CLIENT_ID_AT: usize = 12;
 
 /// A message, starting with its size prefix.
 pub(crate) struct Frame<'s> {
@@ -54,14 +54,6 @@ impl Session {
     pub(crate) fn response_hash(&self, exchange: &Exchange) -> Option<u64> {
         let frame = self.frame(exchange.response.as_ref()?);
         Some(FixedState::default().hash_one((exchange.api, frame.bytes.get(BODY_AT..))))
-    }
-
-    /// A hash of both messages of an exchange, without their correlation ids.
-    pub(crate) fn exchange_hash(&self, exchange: &Exchange) -> u64 {
-        let request = exchange.request.map(|it| (it.has_reused_id, self.frame(&it)));
-        let content =
-            request.as_ref().map(|(is_reused, it)| (is_reused, it.bytes.get(CLIENT_ID_AT..)));
-        FixedState::default().hash_one((exchange.status, content, self.response_hash(exchange)))
     }
 
     fn contiguous(&self, message: &Message) -> Option<&[u8]> {
