@@ -22,7 +22,6 @@ pub(super) enum Mismatch<'a> {
 }
 
 /// The result of matching a response with its request.
-#[derive(Default)]
 pub(super) struct Matching<'a> {
     pub mismatches: Vec<Mismatch<'a>>,
     /// Each innermost entry of the response, with the only entry of the request that it answers.
@@ -37,7 +36,12 @@ struct Entry<'a> {
     field: Field<'a>,
 }
 
-impl Entry<'_> {
+impl<'a> Entry<'a> {
+    /// An entry whose key has not been read.
+    fn new(element: Field<'a>) -> Entry<'a> {
+        Entry { key: (Value::Null, None), element, field: element }
+    }
+
     /// Whether it has an error for a key that the broker could not echo: a deleted topic's id, or an
     /// unknown type of resource.
     fn is_anonymous_error(&self) -> bool {
@@ -57,8 +61,7 @@ impl<'a> Matching<'a> {
         (request, response): (Field<'a>, Field<'a>),
         is_due: &dyn Fn(Value<'a>) -> bool,
     ) {
-        let root = |element| [Entry { key: (Value::Null, None), element, field: element }];
-        self.add_level(levels, &root(request), &root(response), is_due);
+        self.add_level(levels, &[Entry::new(request)], &[Entry::new(response)], is_due);
     }
 
     /// Matches the outermost of `levels`, in the entries that share one key of the level above.
@@ -76,9 +79,12 @@ impl<'a> Matching<'a> {
         }
         let questions = elements(&level.asked, asking)?;
         let is_by_id = is_by_id(level.asked.key, &questions)?;
-        let asked = entries(level.asked.key, is_by_id, &questions)?;
+        let asked = with_keys(questions, level.asked.key, is_by_id)?;
         let answers = elements(&level.answered, answering).unwrap_or_default();
-        let answered = entries(level.answered.key, is_by_id, &answers)?;
+        let answered = with_keys(answers, level.answered.key, is_by_id)?;
+        if inner.is_empty() {
+            self.pairs.reserve(answered.len());
+        }
         let (mut missing, mut unasked, mut rest) = (Vec::new(), Vec::new(), answered.as_slice());
         for requested in asked.chunk_by(|a, b| a.key == b.key) {
             let key = requested.first()?.key;
@@ -123,13 +129,16 @@ impl<'a> Matching<'a> {
 
 /// The elements of `list` in all `owners`. `None` if a list is absent, or is null, which in a
 /// request stands for everything.
-fn elements<'a>(list: &KeyedList, owners: &[Entry<'a>]) -> Option<Vec<Field<'a>>> {
+fn elements<'a>(list: &KeyedList, owners: &[Entry<'a>]) -> Option<Vec<Entry<'a>>> {
     let (mut elements, mut is_present) = (Vec::new(), false);
     for owner in owners {
         for path in &list.paths {
             let is_null = path.any(owner.element, &mut |found| {
                 is_present = true;
-                elements.extend(found.children());
+                if let Value::List(len) = found.value() {
+                    elements.reserve(len as usize);
+                }
+                elements.extend(found.children().map(Entry::new));
                 found.value() == Value::Null
             });
             if is_null {
@@ -142,21 +151,21 @@ fn elements<'a>(list: &KeyedList, owners: &[Entry<'a>]) -> Option<Vec<Field<'a>>
 
 /// Whether a request names its `elements` by topic id. `None` if it mixes ids and names, which
 /// brokers resolve differently for each API.
-fn is_by_id(key: Key, elements: &[Field<'_>]) -> Option<bool> {
+fn is_by_id(key: Key, elements: &[Entry<'_>]) -> Option<bool> {
     let Key::Field(name) = key else {
         return Some(false);
     };
-    let mut uses_id = elements.iter().map(|element| {
+    let mut uses_id = elements.iter().map(|Entry { element, .. }| {
         element.get(TOPIC_ID).is_some_and(|id| id.value().is_set() || element.get(name).is_none())
     });
     let first = uses_id.next();
     uses_id.all(|other| Some(other) == first).then(|| first.unwrap_or_default())
 }
 
-/// `elements` with their keys, sorted by those.
-fn entries<'a>(key: Key, is_by_id: bool, elements: &[Field<'a>]) -> Option<Vec<Entry<'a>>> {
-    let mut entries = Vec::with_capacity(elements.len());
-    for (position, &element) in (0..).zip(elements) {
+/// `entries` with their keys, sorted by those.
+fn with_keys(mut entries: Vec<Entry<'_>>, key: Key, is_by_id: bool) -> Option<Vec<Entry<'_>>> {
+    for (position, entry) in (0..).zip(&mut entries) {
+        let element = entry.element;
         let field = match key {
             Key::Element => element,
             Key::Field(_) if is_by_id => element.get(TOPIC_ID)?,
@@ -172,7 +181,7 @@ fn entries<'a>(key: Key, is_by_id: bool, elements: &[Field<'a>]) -> Option<Vec<E
             Key::QuotaEntity => entity_key(field)?,
             Key::Position => (Value::Int(position), None),
         };
-        entries.push(Entry { key, element, field });
+        *entry = Entry { key, element, field };
     }
     entries.sort_by(|a, b| a.key.cmp(&b.key));
     Some(entries)

@@ -13,8 +13,11 @@ use crate::protocol::event::{
 use crate::protocol::records::{BatchHeader, MAGIC_AT, declared_len};
 use crate::protocol::wire::{BufferId, Span};
 
-/// Enough for a message with a few partitions.
-const INITIAL_CAPACITY: usize = 64;
+/// The size of a typical field, from which the number of entries is estimated.
+const BYTES_PER_FIELD: usize = 6;
+
+/// A longer message may consist of records, which need no entries.
+const MAX_ESTIMATED_LEN: usize = 4096;
 
 /// A value as rules compare it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -80,8 +83,19 @@ struct Entry<'a> {
     at: u32,
     len: u32,
     n_descendants: u32,
+    /// For a struct or list, the one that encloses it.
+    outer: Parent,
     /// For a struct, the error code among its own fields.
     error_code: i16,
+}
+
+/// An open struct or list.
+#[derive(Clone, Copy, Debug, Default)]
+struct Parent {
+    /// The number of entries up to and including its own; 0 for the root.
+    n_entries: u32,
+    /// The open compounds inside it that have no entry, such as tagged fields.
+    n_unlisted: u32,
 }
 
 /// A field, list element or message, followed by its descendants.
@@ -124,6 +138,7 @@ impl<'a> Field<'a> {
     }
 
     /// The field `name` of a struct; `None` if this version lacks it.
+    #[inline]
     pub(super) fn get(self, name: &str) -> Option<Field<'a>> {
         self.children().find(|child| child.name() == name)
     }
@@ -134,10 +149,7 @@ pub(super) struct Fields<'a> {
     bytes: &'a [u8],
     root: Entry<'a>,
     entries: Vec<Entry<'a>>,
-    /// The index of the innermost open struct or list; `None` for the root.
-    parent: Option<usize>,
-    /// For each open compound, the value of `parent` before it.
-    open: Vec<Option<usize>>,
+    parent: Parent,
     is_malformed: bool,
 }
 
@@ -154,9 +166,8 @@ impl<'a> Fields<'a> {
         let mut fields = Fields {
             bytes,
             root: Entry::new("", None, Value::Struct, Span::default()),
-            entries: Vec::with_capacity(INITIAL_CAPACITY),
-            parent: None,
-            open: Vec::new(),
+            entries: Vec::with_capacity(bytes.len().min(MAX_ESTIMATED_LEN) / BYTES_PER_FIELD),
+            parent: Parent::default(),
             is_malformed: false,
         };
         (decode(&mut fields) && !fields.is_malformed).then_some(fields)
@@ -167,7 +178,8 @@ impl<'a> Fields<'a> {
     }
 
     fn parent_mut(&mut self) -> &mut Entry<'a> {
-        self.parent.and_then(|idx| self.entries.get_mut(idx)).unwrap_or(&mut self.root)
+        let idx = (self.parent.n_entries as usize).checked_sub(1);
+        idx.and_then(|idx| self.entries.get_mut(idx)).unwrap_or(&mut self.root)
     }
 
     /// The `len` bytes before `end`.
@@ -177,29 +189,44 @@ impl<'a> Fields<'a> {
 }
 
 impl<'a> Entry<'a> {
+    #[inline]
     fn new(name: &'static str, index: Option<u32>, value: Value<'a>, span: Span) -> Entry<'a> {
         let (at, len) = (span.at as u32, span.len as u32);
-        Entry { name, index, value, at, len, n_descendants: 0, error_code: 0 }
+        Entry {
+            name,
+            index,
+            value,
+            at,
+            len,
+            n_descendants: 0,
+            outer: Parent::default(),
+            error_code: 0,
+        }
     }
 }
 
 impl Sink for Fields<'_> {
+    #[inline]
     fn enter(&mut self, node: &Node, buffer: BufferId, at: usize) -> Descend {
-        self.open.push(self.parent);
         let value = match node.shape {
             Shape::Struct { present: true, .. } => Value::Struct,
             Shape::Struct { present: false, .. } => Value::Null,
             Shape::Array { len, .. } => len.map_or(Value::Null, Value::List),
             // Only the length is right until `leave` tells where the records end.
             Shape::Content { len, .. } => Value::Records(self.content(len, len)),
-            _ => return Descend::Into,
+            _ => {
+                self.parent.n_unlisted += 1;
+                return Descend::Into;
+            }
         };
-        self.parent = Some(self.entries.len());
-        self.entries.push(Entry::new(node.name, node.index, value, Span::new(buffer, at, at)));
+        let entry = Entry::new(node.name, node.index, value, Span::new(buffer, at, at));
+        self.entries.push(Entry { outer: self.parent, ..entry });
+        self.parent = Parent { n_entries: self.entries.len() as u32, n_unlisted: 0 };
         if node.role == Role::Records { Descend::Skip } else { Descend::Into }
     }
 
-    #[inline]
+    // Each caller has one type of value, so inlining leaves few of the arms.
+    #[inline(always)]
     fn value(&mut self, node: &Node, value: event::Value<'_>, span: Span) {
         match (node.role, value) {
             (Role::Length { .. } | Role::Encoding, _) => {
@@ -231,18 +258,20 @@ impl Sink for Fields<'_> {
         self.entries.push(Entry::new(node.name, node.index, value, span));
     }
 
+    #[inline]
     fn leave(&mut self, at: usize) {
-        let outer = self.open.pop().flatten();
-        if let Some(idx) = self.parent.filter(|&idx| Some(idx) != outer) {
-            self.parent_mut().n_descendants = (self.entries.len() - idx - 1) as u32;
-            if let Value::Records(records) = self.parent_mut().value {
-                let records = self.content(records.len(), at);
-                let entry = self.parent_mut();
-                entry.value = Value::Records(records);
-                entry.len = ((at - records.len()) as u32).saturating_sub(entry.at);
-            }
+        if self.parent.n_unlisted > 0 {
+            self.parent.n_unlisted -= 1;
+            return;
         }
-        self.parent = outer;
+        if let Value::Records(records) = self.parent_mut().value {
+            let records = self.content(records.len(), at);
+            let entry = self.parent_mut();
+            entry.value = Value::Records(records);
+            entry.len = ((at - records.len()) as u32).saturating_sub(entry.at);
+        }
+        self.parent_mut().n_descendants = self.entries.len() as u32 - self.parent.n_entries;
+        self.parent = self.parent_mut().outer;
     }
 
     fn problem(&mut self, problem: Problem) {

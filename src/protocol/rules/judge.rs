@@ -1,6 +1,6 @@
 //! Evaluates the rules of an API on the fields of one exchange.
 
-use std::cmp::Ordering;
+use std::{cmp::Ordering, mem};
 
 use super::Violation;
 use super::answered::{Matching, Mismatch};
@@ -46,8 +46,13 @@ struct Judge<'a> {
     found: Vec<Violation>,
 }
 
-/// The sorted values of the list that a test has last read, with the offset of its struct.
-type ListCache<'a> = Option<(usize, Vec<Value<'a>>)>;
+/// The list that a test has last read.
+#[derive(Default)]
+struct ListCache<'a> {
+    /// The offset of its struct.
+    at: Option<usize>,
+    sorted: Vec<Value<'a>>,
+}
 
 impl<'a> Judge<'a> {
     fn answered(&mut self, rule: &'static Rule, levels: &[Level]) {
@@ -61,9 +66,9 @@ impl<'a> Judge<'a> {
             topic_of(request, "Cursor").is_none_or(|first| topic >= first)
                 && topic_of(response, "NextCursor").is_none_or(|next| topic < next)
         };
-        let mut matching = Matching::default();
+        let mut matching = Matching { pairs: mem::take(&mut self.pairs), mismatches: Vec::new() };
         matching.add(levels, (request, response), &is_due);
-        self.pairs.append(&mut matching.pairs);
+        self.pairs = matching.pairs;
         self.pairs.sort_by_key(|(answer, _)| answer.span().at);
         if matching.mismatches.is_empty() || !self.applies(rule, response) {
             return;
@@ -85,7 +90,7 @@ impl<'a> Judge<'a> {
         let Some((last, outer)) = test.path.steps.split_last() else {
             return;
         };
-        let mut cache = None;
+        let mut cache = ListCache::default();
         visit_structs(self.response, outer, &mut |owner| {
             let mut judge = |field| {
                 if self.is_true(test, owner, field, &mut cache) == Some(false)
@@ -142,7 +147,8 @@ impl<'a> Judge<'a> {
     /// Whether the conditions of `rule` hold in the struct `owner`, and none of its exceptions.
     fn applies(&self, rule: &Rule, owner: Field<'a>) -> bool {
         let holds = |test: &Test| {
-            let mut is_true = |field| self.is_true(test, owner, field, &mut None) == Some(true);
+            let mut cache = ListCache::default();
+            let mut is_true = |field| self.is_true(test, owner, field, &mut cache) == Some(true);
             self.start(&test.path, owner).is_some_and(|start| test.path.any(start, &mut is_true))
         };
         rule.conditions.iter().all(holds) && !rule.exceptions.iter().any(|it| it.iter().all(holds))
@@ -167,17 +173,22 @@ impl<'a> Judge<'a> {
                 Some(is_own && field.get("Assignment")?.value().is_set())
             }
             Relation::Listed(path) => {
-                let at = self.start(path, owner)?.span().at;
-                cache.take_if(|(cached, _)| *cached != at);
-                let (_, values) = cache.get_or_insert_with(|| {
-                    let fields = self.fields_at(path, owner);
-                    let mut values = Vec::from_iter(fields.into_iter().map(Field::value));
-                    values.sort_unstable();
-                    (at, values)
-                });
-                Some(values.binary_search(&value).is_ok())
+                let start = self.start(path, owner)?;
+                if cache.at.replace(start.span().at) != cache.at {
+                    cache.sorted.clear();
+                    path.any(start, &mut |field| {
+                        cache.sorted.push(field.value());
+                        false
+                    });
+                    cache.sorted.sort_unstable();
+                }
+                Some(cache.sorted.binary_search(&value).is_ok())
             }
             Relation::Compared(order, path) => {
+                // Most partitions of a fetch have no records.
+                if matches!(value, Value::Null | Value::Records([])) {
+                    return None;
+                }
                 let ordering = compare(field, self.start(path, owner)?.get(path.first())?)?;
                 Some(match order {
                     Order::Below => ordering.is_lt(),

@@ -169,7 +169,10 @@ impl<S: Sink> Walker<'_, S> {
             update_context_from_string(tells, Some(text), self.context_mut());
         }
         let span = cursor.since(from);
-        if let Err(error) = std::str::from_utf8(text) {
+        // The test for ASCII is several times as fast on a short string.
+        if !text.is_ascii()
+            && let Err(error) = std::str::from_utf8(text)
+        {
             let at = span.end() - text.len() + error.valid_up_to();
             self.problem(
                 Severity::Warning,
