@@ -26,6 +26,11 @@ pub(crate) fn is_credential_field(name: &str) -> bool {
         && CREDENTIAL_WORDS.iter().chain(&WORDS).any(|word| lowercase.contains(word))
 }
 
+/// Whether a field of this name may hold a URL in any message, as that of a Connect worker does.
+pub(crate) fn may_hold_url(field: &str) -> bool {
+    is_error_message(field) || field.ends_with("Url")
+}
+
 /// Whether a field of this name holds a broker's explanation of an error.
 pub(crate) fn is_error_message(field: &str) -> bool {
     field.ends_with("ErrorMessage")

@@ -15,9 +15,11 @@ use serde_json::{Value as Json, json};
 
 use crate::support::{
     audit::Audit,
+    capture_builder,
     corruptions::for_each_corruption,
     id_traffic::{Traffic, opened},
     payload::{decode_with_embedded, decoded, encoded, hex, plan},
+    planted_secrets::{MARKER, export, leaks},
 };
 
 /// A structure prefixed with its version.
@@ -171,6 +173,25 @@ fn decodes_the_current_assignment_of_a_connect_worker() {
         decode_with_embedded("JoinGroupRequest", 9, &join("connect", "sessioned", &metadata));
     assert_eq!(embedded[1]["path"], "Protocols[0].Metadata.Allocation");
     assert_eq!(embedded[1]["value"]["Assignment"][0]["Tasks"], json!([-1, 0]));
+}
+
+#[test]
+fn the_password_in_the_url_of_a_connect_worker_is_masked() {
+    let url = format!("https://ops:{MARKER}@w/");
+    let assignment = json!({ "Leader": "w", "LeaderUrl": url });
+    let assignment = versioned(1, &encoded("ConnectProtocolAssignment", 1, &assignment));
+    let metadata = versioned(1, &encoded("ConnectProtocolMetadata", 1, &json!({ "Url": url })));
+    let protocols = json!([{ "Name": "compatible", "Metadata": hex(&metadata) }]);
+    let mut traffic = capture_builder::Traffic::new();
+    let request = json!({ "ProtocolType": "connect", "Protocols": protocols });
+    traffic.exchange(1, "worker", ("JoinGroup", 9), &request, &json!({}));
+    let response = json!({ "ProtocolType": "connect", "Assignment": hex(&assignment) });
+    traffic.exchange(1, "worker", ("SyncGroup", 5), &json!({}), &response);
+    let shown = traffic.run(&["show", "--filter", "true", "--json"]).stdout;
+    assert_eq!(shown.matches("https://***@w/").count(), 2, "{shown}");
+    for format in ["pcap", "html", "json"] {
+        assert!(!leaks(&export(&traffic.file(), format, &[]).0), "{format}");
+    }
 }
 
 #[test]

@@ -24,7 +24,7 @@ use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Node, Role, Section, Shape, Value};
 use crate::protocol::schema::secrets::{
     HIDDEN, Sensitivity, config_values, configs, connect, connect_status, is_config_name,
-    is_credential_config, is_error_message, is_public_config, is_secret_metadata_record, metadata,
+    is_credential_config, is_public_config, is_secret_metadata_record, may_hold_url, metadata,
     rejections, secret_fields, secret_request_start, tokens, urls,
 };
 use crate::protocol::wire::{BufferId, Span, gaps::Condensed};
@@ -157,7 +157,7 @@ pub(super) fn find_given(tree: &Tree, damage: Damage, first_log: Log) -> Vec<Spa
         if matches!(entry.stored, Stored::String(..)) && node.section != Section::Record {
             if tree.raw_data(id).is_some_and(tokens::has_secret) {
                 leaves.push(id);
-            } else if is_error_message(node.name) {
+            } else if may_hold_url(node.name) {
                 spans.extend(url_spans(tree, tree.value_span(id)));
             }
         }

@@ -4,7 +4,7 @@
 
 use super::{may_be_secret, metadata_log::is_metadata_log, quotes::QUOTING_RESPONSES};
 use crate::protocol::event::{Descend, Node, Problem, RejectedAt, Section, Shape, Sink, Value};
-use crate::protocol::schema::secrets::{is_error_message, secret_fields, tokens::has_secret, urls};
+use crate::protocol::schema::secrets::{may_hold_url, secret_fields, tokens::has_secret, urls};
 use crate::protocol::wire::{BufferId, Span};
 
 /// A sink that notes whether the tree of a fully captured message could mask anything.
@@ -27,7 +27,7 @@ impl Sink for SecretSigns {
             && node.section != Section::Record
         {
             self.has_any |= has_secret(text)
-                || is_error_message(node.name) && !urls::secret_ranges(text).is_empty();
+                || may_hold_url(node.name) && !urls::secret_ranges(text).is_empty();
         }
         self.has_any |= may_be_secret(node, value) || is_metadata_log(node, value) == Some(true);
     }

@@ -10,8 +10,12 @@ use super::{HIDDEN, is_credential_config, regex, urls};
 static ASSIGNMENT: LazyLock<Regex> =
     LazyLock::new(|| regex(r#"([\w.-]+)["'`]?\s*[:=]+\s*|--([\w.-]+)\s+"#));
 
-/// `text` up to its first credential: a value that is assigned to the name of one, or a secret part of
-/// a URL. Prose does not show where a password ends, so the rest is masked too.
+/// A command of curl, up to the password of `-u user:password`.
+static CURL_LOGIN: LazyLock<Regex> =
+    LazyLock::new(|| regex(r"\bcurl\b.*?\s(?:-[a-zA-Z]*[uU]|--(?:proxy-)?user)\s*[^\s:]*:"));
+
+/// `text` up to its first credential: a value that is assigned to the name of one, a login, or a secret
+/// part of a URL. Prose does not show where a password ends, so the rest is masked too.
 pub(crate) fn masked(text: &str) -> Cow<'_, str> {
     let bytes = text.as_bytes();
     let assigned = ASSIGNMENT.captures_iter(bytes).find_map(|found| {
@@ -19,7 +23,9 @@ pub(crate) fn masked(text: &str) -> Cow<'_, str> {
         (is_credential_config(name) || names_credential(name)).then(|| found.get_match().end())
     });
     let in_url = urls::secret_ranges(bytes).first().map(|range| range.start);
-    match assigned.into_iter().chain(in_url).min().and_then(|at| text.split_at_checked(at)) {
+    let in_login = CURL_LOGIN.find(bytes).map(|found| found.end());
+    let first = [assigned, in_url, in_login].into_iter().flatten().min();
+    match first.and_then(|at| text.split_at_checked(at)) {
         Some((start, secret)) if !secret.is_empty() => Cow::Owned(format!("{start}{HIDDEN}")),
         _ => Cow::Borrowed(text),
     }

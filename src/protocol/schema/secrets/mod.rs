@@ -17,7 +17,7 @@ use std::{collections::HashSet, sync::LazyLock};
 
 use regex::bytes::Regex;
 
-pub(crate) use super::field_names::is_error_message;
+pub(crate) use super::field_names::{is_error_message, may_hold_url};
 use super::{ApiKey, Catalogue, Direction, Plan, field_names::CREDENTIAL_WORDS};
 
 /// The placeholder for a secret.

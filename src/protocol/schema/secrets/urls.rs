@@ -56,14 +56,20 @@ fn first_word(text: &[u8]) -> &[u8] {
     text.split(|&byte| byte <= b' ').next().unwrap_or_default()
 }
 
-/// For each URL of a list, all between its scheme and its last `@`. People write `@` and `/` in a password
-/// without escaping them.
+/// For each URL of a list, all between its scheme and its last `@`. People write `@`, `/` and even `://` in
+/// a password without escaping them, so a further URL starts only after a separator.
 fn user_information(urls: &[u8]) -> impl Iterator<Item = Range<usize>> {
-    let starts = memmem::find_iter(urls, AFTER_SCHEME).map(|at| at + AFTER_SCHEME.len());
-    let ends = memmem::find_iter(urls, AFTER_SCHEME).skip(1).chain([urls.len()]);
-    starts
-        .zip(ends)
-        .filter_map(|(start, end)| Some(start..start + memrchr(b'@', urls.get(start..end)?)?))
+    let follows_separator = |&at: &usize| {
+        let scheme = urls.get(..at).unwrap_or_default().iter().rev();
+        scheme.take_while(|&&byte| byte != b'/').any(|byte| b",;=".contains(byte))
+    };
+    let mut signs = memmem::find_iter(urls, AFTER_SCHEME);
+    let starts = Vec::from_iter(signs.next().into_iter().chain(signs.filter(follows_separator)));
+    let ends = starts.clone().into_iter().skip(1).chain([urls.len()]);
+    starts.into_iter().zip(ends).filter_map(|(at, end)| {
+        let start = at + AFTER_SCHEME.len();
+        Some(start..start + memrchr(b'@', urls.get(start..end)?)?)
+    })
 }
 
 /// The values in a query or a fragment, or in JDBC's `;name=value`. What has no name may be the rest of the

@@ -11,7 +11,7 @@ use crate::protocol::event::{Descend, DynSink, Node, Problem, RejectedAt, Sink, 
 use crate::protocol::schema::{
     ApiKey, Catalogue,
     secrets::{
-        HIDDEN, fits_secret_request, is_error_message, may_quote_secrets, secret_fields,
+        HIDDEN, fits_secret_request, may_hold_url, may_quote_secrets, secret_fields,
         tokens::has_secret, urls,
     },
 };
@@ -158,7 +158,7 @@ impl Sink for Mask<'_> {
                 let masked = Value::String(text.unwrap_or(HIDDEN.as_bytes()), prefix);
                 self.sink.value(node, masked, span);
             }
-            Value::String(text, prefix) if is_error_message(node.name) => {
+            Value::String(text, prefix) if may_hold_url(node.name) => {
                 let masked = urls::masked(text);
                 self.sink.value(
                     node,
