@@ -39,6 +39,8 @@ pub(crate) use json::{
     DEFERRED_BATCH, Entry, FieldJson, body_value, data_children, embedded_values,
 };
 pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_position};
+#[cfg(feature = "application")]
+pub(crate) use json::{LineContent, ResponseIdentity};
 pub(crate) use json_item::ItemLine;
 pub(crate) use length_note::length_note_of;
 pub(crate) use node_text::{

@@ -154,9 +154,8 @@ pub struct Session {
     cluster: Mutex<Arc<Cluster>>,
     /// Shared with the summariser.
     contexts: Contexts,
-    /// The hashes of the Metadata exchanges that break no rule. Clients repeat these, and on a large
-    /// cluster they are most of a capture's bytes.
-    sound_metadata: Mutex<foldhash::HashSet<u64>>,
+    /// Shared with the sessions of its excerpts.
+    sound_exchanges: Arc<retrieve::SoundExchanges>,
     /// The names that the indexing thread has yet to put into the live index.
     offered_names: Mutex<Option<Arc<InferredNames>>>,
     search_budget: Arc<SearchBudget>,
@@ -187,6 +186,14 @@ impl Session {
         Ok(Session::new(Capture::open(inputs.into(), None)?, options))
     }
 
+    /// Indexes `capture`, which was written from the exchanges of this session.
+    fn index_copy(&self, capture: Capture, options: Options) -> Session {
+        let mut copy = Session::new(capture, options);
+        copy.sound_exchanges = Arc::clone(&self.sound_exchanges);
+        copy.run(&mut copy.summariser());
+        copy
+    }
+
     /// A session over an open capture.
     pub fn new(capture: Capture, options: Options) -> Session {
         let index = Index::for_ports(&options.ports);
@@ -204,7 +211,7 @@ impl Session {
             relay_scan: Mutex::default(),
             cluster: Mutex::default(),
             contexts: Contexts::default(),
-            sound_metadata: Mutex::default(),
+            sound_exchanges: Arc::default(),
             bytes_read: AtomicU64::new(0),
             last_packet: LastPacket::default(),
             finished: AtomicBool::new(false),

@@ -3,7 +3,7 @@
 use serde_json::{Value as Json, json};
 
 use crate::support::{
-    capture_builder::lines,
+    capture_builder::{Traffic, lines},
     network_scene::{Network, SERVER},
     planted_secrets::{MARKER, export, leaks},
     program::kafscope,
@@ -71,3 +71,26 @@ fn a_topic_id_in_equal_responses_gets_the_name_that_comes_between_them() {
     let rows = lines(&kafscope(&["list", "-", "--json"], &net.file));
     assert_eq!(Vec::from_iter(rows.iter().map(|row| &row["topics"][20])), ["orders"; 6]);
 }
+
+/// With `--tree`, no line is reused.
+fn each_response_keeps_its_own_json_line(n_rounds: u64) {
+    for seed in 0..n_rounds {
+        let (mut random, mut traffic) = (Random(seed), Traffic::new());
+        for _ in 0..24 {
+            let (name, error) = [("orders", 0), ("offers", 0), ("orders", 3)][random.below(3)];
+            // The same response is wrong for a request that names a topic which it lacks.
+            let asked = [json!(null), json!([{"Name": "orders"}])][random.below(2)].clone();
+            let response = response("rack", &json!({"Name": name, "ErrorCode": error}));
+            traffic.exchange(1, "app", METADATA, &json!({"Topics": asked}), &response);
+        }
+        let mut expected = traffic.json(&["show", "--filter", "true", "--tree"]);
+        for line in &mut expected {
+            line.as_object_mut().unwrap().shift_remove("tree").unwrap();
+        }
+        assert!(expected.iter().any(|line| line["problems"] != json!([])), "seed {seed}");
+        let shown = traffic.json(&["show", "--filter", "true"]);
+        assert_eq!(json!(shown).to_string(), json!(expected).to_string(), "seed {seed}");
+    }
+}
+
+property!(each_response_keeps_its_own_json_line, quick: 1, slow: 6);

@@ -103,9 +103,40 @@ pub(crate) fn embedded_values(tree: &Tree) -> impl Serialize {
 
 impl Serialize for JsonLine<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let tree = self.tree.strict();
         let mut line = serializer.serialize_map(None)?;
-        identity(&mut line, tree, self.head)?;
+        identity(&mut line, self.tree.strict(), self.head)?;
+        self.add_content(&mut line)?;
+        line.end()
+    }
+}
+
+/// The members that start the line of a response. No other member has its correlation id.
+pub(crate) struct ResponseIdentity<'a>(pub(crate) &'a Decoded);
+
+impl Serialize for ResponseIdentity<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut line = serializer.serialize_map(None)?;
+        line.serialize_entry("type", "message")?;
+        message_identity(&mut line, self.0, None)?;
+        line.end()
+    }
+}
+
+/// The members of a line after those that identify its message.
+pub(crate) struct LineContent<'a>(pub(crate) JsonLine<'a>);
+
+impl Serialize for LineContent<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut line = serializer.serialize_map(None)?;
+        self.0.add_content(&mut line)?;
+        line.end()
+    }
+}
+
+impl JsonLine<'_> {
+    fn add_content<M: SerializeMap>(&self, line: &mut M) -> Result<(), M::Error> {
+        let tree = self.tree.strict();
+        line.serialize_entry("size", &tree.frame_len())?;
         line.serialize_entry("value", &value(tree, self.head))?;
         if let Some(recovered) = tree.recovered() {
             line.serialize_entry("recovered", &value(recovered, self.head))?;
@@ -137,7 +168,7 @@ impl Serialize for JsonLine<'_> {
         if self.shows_tree {
             line.serialize_entry("tree", &tree::Subtree(tree, NodeId::ROOT))?;
         }
-        line.end()
+        Ok(())
     }
 }
 
@@ -149,18 +180,7 @@ fn identity<M: SerializeMap>(
 ) -> Result<(), M::Error> {
     line.serialize_entry("type", "message")?;
     match head {
-        DecodedAs::Message(decoded) => {
-            line.serialize_entry("kind", decoded.direction.name())?;
-            // The API of a response without a matching request is unknown.
-            let is_known =
-                decoded.direction == Direction::Request || decoded.api != ApiKey::UNKNOWN;
-            line.serialize_entry("api_key", &is_known.then_some(decoded.api.0))?;
-            line.serialize_entry("api", &decoded.api.name())?;
-            line.serialize_entry("version", &is_known.then_some(decoded.version))?;
-            line.serialize_entry("header_version", &decoded.header_version)?;
-            line.serialize_entry("correlation_id", &decoded.correlation_id)?;
-            line.serialize_entry("client_id", &tree.client_id(decoded))?;
-        }
+        DecodedAs::Message(decoded) => message_identity(line, decoded, tree.client_id(decoded))?,
         DecodedAs::SaslToken => line.serialize_entry("kind", "sasl-token")?,
         DecodedAs::Structure(plan) => {
             line.serialize_entry("kind", plan.kind.name())?;
@@ -184,7 +204,23 @@ fn identity<M: SerializeMap>(
             }
         }
     }
-    line.serialize_entry("size", &tree.frame_len())
+    Ok(())
+}
+
+fn message_identity<M: SerializeMap>(
+    line: &mut M,
+    decoded: &Decoded,
+    client_id: Option<&str>,
+) -> Result<(), M::Error> {
+    line.serialize_entry("kind", decoded.direction.name())?;
+    // The API of a response without a matching request is unknown.
+    let is_known = decoded.direction == Direction::Request || decoded.api != ApiKey::UNKNOWN;
+    line.serialize_entry("api_key", &is_known.then_some(decoded.api.0))?;
+    line.serialize_entry("api", &decoded.api.name())?;
+    line.serialize_entry("version", &is_known.then_some(decoded.version))?;
+    line.serialize_entry("header_version", &decoded.header_version)?;
+    line.serialize_entry("correlation_id", &decoded.correlation_id)?;
+    line.serialize_entry("client_id", &client_id)
 }
 
 /// The `value` member of a message.

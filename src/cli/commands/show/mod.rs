@@ -2,6 +2,7 @@
 
 mod connection;
 mod printer;
+mod repeats;
 
 use std::{ops::RangeInclusive, path::PathBuf};
 
@@ -73,6 +74,7 @@ fn show(
         truncation: screen::truncation(args.wide),
         segments: foldhash::HashMap::default(),
         transfers: foldhash::HashMap::default(),
+        repeats: repeats::RepeatedLines::default(),
     };
     for range in numbers {
         if let Some(missing) = exchange_numbers::out_of_range(&range, len) {

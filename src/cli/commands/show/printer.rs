@@ -11,6 +11,7 @@ use std::{
 use foldhash::HashMap;
 use serde::Serialize;
 
+use super::repeats::RepeatedLines;
 use crate::analysis::history::waits::{Transfer, TransferTime};
 use crate::analysis::model::{DecodedAs, JsonLine, Truncation, escape_str};
 use crate::analysis::query::Filter;
@@ -55,6 +56,7 @@ pub(super) struct Printer<'a> {
     pub(super) segments: HashMap<(u32, Direction), Vec<TcpSegment>>,
     /// What limited the slow transfers among the exchanges that are being printed.
     pub(super) transfers: HashMap<u32, String>,
+    pub(super) repeats: RepeatedLines,
 }
 
 /// The JSON line of a message with `--provenance`.
@@ -189,19 +191,17 @@ impl Printer<'_> {
         }
         for direction in self.directions() {
             let segments = self.segments.get(&(exchange.n, direction));
-            let catalogue = Catalogue::current();
-            match self.session.open_message(catalogue, exchange, direction, TreeBudget::USUAL) {
-                Some(mut opened) => {
-                    opened.tree.decode_payloads();
-                    if let Some(number) = args.reading {
-                        opened.tree.choose_reading(usize::from(number) - 1);
-                    }
-                    if args.strict {
-                        opened.tree.show_strict();
-                    }
-                    if args.show_secrets {
-                        opened.tree.set_secrecy(Secrecy::Show);
-                    }
+            let open = || self.open(exchange, direction);
+            if direction == Direction::Response
+                && args.json
+                && !(args.tree || args.provenance)
+                && let Some(written) = self.repeats.write(out, self.session, exchange, open)
+            {
+                written?;
+                continue;
+            }
+            match open() {
+                Some(opened) => {
                     if args.json {
                         self.message_json(out, &opened, segments.map(Vec::as_slice))?
                     } else {
@@ -224,6 +224,23 @@ impl Printer<'_> {
             writeln!(out)?;
         }
         Ok(())
+    }
+
+    fn open(&self, exchange: &Exchange, direction: Direction) -> Option<DecodedMessage> {
+        let catalogue = Catalogue::current();
+        let mut opened =
+            self.session.open_message(catalogue, exchange, direction, TreeBudget::USUAL)?;
+        opened.tree.decode_payloads();
+        if let Some(number) = self.args.reading {
+            opened.tree.choose_reading(usize::from(number) - 1);
+        }
+        if self.args.strict {
+            opened.tree.show_strict();
+        }
+        if self.args.show_secrets {
+            opened.tree.set_secrecy(Secrecy::Show);
+        }
+        Some(opened)
     }
 
     fn bytes(

@@ -77,9 +77,7 @@ impl Excerpt<'_> {
 
     fn index(&self, file: &File) -> io::Result<Session> {
         let capture = Capture::from_file("excerpt", file).map_err(io::Error::other)?;
-        let session = Session::new(capture, self.session.options.clone());
-        session.run(&mut session.summariser());
-        Ok(session)
+        Ok(self.session.index_copy(capture, self.session.options.clone()))
     }
 
     fn write_with(

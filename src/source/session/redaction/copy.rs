@@ -35,9 +35,7 @@ impl RedactedCopy {
         drop(out);
         let capture = Capture::from_file("redacted capture", &file).map_err(io::Error::other)?;
         let options = Options { keylog: None, ..original.options.clone() };
-        let session = Session::new(capture, options);
-        session.run(&mut session.summariser());
-        Ok(RedactedCopy { session, written, file })
+        Ok(RedactedCopy { session: original.index_copy(capture, options), written, file })
     }
 
     /// Makes texts about the copy cite the numbers of the `original`, and returns those numbers.

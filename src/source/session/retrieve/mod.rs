@@ -29,3 +29,4 @@ pub(super) use reassembly::reassemble;
 pub use reassembly::{Origin, ReassembledMessage};
 pub(crate) use shared_cluster_ids::{SharedClusterIds, Splits};
 pub(crate) use topic_instances::{ClientClusters, TopicInstance, TopicInstances};
+pub(super) use violations::SoundExchanges;

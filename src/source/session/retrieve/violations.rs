@@ -2,13 +2,39 @@
 
 use std::hash::BuildHasher;
 
-use foldhash::fast::FixedState;
+use foldhash::{HashSet, fast::FixedState};
+use parking_lot::Mutex;
 
-use super::frame::{BODY_AT, CLIENT_ID_AT};
+use super::frame::{BODY_AT, without_id};
 use crate::protocol::decode::Framing;
 use crate::protocol::rules::{Encoded, Violation, has_rules, violations};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Exchange, Session, Status};
+
+/// Hashing more of a message with records takes longer than judging it, which skips them.
+const MAX_HASHED_RECORDS_LEN: usize = 8 << 10;
+
+/// Bounds the memory of [`SoundExchanges`] to about 20 MB.
+const MAX_SOUND_EXCHANGES: usize = 1 << 20;
+
+/// The hashes of exchanges that break no rule. Idle clients repeat their exchanges, and so does each
+/// excerpt of a capture.
+#[derive(Debug, Default)]
+pub(in crate::source::session) struct SoundExchanges(Mutex<HashSet<u64>>);
+
+impl SoundExchanges {
+    fn contains(&self, hash: u64) -> bool {
+        self.0.lock().contains(&hash)
+    }
+
+    fn insert(&self, hash: u64) {
+        let mut hashes = self.0.lock();
+        if hashes.len() == MAX_SOUND_EXCHANGES {
+            hashes.clear();
+        }
+        hashes.insert(hash);
+    }
+}
 
 impl Session {
     /// The rules that the response breaks, without building its tree.
@@ -36,33 +62,36 @@ impl Session {
         let request = exchange.request.filter(|request| is_paired && !request.has_reused_id);
         let frame = request.map(|request| self.frame(&request));
         let request = frame.as_ref().map(|frame| (frame.framing(), &*frame.bytes));
-        let hash = metadata_hash(layout, response, request);
-        if hash.is_some_and(|hash| self.sound_metadata.lock().contains(&hash)) {
+        let hash = exchange_hash(layout, response, request);
+        if hash.is_some_and(|hash| self.sound_exchanges.contains(hash)) {
             return Vec::new();
         }
         let found = violations(layout, response, request);
         if let Some(hash) = hash
             && found.is_empty()
         {
-            self.sound_metadata.lock().insert(hash);
+            self.sound_exchanges.insert(hash);
         }
         found
     }
 }
 
-/// A hash of a Metadata exchange without its correlation ids; `None` for any other API.
-fn metadata_hash(
+/// A hash of a whole exchange without its correlation ids; `None` if it has many records.
+fn exchange_hash(
     (api, version): (ApiKey, i16),
-    (framing, response): Encoded<'_>,
+    response: Encoded<'_>,
     request: Option<Encoded<'_>>,
 ) -> Option<u64> {
-    if api != ApiKey::METADATA || framing != Framing::Sized {
+    let max_len =
+        if api.records_direction().is_some() { MAX_HASHED_RECORDS_LEN } else { usize::MAX };
+    let mut messages = request.into_iter().chain([response]);
+    if messages.any(|(framing, bytes)| framing != Framing::Sized || bytes.len() > max_len) {
         return None;
     }
     // The TUI can edit the size, and no rule applies to a malformed response.
-    let size = response.first_chunk::<4>();
-    let request = request.map(|(_, bytes)| bytes.get(CLIENT_ID_AT..));
-    Some(FixedState::default().hash_one((version, request, size, response.get(BODY_AT..))))
+    let (size, body) = (response.1.first_chunk::<4>(), response.1.get(BODY_AT..));
+    let request = request.map(|(_, bytes)| without_id(bytes));
+    Some(FixedState::default().hash_one((api, version, request, size, body)))
 }
 
 impl Exchange {
