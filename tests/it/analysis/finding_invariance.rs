@@ -19,6 +19,9 @@ use crate::support::{
     recording::{DIRECTORY, Recording, incidents, incidents_of, recordings_of_every_kind},
 };
 
+const SMALL_VALUE: usize = 4;
+const MAX_SEGMENT: usize = 8_960;
+
 #[test]
 #[ignore = "slow"]
 fn healthy_clients_change_no_incident() {
@@ -31,7 +34,7 @@ fn healthy_clients_change_no_incident() {
         let path = format!("{DIRECTORY}/{name}");
         let served = times_served(&path);
         n_compared += usize::from(!served.is_empty());
-        let bystanders = healthy_clients(&served);
+        let bystanders = healthy_clients(&served, SMALL_VALUE);
         let alone = BTreeSet::from_iter(incidents_of(&name).map(verdict));
         let together = incidents(&[&path, bystanders.path().to_str().unwrap()], "");
         let together = BTreeSet::from_iter(together.iter().map(verdict));
@@ -46,11 +49,23 @@ fn healthy_clients_change_no_incident() {
 #[test]
 #[ignore = "slow"]
 fn the_excerpt_of_a_lasting_fault_omits_healthy_clients() {
+    assert_excerpt_omits_clients_that_write(SMALL_VALUE);
+}
+
+/// Their traffic is so large that the search leaves it out before it tries it.
+#[test]
+#[ignore = "slow"]
+fn the_excerpt_of_a_lasting_fault_omits_heavy_clients() {
+    assert!(assert_excerpt_omits_clients_that_write(20_000) > 8 << 20);
+}
+
+/// Returns the size of their capture.
+fn assert_excerpt_omits_clients_that_write(value_len: usize) -> u64 {
     let path = format!("{DIRECTORY}/java-4.4.0-unread-records-paused.pcap.zst");
     let mut served = times_served(&path);
     let &(end, server) = served.last().unwrap();
     served.push((end + SignedDuration::from_millis(1_500), server));
-    let bystanders = healthy_clients(&served);
+    let bystanders = healthy_clients(&served, value_len);
     let directory = tempfile::tempdir().unwrap();
     let excerpt = directory.path().join("excerpt.pcapng");
     let excerpt = excerpt.to_str().unwrap();
@@ -59,6 +74,7 @@ fn the_excerpt_of_a_lasting_fault_omits_healthy_clients() {
     assert_eq!(incidents(&[excerpt], "")[0]["kind"], "unread-records");
     assert!(kafscope(&["list", "--json", other], "").stdout.contains("bystander"));
     assert!(!kafscope(&["list", "--json", excerpt], "").stdout.contains("bystander"));
+    bystanders.as_file().metadata().unwrap().len()
 }
 
 /// When each broker stored or returned records without an error, at most once a second.
@@ -78,7 +94,10 @@ fn times_served(path: &str) -> Vec<(Timestamp, SocketAddrV4)> {
 
 /// A capture of a producer and a consumer on another host, which have one topic on each broker. At
 /// each of the times in `served`, they write and read ten records.
-fn healthy_clients(served: &[(Timestamp, SocketAddrV4)]) -> tempfile::NamedTempFile {
+fn healthy_clients(
+    served: &[(Timestamp, SocketAddrV4)],
+    value_len: usize,
+) -> tempfile::NamedTempFile {
     let mut pcap = Recording { packets: Vec::new() }.to_pcap();
     let mut n_rounds = BTreeMap::new();
     let mut last_served = BTreeMap::new();
@@ -95,9 +114,13 @@ fn healthy_clients(served: &[(Timestamp, SocketAddrV4)]) -> tempfile::NamedTempF
         {
             *first_port += 2;
         }
-        for (port, [request, response]) in (*first_port..).zip(write_and_read(&topic, round)) {
+        for (port, [request, response]) in
+            (*first_port..).zip(write_and_read(&topic, round, value_len))
+        {
             let client = SocketAddrV4::new([10, 250, 0, 1].into(), port);
-            for (from, to, payload) in [(client, server, request), (server, client, response)] {
+            let sent = request.chunks(MAX_SEGMENT).map(|payload| (client, server, payload));
+            let received = response.chunks(MAX_SEGMENT).map(|payload| (server, client, payload));
+            for (from, to, payload) in sent.chain(received) {
                 let ack = n_sent.get(&(to, from)).copied().unwrap_or(1);
                 let seq = n_sent.entry((from, to)).or_insert(1_u32);
                 let mut frame = Vec::new();
@@ -105,7 +128,7 @@ fn healthy_clients(served: &[(Timestamp, SocketAddrV4)]) -> tempfile::NamedTempF
                     .ipv4(from.ip().octets(), to.ip().octets(), 64)
                     .tcp(from.port(), to.port(), *seq, 60_000)
                     .ack(ack)
-                    .write(&mut frame, &payload)
+                    .write(&mut frame, payload)
                     .unwrap();
                 *seq += payload.len() as u32;
                 let len = frame.len() as u32;
@@ -122,7 +145,7 @@ fn healthy_clients(served: &[(Timestamp, SocketAddrV4)]) -> tempfile::NamedTempF
 }
 
 /// The request and response frames of a Produce exchange and a Fetch exchange.
-fn write_and_read(topic: &str, round: i32) -> [[Vec<u8>; 2]; 2] {
+fn write_and_read(topic: &str, round: i32, value_len: usize) -> [[Vec<u8>; 2]; 2] {
     let frames = |api, version, client, request: Json, response: Json| {
         let catalogue = Catalogue::current();
         let plan = |direction| catalogue.api_plan(api, direction, version).unwrap();
@@ -134,7 +157,7 @@ fn write_and_read(topic: &str, round: i32) -> [[Vec<u8>; 2]; 2] {
         ]
     };
     let offset = round * 10;
-    let records = vec![json!({"value": format!("{round:08x}")}); 10];
+    let records = vec![json!({"value": format!("{round:00$x}", 2 * value_len)}); 10];
     let write = json!({"Acks": 1, "TopicData": [
         {"Name": topic, "PartitionData": [{"Records": [{"records": records}]}]}]});
     let written = json!({"Responses": [

@@ -2,8 +2,10 @@
 
 use std::{
     cmp::Reverse,
-    collections::{BTreeMap, BTreeSet, HashSet},
+    collections::{BTreeMap, BTreeSet},
 };
+
+use foldhash::HashSet;
 
 use crate::analysis::check::{Entry, Root};
 use crate::analysis::history::periods::Period;
@@ -20,9 +22,10 @@ const OVERHEAD_BYTES: u64 = 200;
 /// A larger excerpt takes long to check, and many times longer to redact.
 pub(super) const MAX_CHEAP_BYTES: u64 = 4 << 20;
 
-/// A smaller excerpt is tried only if it saves 1/20 of a cheap one, or 1/3 of any other.
+/// A smaller excerpt is tried only if it saves 1/20, or 1/3 of one that takes a second to check.
 const MIN_SAVING: u64 = 20;
-const MIN_COSTLY_SAVING: u64 = 3;
+const MIN_SLOW_SAVING: u64 = 3;
+const MIN_SLOW_BYTES: u64 = 32 << 20;
 
 /// A client is heavy if it has 1/10 of an excerpt's size.
 const HEAVY_SHARE: u64 = 10;
@@ -90,7 +93,7 @@ impl Cut {
     }
 
     pub(super) fn is_clearly_smaller_than(&self, other: &Cut) -> bool {
-        let share = if other.n_bytes > MAX_CHEAP_BYTES { MIN_COSTLY_SAVING } else { MIN_SAVING };
+        let share = if other.n_bytes >= MIN_SLOW_BYTES { MIN_SLOW_SAVING } else { MIN_SAVING };
         self.n_bytes < other.n_bytes - other.n_bytes / share
     }
 }
@@ -230,8 +233,9 @@ impl<'a> Cutter<'a> {
 
     /// The excerpt with the traffic of these connections during `period`.
     fn cut(&self, connections: &BTreeSet<u32>, period: Period) -> Cut {
+        let wanted = HashSet::from_iter(connections.iter().copied());
         let exchanges = self.index.exchanges().filter(|exchange| {
-            period.overlaps(period_of(exchange)) && connections.contains(&exchange.connection)
+            period.overlaps(period_of(exchange)) && wanted.contains(&exchange.connection)
         });
         // An uncited connection whose exchanges all lie outside the period is omitted, because it
         // would look like a connection on which nothing was sent.
@@ -247,10 +251,12 @@ impl<'a> Cutter<'a> {
             .filter(|&n| self.connections.contains(&n) || is_attempt(n))
             .collect();
         let mut cut = Cut::new(kept, period);
+        let mut active = HashSet::default();
         for exchange in exchanges {
             cut.add(&exchange);
-            cut.add_connection(exchange.connection);
+            active.insert(exchange.connection);
         }
+        active.into_iter().for_each(|n| cut.add_connection(n));
         cut
     }
 

@@ -8,7 +8,7 @@ mod cut;
 mod exchanges;
 mod fidelity;
 
-use std::io;
+use std::{collections::BTreeSet, io};
 
 use super::{
     Entry, Root,
@@ -189,8 +189,15 @@ impl<'s> ExcerptSearch<'s, '_> {
             }
         }
         let clients = cutter.uncited_clients(&best.cut);
-        for client in clients.iter().take(MAX_DROPPED_CLIENTS) {
-            self.accept(cutter.without(&best.cut, &client.connections), best)?;
+        // A client that is too small for a try of its own is dropped together with the next.
+        let mut dropped = BTreeSet::new();
+        for client in clients.into_iter().take(MAX_DROPPED_CLIENTS) {
+            dropped.extend(client.connections);
+            let cut = cutter.without(&best.cut, &dropped);
+            if cut.is_clearly_smaller_than(&best.cut) {
+                self.accept(cut, best)?;
+                dropped.clear();
+            }
         }
         Ok(())
     }
