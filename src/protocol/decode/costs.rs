@@ -111,6 +111,9 @@ pub(super) const UNCOUNTED_ELEMENT: f64 = 1.5;
 pub(super) const DAMAGED_BYTE: f64 = 10.0;
 /// Added to the number of tagged fields. Nearly every struct has none.
 pub(super) const TAGGED_FIELDS: f64 = 3.0;
+/// One unexpected zero beside a tagged-field count. An encoder that writes the count twice gives no
+/// other value, so this leaves nothing to choose.
+pub(super) const SECOND_TAG_COUNT: f64 = 0.0;
 /// Added to the magnitude of a tagged-field count that should be 0, for its sign and its length.
 pub(super) const WRONG_TAG_COUNT: f64 = 2.0;
 /// A missing correlation id, and a missing topic, group, partition or broker. No encoder works

@@ -124,7 +124,9 @@ impl Reader<'_> {
             let (number, made) = self.number(Form::fixed(len as u8))?;
             let as_number = costs::LENGTH + magnitude(number);
             let follows_id = self.start.follows_id && at == self.start.at && len == 4;
+            let is_tag_count = matches!(self.slot.kind, SlotKind::Tags) && self.slot.is_expected;
             let bits = match number {
+                0 if len == 1 && is_tag_count && base.is_new => costs::SECOND_TAG_COUNT,
                 0 => input.surplus(at, made.end).min(as_number),
                 _ if follows_id && input.slice(at - len, at) == input.slice(at, made.end) => {
                     costs::CHOICE
