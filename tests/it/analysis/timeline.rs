@@ -189,3 +189,18 @@ fn flat_lanes_are_folded_unless_all_are_asked_for() {
     let all = kafscope(&["stats", "--timeline", "--all", "-"], &net.file).stdout;
     assert!(!all.contains("more, quiet") && all.contains("broker 6"), "{all}");
 }
+
+#[test]
+fn a_filter_crops_the_lag_of_a_group_but_does_not_lower_it() {
+    let path = format!("{DIRECTORY}/sarama-4.4.0-unread-records-queue-full.pcap.zst");
+    let peak = |flags: &[&str]| {
+        let all =
+            lines(&kafscope(&[&["stats", "--timeline", "--json", &path], flags].concat(), ""));
+        let lane = all.iter().find(|line| line["measure"] == "lag").unwrap();
+        lane["values"].as_array().unwrap().iter().filter_map(Json::as_i64).max().unwrap()
+    };
+    // One partition has no commit after 07:55:09, and 599 of its records wait.
+    for flags in [&[][..], &["--since", "07:55:20"], &["--filter", "fleet-prices-service"]] {
+        assert!(peak(flags) >= 599, "{flags:?}: {}", peak(flags));
+    }
+}

@@ -300,17 +300,17 @@ seen.push(selection(), bar.hidden, location.hash);
 
 #[test]
 #[ignore = "slow"]
-fn a_phone_shows_the_api_and_info_of_each_exchange_and_a_legible_grid() {
+fn a_phone_shows_each_exchange_without_scrolling_sideways_and_a_legible_grid() {
     let steps = r##"
 const list = document.querySelector(".exchanges .scroll");
-seen.push([...list.querySelectorAll("th")].filter((it) => it.offsetWidth).map((it) => it.textContent).join());
+seen.push([...list.querySelectorAll("th:not([data-repeated])")].every((it) => it.offsetWidth));
 seen.push(list.scrollWidth <= list.clientWidth);
 await open("#x36");
 const grid = document.querySelector("#x36 .grid");
 seen.push(parseFloat(getComputedStyle(grid).fontSize) >= 10, grid.scrollWidth <= grid.clientWidth);
 "##;
     if let Some(seen) = in_frame(PHONE, &export(&[SLOW_CONSUMER, "--format", "html"], ""), steps) {
-        assert_eq!(seen, ["n,API,info", "true", "true", "true"]);
+        assert_eq!(seen, ["true"; 4]);
     }
 }
 
@@ -351,9 +351,13 @@ await settle();
 seen.push(isVisible(row));
 await navigate(() => history.back());
 seen.push(document.activeElement === link);
+await navigate(() => link.click());
+document.dispatchEvent(new KeyboardEvent("keydown", { key: "Escape" }));
+await new Promise((resolve) => { addEventListener("popstate", resolve); history.back(); });
+seen.push(document.activeElement === link);
 "##;
     if let Some(seen) = after_steps(&export(&[SLOW_CONSUMER, "--format", "html"], ""), steps) {
-        assert_eq!(seen, ["Copy hex", "true", "true", "true"]);
+        assert_eq!(seen, ["Copy hex", "true", "true", "true", "true"]);
     }
 }
 

@@ -9,6 +9,7 @@ use crate::support::{
     export::export,
     html_checker::{Element, elements},
     program::kafscope,
+    recording::DIRECTORY,
 };
 
 /// 300 healthy heartbeats, then a producer whose records are too large, which leaves the evidence
@@ -118,6 +119,16 @@ fn the_lag_of_a_finding_is_that_of_its_exchanges() {
         (format!("#x{n}"), end.unwrap() - from)
     });
     assert_eq!(Vec::from_iter(lags), stated);
+}
+
+#[test]
+fn the_lag_in_the_fetch_of_a_finding_counts_from_the_last_commit() {
+    let path = format!("{DIRECTORY}/sarama-4.4.0-unread-records-queue-full.pcap.zst");
+    let page = export(&[&path, "--finding", "1", "--format", "html"], "");
+    assert!(page.contains("at least 599 records waited"));
+    let all = elements(&page);
+    let lags = all.iter().filter_map(|it| it.text.split_once(": lag ")?.1.parse::<u32>().ok());
+    assert!(lags.max() >= Some(599));
 }
 
 #[test]

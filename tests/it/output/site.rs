@@ -548,6 +548,7 @@ fn enter_opens_the_best_match() {
         ("last_offset_delta", "types.html#field=last_offset_delta"),
         ("__consumer_offsets", "structures.html#coordinators"),
         ("varint", "types.html#varints"),
+        ("type", "types.html#numbers"),
         ("RequestHeader", "RequestHeader.html"),
     ];
     let script = r##"

@@ -1,7 +1,7 @@
 //! Builds the timeline from the history of a capture.
 
 use std::{
-    cmp::Reverse,
+    cmp::{self, Reverse},
     collections::{BTreeMap, BTreeSet, btree_map::Entry},
 };
 
@@ -11,7 +11,7 @@ use super::{
     Span, Timeline,
     axis::Axis,
     common_scale,
-    lag::Lags,
+    lag::{LagScope, Lags},
     lane::{Lane, LaneId, Mark, MarkKind, Sample},
     least_scale,
     waits::{self, Waits},
@@ -41,10 +41,11 @@ impl Timeline {
         history: &History<'_>,
         keep: ExchangeFilter<'_>,
         mut spans: Vec<Span>,
+        lag_scope: LagScope,
     ) -> Option<Timeline> {
         let History { session, index, .. } = *history;
         let copies = session.relays(index).copies(index, keep);
-        let (counted, selected) = (session.counting_once(index, keep), keep);
+        let counted = session.counting_once(index, keep);
         let keep = &|exchange: &Exchange| counted(*exchange).is_some();
         let mut connections = broker_connections(history);
         connections.retain(|(_, connection)| !copies.contains(&connection.n));
@@ -86,7 +87,7 @@ impl Timeline {
                 builder.add_connection(id, connection, &waits);
             }
         }
-        builder.add_groups(selected);
+        builder.add_groups(lag_scope);
         builder.add_evidence();
         for change in &history.changes().all {
             builder.add_change(change);
@@ -269,10 +270,9 @@ impl Builder<'_, '_> {
         self.mark(id, period, None, MarkKind::Unreachable, || text.into());
     }
 
-    /// `selected` has both copies of a relayed exchange, so that neither ends the lag of the other.
-    fn add_groups(&mut self, selected: ExchangeFilter<'_>) {
+    fn add_groups(&mut self, scope: LagScope) {
         let history = self.history;
-        let mut lags = Lags::new(history, selected, self.slots);
+        let mut lags = Lags::new(history, self.slots);
         let troubled: HashSet<_> = self
             .spans
             .iter()
@@ -284,10 +284,15 @@ impl Builder<'_, '_> {
         for id in ids {
             let mut draft = Draft::default();
             let until = troubled.contains(id).then_some(self.period.end);
-            for sample in lags.of(id, until) {
+            let samples = match scope {
+                LagScope::Group => lags.of(id, until),
+                LagScope::Exchanges => lags.of_exchanges(id, self.keep),
+            };
+            for sample in samples {
                 if sample.end >= self.period.start && self.is_kept(sample.n) {
                     let slot = self.slots.cell_at(sample.start);
-                    draft.samples.insert((slot, true), sample);
+                    let largest = draft.samples.entry((slot, true)).or_insert(sample);
+                    *largest = cmp::max_by_key(*largest, sample, |it| it.value);
                 }
             }
             let starts = history

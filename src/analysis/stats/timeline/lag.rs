@@ -1,8 +1,7 @@
 //! Measures the total lag of each group over time.
 //!
 //! A partition's lag is the end of its log less the committed offset, as in
-//! `kafka-consumer-groups.sh`. Without commits, it counts from the fetch offset. It is measured at
-//! the selected exchanges, in the partitions whose offsets they state.
+//! `kafka-consumer-groups.sh`. Without commits, it counts from the fetch offset.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,19 +20,26 @@ use crate::source::session::Partition;
 /// only once its oldest record has waited longer.
 const OVERDUE: i64 = AUTO_COMMIT_INTERVAL + SECOND;
 
+/// What a group's lane measures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum LagScope {
+    /// All of its partitions, at all times.
+    Group,
+    /// The partitions in each selected fetch or commit, at the time of its response.
+    Exchanges,
+}
+
 /// The change of a group's total lag in one time slot.
 #[derive(Default)]
 struct Step {
     lag: i64,
     overdue: i64,
-    /// The time and number of the last exchange that showed a fetched or committed offset. `None` if
-    /// the lag only ceased to be known, because an exchange that is not selected moved an offset.
-    stated: Option<(i64, u32)>,
+    /// The time and number of the last exchange that showed a fetched or committed offset.
+    stated: (i64, u32),
 }
 
 pub(super) struct Lags<'h, 'a> {
     history: &'h History<'a>,
-    keep: ExchangeFilter<'h>,
     slots: Axis,
     logs: HashMap<Partition, Vec<&'h Log>>,
     /// The end of each log over time, by partition and by whether the consumer is `read_committed`.
@@ -41,84 +47,112 @@ pub(super) struct Lags<'h, 'a> {
 }
 
 impl<'h, 'a> Lags<'h, 'a> {
-    pub(super) fn new(history: &'h History<'a>, keep: ExchangeFilter<'h>, slots: Axis) -> Self {
+    pub(super) fn new(history: &'h History<'a>, slots: Axis) -> Self {
         let mut logs: HashMap<_, Vec<_>> = HashMap::default();
         for (&(_, partition), log) in &history.offsets().logs {
             logs.entry(partition).or_default().push(log);
         }
-        Lags { history, keep, slots, logs, ends: HashMap::default() }
+        Lags { history, slots, logs, ends: HashMap::default() }
     }
 
     /// The lag of a group, in time order. A partition's lag stops growing at the last fetch or
     /// commit, because the partition may have moved to a member that is not captured. For a group
     /// with a finding, the lag keeps growing until `troubled_until`.
     pub(super) fn of(&mut self, group: &str, troubled_until: Option<i64>) -> Vec<Sample> {
-        let offsets = self.history.offsets();
-        let attribution = self.history.fetch_attribution();
-        let mut partitions = BTreeSet::new();
-        if let Some(committed) = offsets.committed.get(group) {
-            partitions.extend(committed.keys().copied());
-        }
-        if let Some(fetched) = attribution.fetches.get(group) {
-            partitions.extend(fetched.keys().copied());
-        }
-        let (index, keep) = (self.history.index, self.keep);
-        let is_kept = |at: &Position| index.exchange(at.n as usize).is_some_and(|it| keep(&it));
         let mut steps = BTreeMap::new();
-        let mut last = i64::MIN;
-        for partition in partitions {
-            let (positions, last_active) = self.positions(group, partition, &is_kept);
+        let (slots, mut last) = (self.slots, i64::MIN);
+        for partition in self.partitions(group) {
+            let (positions, last_active) = self.positions(group, partition);
             let until = troubled_until.unwrap_or(i64::MIN).max(last_active);
-            let fetcher = attribution.fetcher(offsets, group, partition, until);
-            let is_read_committed = fetcher.is_some_and(|fetcher| fetcher.is_read_committed);
-            let logs = self.logs.get(&partition).map_or(&[][..], Vec::as_slice);
-            let ends = self
-                .ends
-                .entry((partition, is_read_committed))
-                .or_insert_with(|| LogEnds::of(logs, is_read_committed));
-            add_steps(&mut steps, self.slots, &positions, ends, until, &is_kept);
+            add_steps(&mut steps, slots, &positions, self.ends(group, partition, until), until);
             last = last.max(until);
         }
         let mut total = Step::default();
         let next_starts = steps.keys().skip(1).map(|&slot| self.slots.start_of(slot));
         let ends = next_starts.map(|start| start - 1).chain([last]);
-        let samples = steps.iter().zip(ends).filter_map(|((&slot, step), end)| {
+        let samples = steps.iter().zip(ends).map(|((&slot, step), end)| {
             total.lag = total.lag.saturating_add(step.lag);
             total.overdue = total.overdue.saturating_add(step.overdue);
             total.stated = total.stated.max(step.stated);
-            let (_, n) = step.stated.and(total.stated)?;
-            Some(Sample {
+            Sample {
                 start: self.slots.start_of(slot),
                 end,
                 value: total.lag,
                 height: total.overdue,
-                n,
+                n: total.stated.1,
                 request: None,
-            })
+            }
         });
         samples.collect()
     }
 
+    /// For each fetch or commit of a group that `keep` selects, the lag of its partitions.
+    pub(super) fn of_exchanges(&mut self, group: &str, keep: ExchangeFilter<'_>) -> Vec<Sample> {
+        let history = self.history;
+        let mut samples = BTreeMap::new();
+        for partition in self.partitions(group) {
+            let (positions, last_active) = self.positions(group, partition);
+            let commits = history.offsets().commits(group, partition);
+            let stated = self.fetched(group, partition).chain(commits).map(|position| position.n);
+            let numbers = BTreeSet::from_iter(stated).into_iter();
+            let exchanges = numbers.filter_map(|n| history.index.exchange(n as usize));
+            let ends = self.ends(group, partition, last_active);
+            for exchange in exchanges.filter(|exchange| keep(exchange)) {
+                let (n, time) =
+                    (exchange.n, exchange.response.map_or(exchange.time(), |it| it.last_time));
+                let at = latest(&positions, time).map(|position| Position { time, ..position });
+                if let Some(own) = at.and_then(|at| ends.sample(at)) {
+                    let empty =
+                        Sample { start: time, end: time, value: 0, height: 0, n, request: None };
+                    let total = samples.entry(n).or_insert(empty);
+                    total.value = total.value.saturating_add(own.lag);
+                    if own.delay > OVERDUE {
+                        total.height = total.height.saturating_add(own.lag);
+                    }
+                }
+            }
+        }
+        samples.into_values().collect()
+    }
+
+    /// The partitions that a group commits or fetches.
+    fn partitions(&self, group: &str) -> BTreeSet<Partition> {
+        let committed = self.history.offsets().committed.get(group).into_iter();
+        let fetched = self.history.fetch_attribution().fetches.get(group).into_iter();
+        committed
+            .flat_map(|it| it.keys())
+            .chain(fetched.flat_map(|it| it.keys()))
+            .copied()
+            .collect()
+    }
+
+    /// The end of a partition's log, with the isolation level that a group has at `time`.
+    fn ends(&mut self, group: &str, partition: Partition, time: i64) -> &LogEnds {
+        let (offsets, attribution) = (self.history.offsets(), self.history.fetch_attribution());
+        let fetcher = attribution.fetcher(offsets, group, partition, time);
+        let is_read_committed = fetcher.is_some_and(|fetcher| fetcher.is_read_committed);
+        let logs = self.logs.get(&partition).map_or(&[][..], Vec::as_slice);
+        let ends = self.ends.entry((partition, is_read_committed));
+        ends.or_insert_with(|| LogEnds::of(logs, is_read_committed))
+    }
+
+    /// The offsets from which a group fetches a partition.
+    fn fetched(&self, group: &str, partition: Partition) -> impl Iterator<Item = &Position> {
+        let fetched = &self.history.offsets().fetched;
+        let connections = self.history.fetch_attribution().fetches_of(group, partition).iter();
+        connections.filter_map(move |&(_, n)| fetched.get(&(n, partition))).flatten()
+    }
+
     /// A group's offsets in a partition in time order, and the time of its last fetch or commit
     /// there.
-    fn positions(
-        &self,
-        group: &str,
-        partition: Partition,
-        is_kept: &impl Fn(&Position) -> bool,
-    ) -> (Vec<Position>, i64) {
+    fn positions(&self, group: &str, partition: Partition) -> (Vec<Position>, i64) {
         let offsets = self.history.offsets();
-        let attribution = self.history.fetch_attribution();
-        let connections = attribution.fetches_of(group, partition).iter();
-        let fetched = connections.filter_map(|&(_, n)| offsets.fetched.get(&(n, partition)));
-        let mut positions: Vec<_> = fetched.flatten().copied().collect();
+        let mut positions = Vec::from_iter(self.fetched(group, partition).copied());
         positions.sort_by_key(|position| position.time);
         let commits = offsets.commits(group, partition);
         let latest = positions.last().into_iter().chain(commits.last());
         let last_active = latest.map(|position| position.time).max();
-        if let Some(first) = commits.first()
-            && commits.iter().any(is_kept)
-        {
+        if let Some(first) = commits.first() {
             positions.retain(|fetch| fetch.time < first.time && fetch.offset <= first.offset);
             positions.extend(commits);
         }
@@ -134,36 +168,29 @@ fn add_steps(
     positions: &[Position],
     ends: &LogEnds,
     until: i64,
-    is_kept: &impl Fn(&Position) -> bool,
 ) {
-    // Once a consumer has fallen silent, only the exchanges of others can show its lag.
-    let silent_from = positions.last().map_or(i64::MAX, |last| last.time);
-    let is_shown = |end: &&Position| end.time > silent_from || is_kept(end);
-    let mut previous = Step::default();
+    let first_after = |positions: &[Position], time: i64| {
+        let later = positions.get(positions.partition_point(|position| position.time <= time));
+        later.map(|position| position.time)
+    };
+    let mut lag = 0;
+    let mut overdue = 0;
     let mut next = positions.first().map(|first| first.time);
     while let Some(change) = next.filter(|&change| change <= until) {
         let slot = slots.cell_at(change);
         let time = (slots.start_of(slot + 1) - 1).min(until).max(change);
-        let now = latest(positions, time).filter(is_kept).and_then(|stated| {
-            let sample = ends.sample(Position { time, ..stated })?;
-            let overdue = if sample.delay > OVERDUE { sample.lag } else { 0 };
-            Some(Step { lag: sample.lag, overdue, stated: Some((stated.time, stated.n)) })
-        });
-        if now.is_some() || previous.stated.is_some() {
-            let now = now.unwrap_or_default();
+        if let Some(stated) = latest(positions, time)
+            && let Some(sample) = ends.sample(Position { time, ..stated })
+        {
+            let now_overdue = if sample.delay > OVERDUE { sample.lag } else { 0 };
             let step = steps.entry(slot).or_default();
-            step.lag = step.lag.saturating_add(now.lag - previous.lag);
-            step.overdue = step.overdue.saturating_add(now.overdue - previous.overdue);
-            step.stated = step.stated.max(now.stated);
-            previous = now;
+            step.lag = step.lag.saturating_add(sample.lag - lag);
+            step.overdue = step.overdue.saturating_add(now_overdue - overdue);
+            step.stated = step.stated.max((stated.time, stated.n));
+            lag = sample.lag;
+            overdue = now_overdue;
         }
-        let moved = after(positions, time).first().map(|position| position.time);
-        let sooner = |end: &&Position| moved.is_none_or(|moved| end.time < moved);
-        let grown = after(&ends.0, time).iter().take_while(sooner).find(is_shown);
-        next = grown.map(|end| end.time).or(moved);
+        let changes = [first_after(positions, time), first_after(&ends.0, time)];
+        next = changes.into_iter().flatten().min();
     }
-}
-
-fn after(positions: &[Position], time: i64) -> &[Position] {
-    positions.get(positions.partition_point(|position| position.time <= time)..).unwrap_or_default()
 }

@@ -14,6 +14,7 @@ mod selection;
 mod waits;
 
 pub(crate) use axis::Axis;
+pub(crate) use lag::LagScope;
 pub(crate) use lane::{CellValue, Lane, LaneId, Mark, MarkKind, Sample};
 pub(crate) use selection::Selection;
 

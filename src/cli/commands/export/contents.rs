@@ -2,8 +2,9 @@
 
 use std::collections::HashSet;
 
-use crate::analysis::check::{Entry, Evidence, Extent, Options, Place, Pointer, places};
+use crate::analysis::check::{Entry, Evidence, Place, Pointer, places};
 use crate::analysis::query::Filter;
+use crate::analysis::stats::timeline::LagScope;
 use crate::output::render::html::{self, Overview};
 use crate::source::session::{Exchange, Index, Session};
 
@@ -73,9 +74,6 @@ impl Contents {
     }
 }
 
-pub(super) const CHECK_OPTIONS: Options =
-    Options { extent: Extent::First(html::LISTED_EVIDENCE), slow: None };
-
 /// The activity of the exchanges with these numbers, and their findings unless `entries` are given.
 pub(super) fn overview(
     session: &Session,
@@ -83,6 +81,7 @@ pub(super) fn overview(
     numbers: &[usize],
     filter: Option<&Filter>,
     entries: Option<Vec<Entry>>,
+    lag_scope: LagScope,
 ) -> Overview {
     let mut is_selected = vec![false; index.len() + 1];
     for &n in numbers {
@@ -93,7 +92,7 @@ pub(super) fn overview(
     let keep = |exchange: &Exchange| is_selected.get(exchange.n as usize) == Some(&true);
     let exchanges = numbers.iter().filter_map(|&n| index.exchange(n));
     let focus = filter.map_or_default(|filter| filter.focus(session, index));
-    Overview::of(session, index, exchanges, &keep, &focus, entries, CHECK_OPTIONS)
+    Overview::of(session, index, exchanges, &keep, &focus, entries, lag_scope)
 }
 
 /// The places of the listed evidence that is a TCP segment.

@@ -18,7 +18,10 @@ use crate::analysis::history::{
 };
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{Filter, Matches};
-use crate::analysis::stats::{encrypted, timeline::Timeline};
+use crate::analysis::stats::{
+    encrypted,
+    timeline::{LagScope, Timeline},
+};
 use crate::cli::{
     Outcome,
     args::{StatsArgs, StatsBy},
@@ -201,7 +204,7 @@ fn print_timeline(
     let endings = Endings::of(session, index);
     let focus = scope.filter.map_or_default(|filter| filter.focus(session, index));
     let (entries, history) = check_with_history(session, index, &endings, keep, &focus, options);
-    let timeline = Timeline::of(&history, keep, spans(&entries));
+    let timeline = Timeline::of(&history, keep, spans(&entries), LagScope::Group);
     match &timeline {
         None if index.is_empty() => output.note(&session.explain_no_exchanges()),
         None => output.note("all exchanges have the same timestamp, so there are no lanes"),

@@ -7,7 +7,12 @@ use crate::analysis::check::{
     ClusterSummary, Coverage, Entry, Extent, Options, check_beside, timeline::spans, verdicts,
 };
 use crate::analysis::history::{History, brokers::BrokerEvent, endings::Endings, groups::Group};
-use crate::analysis::stats::{GroupOffsets, clients::Clients, group_offsets, timeline::Timeline};
+use crate::analysis::stats::{
+    GroupOffsets,
+    clients::Clients,
+    group_offsets,
+    timeline::{LagScope, Timeline},
+};
 use crate::analysis::trouble::Correction;
 use crate::output::render::{clients::RowAccounts, cluster_lines};
 use crate::source::session::Exchange;
@@ -74,12 +79,13 @@ impl Findings {
         let focus = input.filter.map_or_default(|filter| filter.focus(session, index));
         let (entries, history) =
             check_beside(session, index, endings, keep, &focus, options, beside);
-        let timeline = Timeline::of(&history, keep, spans(&entries)).map(|mut timeline| {
-            // Each span must have the index of its row, and routine notes share the last row.
-            let mut entries = entries.iter();
-            timeline.spans.retain(|_| entries.next().is_some_and(|entry| !entry.is_routine()));
-            timeline
-        });
+        let timeline =
+            Timeline::of(&history, keep, spans(&entries), LagScope::Group).map(|mut timeline| {
+                // Each span must have the index of its row, and routine notes share the last row.
+                let mut entries = entries.iter();
+                timeline.spans.retain(|_| entries.next().is_some_and(|entry| !entry.is_routine()));
+                timeline
+            });
         let coverage = Coverage::of(&history);
         let summary = ClusterSummary::of(&history, keep, &focus);
         let (cluster, events) = (cluster_lines(&summary, Extent::All), summary.events);

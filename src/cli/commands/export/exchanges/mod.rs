@@ -14,10 +14,7 @@ use std::{
 use anyhow::Context;
 
 use super::{
-    contents::{self},
-    document::Markup,
-    finding::SelectedFinding,
-    parquet, pcap, print_redaction, source_name,
+    document::Markup, finding::SelectedFinding, parquet, pcap, print_redaction, source_name,
     target::Target,
 };
 use crate::analysis::check::{Differences, Entry, check_redacted};
@@ -37,7 +34,9 @@ use crate::cli::{
 use crate::files;
 use crate::message::redact::RedactionReport;
 use crate::message::tree::{Secrecy, TreeBudget};
-use crate::output::render::{ColumnCsv, ColumnLine, ExchangeJson, ParquetColumns, write_json};
+use crate::output::render::{
+    ColumnCsv, ColumnLine, ExchangeJson, ParquetColumns, html, write_json,
+};
 use crate::parallel::write_in_order;
 use crate::protocol::event::counted;
 use crate::protocol::schema::{Catalogue, Direction};
@@ -149,7 +148,7 @@ pub(super) fn run(
             let index = session.index();
             let focus = filter.map_or_default(|filter| filter.focus(&session, &index));
             redacted_findings =
-                Some(check_redacted(&session, &numbers, focus, contents::CHECK_OPTIONS)?);
+                Some(check_redacted(&session, &numbers, focus, html::CHECK_OPTIONS)?);
         }
         let (unconfirmed, n_selected) = (unconfirmed_exchanges(&session, &|| false), numbers.len());
         numbers.retain(|n| !unconfirmed.contains(n));

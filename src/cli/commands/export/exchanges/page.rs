@@ -5,6 +5,7 @@ use std::{collections::BTreeSet, fmt, iter, slice};
 use super::{SelectedExchanges, head, is_single_page};
 use crate::analysis::check::{Differences, kinds};
 use crate::analysis::query::columns;
+use crate::analysis::stats::timeline::LagScope;
 use crate::analysis::trouble::Verdicts;
 use crate::cli::commands::export::{
     contents::{self, Contents},
@@ -47,8 +48,10 @@ impl SelectedExchanges<'_> {
         {
             return self.single_page(markup, name, &index, exchange, output);
         }
-        let overview = (format == ExportFormat::Html)
-            .then(|| contents::overview(self.session, &index, numbers, self.filter, entries));
+        let lag_scope = if self.finding.is_some() { LagScope::Exchanges } else { LagScope::Group };
+        let overview = (format == ExportFormat::Html).then(|| {
+            contents::overview(self.session, &index, numbers, self.filter, entries, lag_scope)
+        });
         let findings = overview.as_ref().map_or(&[][..], |overview| &overview.entries);
         let preferred = match (&self.finding, self.args.messages) {
             (Some(finding), _) => slice::from_ref(&finding.entry),

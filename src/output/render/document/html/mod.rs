@@ -26,14 +26,13 @@ mod wire;
 pub(crate) use budget::{Budget, Demand, Limit};
 pub use code::code;
 pub(crate) use evidence::{
-    CitedFields, EvidenceLinks, LISTED_EVIDENCE, cited_fields, listed_evidence, listed_exchanges,
-    message_anchor,
+    CitedFields, EvidenceLinks, cited_fields, listed_evidence, listed_exchanges, message_anchor,
 };
 pub(crate) use exchanges::{Fold, ListRow, exchange_table, row_anchor};
 pub use facts::{facts, note};
 pub use message::message;
 pub(crate) use message::{limited_message, reference_message};
-pub(crate) use overview::Overview;
+pub(crate) use overview::{CHECK_OPTIONS, Overview};
 pub(crate) use problem_summary::ProblemSummary;
 pub use wire::wire;
 

@@ -3,7 +3,7 @@
 use std::fmt::{self, Write};
 
 use super::{
-    evidence::{EvidenceLinks, ResolvedLinks},
+    evidence::{EvidenceLinks, LISTED_EVIDENCE, ResolvedLinks},
     severity_class,
     timeline::{Anchor, Figures, linked},
 };
@@ -14,7 +14,7 @@ use crate::analysis::history::{ExchangeFilter, History, endings::Endings, focus:
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted};
 use crate::analysis::stats::{
     Count, Interval, activity,
-    timeline::{Axis, Timeline},
+    timeline::{Axis, LagScope, Timeline},
 };
 use crate::analysis::trouble::Verdicts;
 use crate::output::render::{
@@ -26,6 +26,10 @@ use crate::source::session::{Exchange, Index, Session};
 /// The number of cells of the time axis.
 const N_CELLS: usize = 100;
 
+/// How the findings of a report are checked.
+pub(crate) const CHECK_OPTIONS: Options =
+    Options { extent: Extent::First(LISTED_EVIDENCE), slow: None };
+
 /// What an exported capture opens with.
 pub(crate) struct Overview {
     pub(crate) entries: Vec<Entry>,
@@ -36,6 +40,7 @@ pub(crate) struct Overview {
 
 struct Charts {
     timeline: Timeline,
+    lag_scope: LagScope,
     axis: Axis,
     intervals: Vec<Interval>,
 }
@@ -49,16 +54,16 @@ impl Overview {
         keep: ExchangeFilter<'_>,
         focus: &Focus<'_>,
         entries: Option<Vec<Entry>>,
-        options: Options,
+        lag_scope: LagScope,
     ) -> Overview {
         let endings = Endings::of(session, index);
         let (entries, history) = match entries {
-            None => check_with_history(session, index, &endings, keep, focus, options),
+            None => check_with_history(session, index, &endings, keep, focus, CHECK_OPTIONS),
             Some(entries) => (entries, History::new(session, index, &endings)),
         };
-        let charts = Timeline::of(&history, keep, spans(&entries)).map(|timeline| {
+        let charts = Timeline::of(&history, keep, spans(&entries), lag_scope).map(|timeline| {
             let axis = Axis::covering(timeline.period, N_CELLS);
-            Charts { timeline, axis, intervals: activity(index, exchanges, &axis) }
+            Charts { timeline, lag_scope, axis, intervals: activity(index, exchanges, &axis) }
         });
         Overview { verdicts: verdicts(&history, &entries), entries, charts }
     }
@@ -152,12 +157,20 @@ impl Charts {
         for series in &SERIES {
             self.write_series(&mut figures, series)?;
         }
+        let lag = match self.lag_scope {
+            LagScope::Group => {
+                "the lag of all their partitions, to which other exchanges contribute"
+            }
+            LagScope::Exchanges => {
+                "the lag of only those partitions that each fetch or commit names"
+            }
+        };
         writeln!(
             figures.out,
             "<p>The charts cover the exported exchanges. Brokers and clients show the longest \
              unintended wait, which is the latency without long polls, joins and throttling; groups \
-             show lag. The resolution is {}. Each wait, lag and count links to an exchange, and the \
-             peak is on the right. The capture is incomplete where a lane is shaded.</p></section>",
+             show {lag}. The resolution is {}. Each wait, lag and count links to an exchange, and \
+             the peak is on the right. The capture is incomplete where a lane is shaded.</p></section>",
             latency_text(axis.step),
         )
     }

@@ -129,7 +129,7 @@ impl Figures<'_> {
         }
         let mut peak = wording::peak_text(&readings);
         // A bare duration would be read as the latency, which the list of exchanges shows.
-        if !lane.id.is_group() && !peak.is_empty() {
+        if readings.iter().filter_map(|it| it.largest).any(|sample| sample.request.is_some()) {
             peak.push_str(" unintended wait");
         }
         self.close(&peak)

@@ -44,6 +44,8 @@
       if (query && this.otherNames.includes(query)) return this.result(1);
       const message = this.matchMessage(parseMessage(terms));
       if (message) return message;
+      // "error" and "type" also name fields, but mean the pages about them.
+      if (this.link.pathname.endsWith(`/${query}s.html`)) return this.result(4);
       const fields = this.namedFields(terms);
       const exact = fields.find(({ key }) => key === query);
       if (exact && !this.name.includes(query)) return this.fieldResult(exact, 5);

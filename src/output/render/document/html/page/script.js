@@ -502,6 +502,8 @@
   }
   addEventListener("beforeprint", () => folds.forEach(unfold));
   addEventListener("hashchange", follow);
+  // After Escape has cleared the fragment, Back does not change it.
+  addEventListener("popstate", () => location.hash || follow());
   adopt(document);
   follow();
 })();
