@@ -122,7 +122,7 @@ fn the_lag_of_a_finding_is_that_of_its_exchanges() {
 }
 
 #[test]
-fn the_lag_in_the_fetch_of_a_finding_counts_from_the_last_commit() {
+fn the_lag_of_a_finding_counts_from_the_last_commit() {
     let path = format!("{DIRECTORY}/sarama-4.4.0-unread-records-queue-full.pcap.zst");
     let page = export(&[&path, "--finding", "1", "--format", "html"], "");
     assert!(page.contains("at least 599 records waited"));

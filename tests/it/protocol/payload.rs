@@ -188,7 +188,8 @@ fn the_password_in_the_url_of_a_connect_worker_is_masked() {
     let response = json!({ "ProtocolType": "connect", "Assignment": hex(&assignment) });
     traffic.exchange(1, "worker", ("SyncGroup", 5), &json!({}), &response);
     let shown = traffic.run(&["show", "--filter", "true", "--json"]).stdout;
-    assert_eq!(shown.matches("https://***@w/").count(), 2, "{shown}");
+    assert_eq!(shown.matches("\"secrets_hidden\":true").count(), 2, "{shown}");
+    assert!(!leaks(shown.as_bytes()));
     for format in ["pcap", "html", "json"] {
         assert!(!leaks(&export(&traffic.file(), format, &[]).0), "{format}");
     }

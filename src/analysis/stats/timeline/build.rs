@@ -284,16 +284,16 @@ impl Builder<'_, '_> {
         for id in ids {
             let mut draft = Draft::default();
             let until = troubled.contains(id).then_some(self.period.end);
-            let samples = match scope {
+            let mut samples = match scope {
                 LagScope::Group => lags.of(id, until),
-                LagScope::Exchanges => lags.of_exchanges(id, self.keep),
+                LagScope::Exchanges => lags.of_exchanges(id, until, self.keep),
             };
+            samples.retain(|it| it.end >= self.period.start && it.start <= self.period.end);
+            lags.cite_selected(&mut samples, id, self.keep);
             for sample in samples {
-                if sample.end >= self.period.start && self.is_kept(sample.n) {
-                    let slot = self.slots.cell_at(sample.start);
-                    let largest = draft.samples.entry((slot, true)).or_insert(sample);
-                    *largest = cmp::max_by_key(*largest, sample, |it| it.value);
-                }
+                let slot = self.slots.cell_at(sample.start);
+                let largest = draft.samples.entry((slot, true)).or_insert(sample);
+                *largest = cmp::max_by_key(*largest, sample, |it| it.value);
             }
             let starts = history
                 .fetch_attribution()

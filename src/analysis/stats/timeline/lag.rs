@@ -3,7 +3,10 @@
 //! A partition's lag is the end of its log less the committed offset, as in
 //! `kafka-consumer-groups.sh`. Without commits, it counts from the fetch offset.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    cell::LazyCell,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use foldhash::HashMap;
 
@@ -25,7 +28,7 @@ const OVERDUE: i64 = AUTO_COMMIT_INTERVAL + SECOND;
 pub(crate) enum LagScope {
     /// All of its partitions, at all times.
     Group,
-    /// The partitions in each selected fetch or commit, at the time of its response.
+    /// The partitions in each selected exchange, at the time of its response.
     Exchanges,
 }
 
@@ -86,17 +89,23 @@ impl<'h, 'a> Lags<'h, 'a> {
         samples.collect()
     }
 
-    /// For each fetch or commit of a group that `keep` selects, the lag of its partitions.
-    pub(super) fn of_exchanges(&mut self, group: &str, keep: ExchangeFilter<'_>) -> Vec<Sample> {
-        let history = self.history;
+    /// For each exchange that `keep` selects and that states an offset of the group or the end of a
+    /// log, the lag of those partitions. `troubled_until` is as in [`Self::of`].
+    pub(super) fn of_exchanges(
+        &mut self,
+        group: &str,
+        troubled_until: Option<i64>,
+        keep: ExchangeFilter<'_>,
+    ) -> Vec<Sample> {
+        let index = self.history.index;
         let mut samples = BTreeMap::new();
         for partition in self.partitions(group) {
             let (positions, last_active) = self.positions(group, partition);
-            let commits = history.offsets().commits(group, partition);
-            let stated = self.fetched(group, partition).chain(commits).map(|position| position.n);
-            let numbers = BTreeSet::from_iter(stated).into_iter();
-            let exchanges = numbers.filter_map(|n| history.index.exchange(n as usize));
-            let ends = self.ends(group, partition, last_active);
+            let until = troubled_until.unwrap_or(i64::MIN).max(last_active);
+            let mut numbers = BTreeSet::from_iter(self.stated(group, partition).map(|it| it.n));
+            let ends = self.ends(group, partition, until);
+            numbers.extend(ends.0.iter().filter(|end| end.time <= until).map(|end| end.n));
+            let exchanges = numbers.into_iter().filter_map(|n| index.exchange(n as usize));
             for exchange in exchanges.filter(|exchange| keep(exchange)) {
                 let (n, time) =
                     (exchange.n, exchange.response.map_or(exchange.time(), |it| it.last_time));
@@ -113,6 +122,29 @@ impl<'h, 'a> Lags<'h, 'a> {
             }
         }
         samples.into_values().collect()
+    }
+
+    /// Makes each of `samples` cite a fetch or commit of the group that `keep` selects. None is left
+    /// if it selects none.
+    pub(super) fn cite_selected(
+        &self,
+        samples: &mut Vec<Sample>,
+        group: &str,
+        keep: ExchangeFilter<'_>,
+    ) {
+        let is_kept = |n: u32| self.history.index.exchange(n as usize).is_some_and(|it| keep(&it));
+        let selected = LazyCell::new(|| {
+            let partitions = self.partitions(group).into_iter();
+            let stated = partitions.flat_map(|partition| self.stated(group, partition));
+            BTreeSet::from_iter(stated.filter(|it| is_kept(it.n)).map(|it| (it.time, it.n)))
+        });
+        samples.retain_mut(|sample| {
+            if is_kept(sample.n) {
+                return true;
+            }
+            let earlier = selected.range(..=(sample.start, u32::MAX)).next_back();
+            earlier.or(selected.first()).inspect(|&&(_, n)| sample.n = n).is_some()
+        });
     }
 
     /// The partitions that a group commits or fetches.
@@ -134,6 +166,11 @@ impl<'h, 'a> Lags<'h, 'a> {
         let logs = self.logs.get(&partition).map_or(&[][..], Vec::as_slice);
         let ends = self.ends.entry((partition, is_read_committed));
         ends.or_insert_with(|| LogEnds::of(logs, is_read_committed))
+    }
+
+    /// The offsets that a group fetches or commits in a partition.
+    fn stated(&self, group: &str, partition: Partition) -> impl Iterator<Item = &Position> {
+        self.fetched(group, partition).chain(self.history.offsets().commits(group, partition))
     }
 
     /// The offsets from which a group fetches a partition.

@@ -162,7 +162,7 @@ impl Charts {
                 "the lag of all their partitions, to which other exchanges contribute"
             }
             LagScope::Exchanges => {
-                "the lag of only those partitions that each fetch or commit names"
+                "the lag of only those partitions that each exchange names"
             }
         };
         writeln!(
