@@ -42,6 +42,7 @@ fn the_user_information_and_the_values_of_parameters_are_masked() {
         "${file:${env:DIR}/idp:url};ssl;password=***",
         "<scheme>://***@idp/token",
         "https://***@one,https://***@two",
+        "https://***@one|https://***@two",
         "https://bucket/jwks?X-Amz-Signature=***&key=***",
         "Endpoint=sb://ns/;SharedAccessKeyName=***;SharedAccessKey=***",
         "jdbc:sqlserver://db:1433;user=***;password=***",
@@ -55,7 +56,7 @@ fn the_user_information_and_the_values_of_parameters_are_masked() {
 
 #[test]
 fn a_password_may_have_the_delimiters_of_a_url() {
-    for password in ["a@b", "a://b", "a#b", "a?b", "a;b", "a&b"] {
+    for password in ["a@b", "a://b", "a=b://c", "a#b", "a?b", "a;b", "a&b"] {
         assert_eq!(shown(&format!("https://me:{password}@idp/keys")), ["https://***@idp/keys"; 3]);
         assert_eq!(
             shown(&format!("https://idp?key={password}")).map(|it| it.to_string().contains('b')),

@@ -10,9 +10,10 @@ use super::{HIDDEN, is_credential_config, regex, urls};
 static ASSIGNMENT: LazyLock<Regex> =
     LazyLock::new(|| regex(r#"([\w.-]+)["'`]?\s*[:=]+\s*|--([\w.-]+)\s+"#));
 
-/// A command of curl, up to the password of `-u user:password`.
-static CURL_LOGIN: LazyLock<Regex> =
-    LazyLock::new(|| regex(r"\bcurl\b.*?\s(?:-[a-zA-Z]*[uU]|--(?:proxy-)?user)\s*[^\s:]*:"));
+/// A command of curl with `-u user:password`. The group starts at the user, which may be an API key.
+static CURL_LOGIN: LazyLock<Regex> = LazyLock::new(|| {
+    regex(r"\bcurl\b.*?\s(?:-[a-zA-Z]*[uU]|--(?:proxy-)?user)[\s=]*((?:[^\s:-][^\s:]*)?:)")
+});
 
 /// `text` up to its first credential: a value that is assigned to the name of one, a login, or a secret
 /// part of a URL. Prose does not show where a password ends, so the rest is masked too.
@@ -23,7 +24,7 @@ pub(crate) fn masked(text: &str) -> Cow<'_, str> {
         (is_credential_config(name) || names_credential(name)).then(|| found.get_match().end())
     });
     let in_url = urls::secret_ranges(bytes).first().map(|range| range.start);
-    let in_login = CURL_LOGIN.find(bytes).map(|found| found.end());
+    let in_login = CURL_LOGIN.captures(bytes).and_then(|found| Some(found.get(1)?.start()));
     let first = [assigned, in_url, in_login].into_iter().flatten().min();
     match first.and_then(|at| text.split_at_checked(at)) {
         Some((start, secret)) if !secret.is_empty() => Cow::Owned(format!("{start}{HIDDEN}")),

@@ -61,7 +61,7 @@ fn first_word(text: &[u8]) -> &[u8] {
 fn user_information(urls: &[u8]) -> impl Iterator<Item = Range<usize>> {
     let follows_separator = |&at: &usize| {
         let scheme = urls.get(..at).unwrap_or_default().iter().rev();
-        scheme.take_while(|&&byte| byte != b'/').any(|byte| b",;=".contains(byte))
+        scheme.take_while(|&&byte| byte != b'/').any(|byte| b",;|".contains(byte))
     };
     let mut signs = memmem::find_iter(urls, AFTER_SCHEME);
     let starts = Vec::from_iter(signs.next().into_iter().chain(signs.filter(follows_separator)));

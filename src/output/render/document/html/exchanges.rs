@@ -14,6 +14,9 @@ const MAX_UNWRAPPED_LEN: usize = 18;
 const REPEATED_COLUMNS: [ExchangeField; 3] =
     [ExchangeField::Client, ExchangeField::Topics, ExchangeField::Errors];
 
+/// The default columns that a phone shows before `info`. The section of each exchange has the others.
+const PHONE_COLUMNS: [ExchangeField; 2] = [ExchangeField::N, ExchangeField::Api];
+
 /// With more exchanges than this, their messages are folded.
 const MAX_UNFOLDED_EXCHANGES: usize = 10;
 
@@ -47,8 +50,14 @@ pub(crate) fn exchange_table(
     let defaults = default_columns().into_iter().map(|column| column.heading);
     let has_info = headings.iter().cloned().eq(defaults.chain(["info".to_owned()]));
     let marks = Vec::from_iter(headings.iter().map(|heading| {
-        let is_repeated = REPEATED_COLUMNS.iter().any(|it| it.heading() == heading);
-        if has_info && is_repeated { " data-repeated=\"\"" } else { "" }
+        let is_in = |fields: &[ExchangeField]| fields.iter().any(|it| it.heading() == heading);
+        if !has_info || heading == "info" || is_in(&PHONE_COLUMNS) {
+            ""
+        } else if is_in(&REPEATED_COLUMNS) {
+            " data-repeated=\"\""
+        } else {
+            " data-detail=\"\""
+        }
     }));
     for (head, mark) in headings.iter().zip(&marks) {
         write!(out, "<th scope=\"col\"{mark}>{}</th>", Markup(head))?;
