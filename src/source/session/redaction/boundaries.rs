@@ -5,7 +5,9 @@
 //! has two of these signs: it is matched with its request or response, it starts a TCP segment, it
 //! ends one. A match of two well-formed messages is enough.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
+
+use foldhash::HashMap;
 
 use crate::source::session::rewrite::segments::{Original, segments};
 use crate::source::session::{Connection, Direction, Message, Session, packet_scan::PacketScan};
@@ -16,7 +18,7 @@ type Boundary = (Ends, u32);
 
 /// The numbers of the exchanges with a message that is not confirmed.
 pub(crate) fn unconfirmed_exchanges(session: &Session, stop: &dyn Fn() -> bool) -> HashSet<usize> {
-    let mut wanted = HashSet::new();
+    let mut wanted = foldhash::HashSet::default();
     // Most captures need no look at their segments.
     let doubted = unconfirmed(session, |boundary| {
         wanted.insert(boundary);
@@ -25,7 +27,7 @@ pub(crate) fn unconfirmed_exchanges(session: &Session, stop: &dyn Fn() -> bool) 
     if doubted.is_empty() {
         return doubted;
     }
-    let boundaries: HashSet<Boundary> = segments(session, PacketScan::new(session), stop)
+    let boundaries: foldhash::HashSet<Boundary> = segments(session, PacketScan::new(session), stop)
         .flat_map(|Original { segment, .. }| {
             let len = segment.payload.len.wrapping_add(segment.missing);
             [segment.seq, segment.seq.wrapping_add(len)].map(|seq| (segment.ends(), seq))
@@ -40,7 +42,7 @@ fn unconfirmed(
     mut is_segment_boundary: impl FnMut(Boundary) -> bool,
 ) -> HashSet<usize> {
     // By stream: where the next message starts, if that is certain.
-    let mut next_starts: HashMap<(u32, bool), Option<u32>> = HashMap::new();
+    let mut next_starts: HashMap<(u32, bool), Option<u32>> = HashMap::default();
     let mut unconfirmed = HashSet::new();
     let numbers = session.index().numbers();
     for n in numbers {
