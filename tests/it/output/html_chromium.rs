@@ -300,17 +300,18 @@ seen.push(selection(), bar.hidden, location.hash);
 
 #[test]
 #[ignore = "slow"]
-fn a_phone_shows_each_exchange_without_scrolling_sideways_and_a_legible_grid() {
+fn a_phone_shows_the_api_and_info_of_each_exchange_first_and_a_legible_grid() {
     let steps = r##"
 const list = document.querySelector(".exchanges .scroll");
-seen.push([...list.querySelectorAll("th:not([data-repeated])")].every((it) => it.offsetWidth));
-seen.push(list.scrollWidth <= list.clientWidth);
+const headings = [...list.querySelectorAll("th:not([data-repeated])")];
+const isInView = (it) => it.getBoundingClientRect().right <= list.getBoundingClientRect().right;
+seen.push(headings.filter(isInView).map((it) => it.textContent).join(), headings.every((it) => it.offsetWidth));
 await open("#x36");
 const grid = document.querySelector("#x36 .grid");
 seen.push(parseFloat(getComputedStyle(grid).fontSize) >= 10, grid.scrollWidth <= grid.clientWidth);
 "##;
     if let Some(seen) = in_frame(PHONE, &export(&[SLOW_CONSUMER, "--format", "html"], ""), steps) {
-        assert_eq!(seen, ["true"; 4]);
+        assert_eq!(seen, ["n,API,info", "true", "true", "true"]);
     }
 }
 

@@ -14,7 +14,7 @@ const MAX_UNWRAPPED_LEN: usize = 18;
 const REPEATED_COLUMNS: [ExchangeField; 3] =
     [ExchangeField::Client, ExchangeField::Topics, ExchangeField::Errors];
 
-/// The default columns that a phone shows before `info`. The section of each exchange has the others.
+/// The default columns that a phone shows before `info`. It scrolls sideways to the others.
 const PHONE_COLUMNS: [ExchangeField; 2] = [ExchangeField::N, ExchangeField::Api];
 
 /// With more exchanges than this, their messages are folded.

@@ -161,9 +161,7 @@ impl Charts {
             LagScope::Group => {
                 "the lag of all their partitions, to which other exchanges contribute"
             }
-            LagScope::Exchanges => {
-                "the lag of only those partitions that each exchange names"
-            }
+            LagScope::Exchanges => "the lag of only those partitions that each exchange names",
         };
         writeln!(
             figures.out,
