@@ -41,8 +41,6 @@ fn the_user_information_and_the_values_of_parameters_are_masked() {
         "x=${env:URL}?secret=***",
         "${file:${env:DIR}/idp:url};ssl;password=***",
         "<scheme>://***@idp/token",
-        "https://***@one,https://***@two",
-        "https://***@one|https://***@two",
         "https://bucket/jwks?X-Amz-Signature=***&key=***",
         "Endpoint=sb://ns/;SharedAccessKeyName=***;SharedAccessKey=***",
         "jdbc:sqlserver://db:1433;user=***;password=***",
@@ -56,12 +54,21 @@ fn the_user_information_and_the_values_of_parameters_are_masked() {
 
 #[test]
 fn a_password_may_have_the_delimiters_of_a_url() {
-    for password in ["a@b", "a://b", "a=b://c", "a#b", "a?b", "a;b", "a&b"] {
+    for password in
+        ["a@b", "a://b", "a=b://c", "a,b://c", "a@c|b://c", "a;b://c", "a#b", "a?b", "a;b", "a&b"]
+    {
         assert_eq!(shown(&format!("https://me:{password}@idp/keys")), ["https://***@idp/keys"; 3]);
         assert_eq!(
             shown(&format!("https://idp?key={password}")).map(|it| it.to_string().contains('b')),
             [false; 3]
         );
+    }
+}
+
+#[test]
+fn a_list_of_urls_loses_all_up_to_its_last_user_information() {
+    for list in ["https://a:b@one,https://c:d@two", "https://one|https://c:d@two"] {
+        assert_eq!(shown(list), ["https://***@two"; 3]);
     }
 }
 
@@ -80,6 +87,10 @@ fn a_value_with_a_credential_in_another_form_is_masked_whole() {
         "${LOGIN:svc:***@db}",
         "https://idp/keys?***",
         "https://svc:two ***@idp",
+        "https://svc:a@b ***@idp",
+        "https://idp?key=two ***",
+        "https://idp?id=1&key= ***",
+        "jdbc:sqlserver://db;user=svc;password={two ***}",
         "svc:***@db,https://a:b@idp",
         "${URL}/users/a@example.com/keys?token=***",
     ] {

@@ -49,7 +49,12 @@ pub(crate) fn secret_ranges(value: &[u8]) -> Vec<Range<usize>> {
     };
     let matches = FORMS.iter().flat_map(|form| form.captures_iter(value));
     let has_other_form = matches.filter_map(|it| it.get(1)).any(|it| !is_in_url(it.start()));
-    if has_other_form || in_urls.is_empty() && urls::may_have_credentials(value) {
+    // White space ends a URL, but not a password: `;password=two words`.
+    let may_have_more = match in_urls.first().and_then(|first| value.get(first.start..)) {
+        Some(rest) => rest.trim_ascii_end().iter().any(|&byte| byte <= b' '),
+        None => urls::may_have_credentials(value),
+    };
+    if has_other_form || may_have_more {
         return Vec::from_iter(std::iter::once(0..value.len()));
     }
     in_urls

@@ -16,7 +16,7 @@ pub(crate) fn secret_ranges(text: &[u8]) -> Vec<Range<usize>> {
     let mut at = 0;
     while let Some(start) = text.get(at..).and_then(url_start).map(|len| at + len) {
         let urls = first_word(text.get(start..).unwrap_or_default());
-        let found = user_information(urls).chain(parameter_values(urls));
+        let found = user_information(urls).into_iter().chain(parameter_values(urls));
         ranges.extend(found.filter(|it| !it.is_empty()).map(|it| start + it.start..start + it.end));
         at = start + urls.len();
     }
@@ -56,20 +56,11 @@ fn first_word(text: &[u8]) -> &[u8] {
     text.split(|&byte| byte <= b' ').next().unwrap_or_default()
 }
 
-/// For each URL of a list, all between its scheme and its last `@`. People write `@`, `/` and even `://` in
-/// a password without escaping them, so a further URL starts only after a separator.
-fn user_information(urls: &[u8]) -> impl Iterator<Item = Range<usize>> {
-    let follows_separator = |&at: &usize| {
-        let scheme = urls.get(..at).unwrap_or_default().iter().rev();
-        scheme.take_while(|&&byte| byte != b'/').any(|byte| b",;|".contains(byte))
-    };
-    let mut signs = memmem::find_iter(urls, AFTER_SCHEME);
-    let starts = Vec::from_iter(signs.next().into_iter().chain(signs.filter(follows_separator)));
-    let ends = starts.clone().into_iter().skip(1).chain([urls.len()]);
-    starts.into_iter().zip(ends).filter_map(|(at, end)| {
-        let start = at + AFTER_SCHEME.len();
-        Some(start..start + memrchr(b'@', urls.get(start..end)?)?)
-    })
+/// All between the first scheme and the last `@`. People write `@`, `/`, `,` and even `://` in a password
+/// without escaping them, so nothing shows where the next URL of a list starts.
+fn user_information(urls: &[u8]) -> Option<Range<usize>> {
+    let start = memmem::find(urls, AFTER_SCHEME)? + AFTER_SCHEME.len();
+    Some(start..memrchr(b'@', urls)?)
 }
 
 /// The values in a query or a fragment, or in JDBC's `;name=value`. What has no name may be the rest of the
