@@ -78,14 +78,23 @@ pub(super) fn in_stray_metadata_records(tree: &Tree, log: Log) -> Vec<Span> {
 }
 
 /// The runs of leaves that may hide a metadata record: all but intact batches and the records of other
-/// topics. A run continues after a damaged batch, whose length may be wrong.
+/// topics. A run continues after a damaged batch, whose length may be wrong. A gap alone casts no doubt on
+/// the fields after the records.
 fn doubtful_runs(tree: &Tree, mut log: Log) -> Vec<Span> {
+    let has_only_gaps = tree.has_gaps() && !is_malformed(tree, NodeId::ROOT);
+    let mut records_end = None;
     let mut runs = Vec::new();
     let mut open: Option<Span> = None;
     let mut skipped_until = 0;
     for (id, entry) in tree.nodes().zip(&tree.entries) {
         if id.0 < skipped_until {
             continue;
+        }
+        if records_end == Some(id.0) {
+            runs.extend(open.take());
+        }
+        if has_only_gaps && entry.node.role == Role::Records {
+            records_end = Some(entry.end);
         }
         log = log.after(tree, id);
         let is_skipped = match entry.node.role {

@@ -35,6 +35,17 @@ fn no_lost_packet_reveals_a_secret_or_changes_the_story_of_the_export() {
     }
 }
 
+/// Only some lengths leave the start of the config, and then the fields after its batch.
+#[test]
+#[ignore = "slow"]
+fn the_mask_of_a_cut_config_record_ends_with_the_records() {
+    let mut planted = plant(Damage::None);
+    planted.retain(|it| it.kind.ends_with("config record"));
+    for len in 31..36 {
+        lose_each_packet(&planted, len);
+    }
+}
+
 #[test]
 #[ignore = "slow"]
 fn no_lost_packet_reveals_a_part_of_a_private_key_or_a_trace() {
