@@ -78,6 +78,7 @@ fn a_value_with_a_credential_in_another_form_is_masked_whole() {
     for form in [
         "jdbc:oracle:thin:svc/***@db:1521/orders",
         "svc:***@db",
+        "0123456789abcdef***@ingest.example.com",
         "jdbc:db2://db:50000/orders:password=***",
         "idp/keys?token=***",
         "{\"password\":\"***==\"}",
@@ -118,6 +119,7 @@ fn values_that_resemble_credentials_stay_readable() {
         "/opt/homebrew/var/kafka@3/data,/mnt/disk@2",
         "/opt/kafka@3/core/*:/opt/s3/*",
         "./certs/al@corp.jks",
+        "kafka-broker-production@payments.iam.example.com",
         "file:/home/al@corp.com/k.jks",
         "client_id=secret-service,client_software_name=java",
         "RULE:[2:$1@$0](.*@EXAMPLE.COM)s/@.*//,RULE:[1:$1@$0](.*)s/:.*://,RULE:[1:$1@$0],DEFAULT",

@@ -27,12 +27,14 @@ static HARMLESS: LazyLock<Regex> = LazyLock::new(|| {
 });
 
 /// The forms of a credential. The group of each is one byte of the secret.
-static FORMS: LazyLock<[Regex; 3]> = LazyLock::new(|| {
+static FORMS: LazyLock<[Regex; 4]> = LazyLock::new(|| {
     let words = CREDENTIAL_WORDS.join("|");
     let user_information = r"[:/].*?(.)@";
+    // A token in place of a login. The words of a mail address are shorter.
+    let token = r"\w{15}(\w)@";
     let parameter = r"[?&;#][\w.%-]+=([^\s&;])";
     let assignment = &format!(r#"(?i:{words})(?:[^=,]*=|[\w.-]*(?:["']\s*:|:\s))\s*(.?)"#);
-    [user_information, parameter, assignment].map(regex)
+    [user_information, token, parameter, assignment].map(regex)
 });
 
 /// The secret parts of the URLs in `value`, or all of it if it has a credential in another form, such as
