@@ -90,22 +90,27 @@ fn every_recording_reads_back() {
 #[ignore = "slow"]
 fn every_layout_and_example_reads_back() {
     for plan in sweep::sample(api_plans(Direction::Request).collect(), 60, &mut Random(12)) {
-        let (api, version) = (plan.name.strip_suffix("Request").unwrap(), plan.version.to_string());
         for command in ["layout", "example"] {
-            let text = printed(&[command, api, &version]);
-            let items = decoded_items(&["--show-secrets"], &text);
-            let types = items.iter().filter(|it| !it["api"].is_null());
-            let types =
-                Vec::from_iter(types.map(|it| json!([it["kind"], it["api"], it["version"]])));
-            let expected = ["request", "response"].map(|kind| json!([kind, api, plan.version]));
-            assert_eq!(types, expected, "{command} {api} {version}");
-            assert!(items.len() == 2 || text.contains(" ** "), "{command} {api} {version}");
-            assert!(
-                !kafscope(&["decode"], &text).stderr.contains("skipped"),
-                "{command} {api} {version}"
-            );
+            assert_reads_back(command, plan.name.strip_suffix("Request").unwrap(), plan.version);
         }
     }
+}
+
+#[test]
+fn the_single_offsets_of_a_legend_are_no_message() {
+    assert_reads_back("layout", "Metadata", 9);
+    assert_reads_back("layout", "BrokerRegistration", 0);
+}
+
+fn assert_reads_back(command: &str, api: &str, version: i16) {
+    let text = printed(&[command, api, &version.to_string()]);
+    let items = decoded_items(&["--show-secrets"], &text);
+    let types = items.iter().filter(|it| !it["api"].is_null());
+    let types = Vec::from_iter(types.map(|it| json!([it["kind"], it["api"], it["version"]])));
+    let expected = ["request", "response"].map(|kind| json!([kind, api, version]));
+    assert_eq!(types, expected, "{command} {api} {version}");
+    assert!(items.len() == 2 || text.contains(" ** "), "{command} {api} {version}");
+    assert!(!kafscope(&["decode"], &text).stderr.contains("skipped"), "{command} {api} {version}");
 }
 
 fn a_lone_response_reads_back_in_any_width(n_rounds: usize) {

@@ -72,13 +72,16 @@ impl<'t> Line<'t> {
     }
 
     /// Whether it has hex that starts like a message. kafscope prints that only in a row of a tree, or
-    /// after an offset.
+    /// after an offset. Ascending offsets, such as `0008 0018 0041 0046`, are the single bytes of a legend.
     pub(super) fn has_message(&self) -> bool {
         let words = Vec::from_iter(self.words().map(|(_, word)| word));
         let is_message = |run: &[&[u8]]| {
             let has_offset = matches!(run, [first, [_, _], ..] if offset(first).is_some());
             let digits = run.concat();
-            !has_offset && digits.starts_with(b"00") && digits.len() >= MIN_MESSAGE_DIGITS
+            !has_offset
+                && digits.starts_with(b"00")
+                && digits.len() >= MIN_MESSAGE_DIGITS
+                && !are_ascending_offsets(run)
         };
         !words.iter().any(|word| word.starts_with(b"[0x") || *word == b"+--")
             && words.split(|word| !word.iter().all(u8::is_ascii_hexdigit)).any(is_message)
@@ -101,6 +104,12 @@ impl<'t> Line<'t> {
         let mut from_range = self.words().map(|(_, word)| word).skip_while(|word| !is_range(word));
         self.has_words(&["■"]) || from_range.next().is_some() && !from_range.any(is_data)
     }
+}
+
+/// A group of eight digits is data, because no legend has offsets that large.
+fn are_ascending_offsets(words: &[&[u8]]) -> bool {
+    let is_offset = |word: &&[u8]| (MIN_OFFSET_DIGITS..8).contains(&word.len());
+    words.iter().all(is_offset) && words.is_sorted_by(|a, b| offset(a) < offset(b))
 }
 
 /// The value of an offset such as `0010`.
