@@ -48,7 +48,7 @@ pub const SHAPES: [Shape; 10] = [
         n: 1_000,
         write: evicted_groups,
     },
-    Shape { name: "long-names", operation: Operation::ShortNames, n: 5_000, write: long_names },
+    Shape { name: "long-names", operation: Operation::ShortNames, n: 2_500, write: long_names },
 ];
 
 impl Shape {
