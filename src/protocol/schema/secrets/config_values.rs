@@ -30,10 +30,10 @@ static HARMLESS: LazyLock<Regex> = LazyLock::new(|| {
 static FORMS: LazyLock<[Regex; 4]> = LazyLock::new(|| {
     let words = CREDENTIAL_WORDS.join("|");
     let user_information = r"[:/].*?(.)@";
-    // A token in place of a login. The words of a mail address are shorter.
-    let token = r"\w{15}(\w)@";
+    // A token in place of a login. A long word of a mail address rarely has an early digit or capital.
+    let token = r"[[:alnum:]]([0-9A-Z])[[:alnum:]]{14,}=*@";
     let parameter = r"[?&;#][\w.%-]+=([^\s&;])";
-    let assignment = &format!(r#"(?i:{words})(?:[^=,]*=|[\w.-]*(?:["']\s*:|:\s))\s*(.?)"#);
+    let assignment = &format!(r#"(?i:{words}|pwd)(?:[^=,]*=|[\w.-]*(?:["']\s*:|:\s))\s*(.?)"#);
     [user_information, token, parameter, assignment].map(regex)
 });
 
