@@ -61,6 +61,14 @@ fn every_recording_reads_back() {
         for _ in 0..sweep::size(1, 20).min(numbers.len()) {
             let n = numbers[random.below(numbers.len())];
             let exact = kafscope(&["show", &path, n, "--hex"], "");
+            // A response that its client aborted has no exact bytes, and reads back with its gap.
+            if exact.stderr.contains("bytes that were not captured") {
+                let shown = printed(&["show", &path, n]);
+                assert_eq!(messages(&shown).len(), 2, "{name} {n}");
+                let remarks = kafscope(&["decode"], &shown).stderr;
+                assert!(remarks.contains("bytes are missing here"), "{name} {n}: {remarks}");
+                continue;
+            }
             if exact.status != 0 {
                 assert!(exact.stderr.contains("secret"), "{name} {n}: {}", exact.stderr);
                 continue;
