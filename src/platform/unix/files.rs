@@ -10,10 +10,7 @@ use std::{
     path::Path,
 };
 
-use rustix::{
-    fs::Mode,
-    process::{Resource, Rlimit, getrlimit, setrlimit},
-};
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use crate::platform::FileId;
 
@@ -55,7 +52,7 @@ pub(crate) fn duplicate(stream: impl AsFd) -> io::Result<File> {
 pub(crate) fn create_unnamed(_directory: &Path) -> io::Result<File> {
     #[cfg(target_os = "linux")]
     {
-        use rustix::fs::OFlags;
+        use rustix::fs::{Mode, OFlags};
         let flags = OFlags::TMPFILE | OFlags::RDWR | OFlags::CLOEXEC;
         let mode = Mode::from_raw_mode(NEW_FILE_MODE.into());
         Ok(rustix::fs::open(_directory, flags, mode)?.into())
