@@ -131,7 +131,7 @@ def check_tui(windows: Installed) -> None:
     command = shlex.join([*map(str, windows.command), r"samples\cluster.pcap.zst"])
     tmux("new-session", "-d", "-x", "120", "-y", "40", f"{command}; echo status $?; sleep 60")
     try:
-        wait_for(r"samples\cluster.pcap.zst: exchange 1 of 74", "0000  00 00 00 2f 00 12 00 05")
+        wait_for(" cluster.pcap.zst: exchange 1 of 74", "0000  00 00 00 2f 00 12 00 05")
         tmux("send-keys", "M")
         wait_for("exchange 74 of 74")
         tmux("send-keys", "f")
