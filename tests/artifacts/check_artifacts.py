@@ -105,7 +105,9 @@ def compare_json(other: Installed, linux: Installed) -> None:
     for line in lines:
         ours, theirs = other.run(*line.split()), linux.run(*line.split())
         expect("decode" in line or theirs[0] in (0, 1), f"`{line}` fails: {theirs[2]}")
-        expect(ours[:2] == theirs[:2], f"{other.name}: `{line}` differs from Linux: {ours[2]}")
+        results = [f"status {it[0]} and {len(it[1])} characters" for it in (ours, theirs)]
+        failure = f"{other.name}: `{line}` gives {results[0]}, but Linux {results[1]}: {ours[2]}"
+        expect(ours[:2] == theirs[:2], failure)
         n_bytes += len(ours[1])
     print(f"{other.name}: {n_bytes} bytes of JSON from {len(lines)} commands, as on x86-64 Linux")
 
