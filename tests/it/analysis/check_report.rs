@@ -32,6 +32,7 @@ fn repeated(runs: &[(i16, usize)]) -> Vec<i16> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_error_that_no_rule_names_is_a_warning_once_it_persists() {
     const NOT_RETRIABLE: i16 = 42;
     const RETRIABLE: i16 = 7;

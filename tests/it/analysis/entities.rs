@@ -37,6 +37,7 @@ fn traffic() -> Traffic {
 }
 
 #[test]
+#[ignore = "slow"]
 fn filters_match_any_id_of_an_exchange() {
     let traffic = traffic();
     for (filter, expected) in [

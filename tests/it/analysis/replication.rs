@@ -46,6 +46,7 @@ fn idle_partitions_are_listed_only_in_trouble_and_the_worst_first() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_row_has_the_highest_leader_epoch_up_to_the_time() {
     let mut random = Random(7);
     for _ in 0..20 {

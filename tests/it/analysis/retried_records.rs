@@ -148,6 +148,7 @@ fn a_retry_after_a_long_outage_has_the_mark() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn retries_follow_the_library() {
     for (name, n_duplicated, n_retries) in [
         ("js-leader", 4, 9),

@@ -191,6 +191,7 @@ fn flat_lanes_are_folded_unless_all_are_asked_for() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_filter_crops_the_lag_of_a_group_but_does_not_lower_it() {
     let path = format!("{DIRECTORY}/sarama-4.4.0-unread-records-queue-full.pcap.zst");
     let peak = |flags: &[&str]| {

@@ -36,6 +36,7 @@ fn transactions_and_producers_are_the_same_in_both_clusters() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_broker_with_a_host_name_belongs_to_the_cluster_of_its_clients() {
     let mut recording = Recording::read("java-4.4.0-producer-fenced-three-nodes.pcap.zst");
     recording.replace("127.0.0.1", "kafka.lab");

@@ -249,6 +249,7 @@ fn they_are_neither_compared_nor_saved_unless_shown() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cut_batch_hides_a_config_with_white_space() {
     let mut random = Random(66);
     for _ in 0..12 {

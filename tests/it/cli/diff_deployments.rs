@@ -60,6 +60,7 @@ fn values(traffic: &Traffic, change: &str) -> Json {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_setting_is_replaced_whenever_the_restart_is() {
     for restart_tick in [100, 299, 330, 500] {
         let mut tick = 0;
@@ -221,6 +222,7 @@ fn cut(capture: &[u8], keep: impl Fn(&[u8]) -> usize) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_is_not_captured_is_no_difference() {
     let whole = zstd::decode_all(&fs::read("samples/slow-consumer.pcap.zst").unwrap()[..]).unwrap();
     let directory = tempfile::tempdir().unwrap();
@@ -318,6 +320,7 @@ fn what_both_cut_messages_have_is_compared() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_setting_is_replaced_whenever_the_new_host_comes() {
     for first_tick in [20, 200, 290, 310] {
         let mut tick = 0;

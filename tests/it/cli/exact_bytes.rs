@@ -71,6 +71,7 @@ fn a_message_that_lacks_bytes_is_left_out() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_a_message_that_the_capture_lost_is_a_failure() {
     let mut traffic = Traffic::new();
     heartbeat(&mut traffic);

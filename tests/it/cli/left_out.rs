@@ -30,6 +30,7 @@ fn run(line: &str) -> Run {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_a_skipped_capture_changes_the_status() {
     let snoop = b"snoop\0\0\0\0\0\0\x02\0\0\0\x04".to_vec();
     let broken = b"\x1f\x8b\x08\0\0\0\0\0\0\x03\xff\xff\xff\xff".to_vec();

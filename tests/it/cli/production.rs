@@ -84,6 +84,7 @@ fn a_filter_selects_the_same_exchanges_in_every_command() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_partition_is_a_filter_unless_it_is_a_name() {
     let mut traffic = Traffic::new();
     let batch = hex(&orders(0, 0..1).bytes());

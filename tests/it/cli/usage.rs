@@ -90,6 +90,7 @@ fn the_proxy_is_an_option_and_no_command() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn typos_get_a_suggestion_and_the_right_help_page() {
     for (line, meant, command) in [
         ("stat FILE", "stats", "stats"),

@@ -179,6 +179,7 @@ fn descriptors_and_pipes_are_written_not_replaced() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_replaced_file_keeps_its_mode() {
     let dir = Dir::new();
     let mode = |path: &Path| path.metadata().unwrap().permissions().mode() & 0o777;
@@ -240,6 +241,7 @@ fn errors_about_temporary_files_name_the_directory() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_verdict_survives_a_closed_pipe() {
     for (line, status) in [
         ("check samples/slow-consumer.pcap.zst", 1),

@@ -29,6 +29,7 @@ fn shown(name: &str, value: &str, version: i16, n_lost: usize) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_value_whose_flag_was_not_captured_is_masked_unless_kafka_defines_the_config() {
     // The flag is followed by the synonyms, the type, the documentation and three tag buffers.
     for n_lost in 0..=9 {

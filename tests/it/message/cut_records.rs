@@ -88,6 +88,7 @@ fn a_paste_masks_what_follows_a_gap_in_a_message_that_can_hold_records() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_paste_masks_what_follows_a_gap_that_takes_the_start_of_a_message() {
     let value = "f".repeat(100) + MARKER;
     let frame = produce(3, &Batch::new(0, 0).record(0, None, Some(value.as_bytes()), &[]));

@@ -122,6 +122,7 @@ fn kinds(capture: &[u8]) -> Vec<Json> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_malformed_login_is_reported_as_masked_without_a_diagnosis() {
     let token = json!({"AuthBytes": hex(format!("\0alice\0{MARKER}").as_bytes())});
     let body = encoded("SaslAuthenticateRequest", 1, &token);
@@ -185,6 +186,7 @@ fn a_masked_batch_hides_no_fault_of_another() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn masked_neighbours_stay_masked_and_healthy_also_when_redacted() {
     let batch = Batch::new(0, 0).record(0, None, Some(b"paid"), &[]).bytes();
     for acks in [0, 1] {

@@ -188,6 +188,7 @@ fn assert_reports_are_masked_like_trees(n_captures: u64, n_connections: u8) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn reports_are_masked_like_trees() {
     assert_reports_are_masked_like_trees(1, 8);
 }
@@ -253,6 +254,7 @@ fn create_topics_with_int16_names() -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_export_has_a_password_that_was_read_as_a_topic() {
     for n_cut in [0, 3] {
         let mut traffic = connected();

@@ -203,6 +203,7 @@ fn session(route: Route, seed: u64, secret: &str) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_export_is_the_capture_of_a_client_whose_secrets_are_asterisks() {
     let routes = [Route::Plain, Route::Nat, Route::Fragmented, Route::Vxlan, Route::Tap];
     for (seed, route) in (1..=sweep::size(10, 200)).zip(routes.into_iter().cycle()) {
@@ -298,6 +299,7 @@ fn secrets_in_messages_that_usually_have_none_are_masked() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_message_that_the_snap_length_cuts_does_not_become_malformed() {
     let token = json!({"AuthBytes": hex(format!("\0alice\0{MARKER}").as_bytes())});
     let configs = json!([{"Name": "ssl.key.password", "Value": MARKER}]);
@@ -358,6 +360,7 @@ fn an_excerpt_embeds_only_the_keys_of_its_connections() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn plaintext_on_the_ports_of_a_tls_connection_is_masked() {
     let token = json!({"AuthBytes": hex(format!("\0alice\0{MARKER}").as_bytes())});
     let [login, _] = frames(1, ("SaslAuthenticate", 1), &token, &json!({}));
@@ -396,6 +399,7 @@ fn plaintext_on_the_ports_of_a_tls_connection_is_masked() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn files_that_may_have_secrets_are_private_also_when_they_replace_one() {
     let directory = tempfile::tempdir().unwrap();
     for (command, name, mode) in [

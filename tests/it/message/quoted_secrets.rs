@@ -299,6 +299,7 @@ fn a_rejection_is_masked_without_its_request() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_rejection_without_its_request_keeps_a_fixed_text() {
     for message in ["Cluster authorization failed.", "Login module not specified in JAAS config"] {
         for output in outputs_without_request(API, message) {

@@ -289,6 +289,7 @@ fn assert_removed(case: &str, capture: &[u8]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn malformed_group_metadata_is_removed() {
     // The count of topics is one too high, so the user data is read as a topic.
     let user_data = [&(MARKER.len() as u16).to_be_bytes(), MARKER.as_bytes()].concat();
@@ -301,6 +302,7 @@ fn malformed_group_metadata_is_removed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_findings_of_a_page_derive_from_redacted_data() {
     let mut traffic = connected();
     let mut records = batch().bytes();
@@ -376,6 +378,7 @@ fn quoted_and_embedded_credentials_are_removed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn requests_inside_a_record_are_not_exported_as_exchanges() {
     let topics = encoded("MetadataRequest", 1, &json!({"Topics": [{"Name": MARKER}]}));
     let requests = (1..12).map(|id| framed(&[b"\0\x03\0\x01\0\0\0", &[id], b"\0\x03app", &topics]));

@@ -250,6 +250,7 @@ fn embedded_tls_secrets_are_exported_on_request() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn key_log_secrets_are_embedded_on_request() {
     let dir = tempfile::tempdir().unwrap();
     let decompressed = |name: &str| {

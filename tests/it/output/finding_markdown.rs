@@ -236,6 +236,7 @@ fn it_fits_an_issue_however_long_the_names_and_lists_are(n_rounds: usize) {
 property!(it_fits_an_issue_however_long_the_names_and_lists_are, quick: 1, slow: sweep::size(3, 30));
 
 #[test]
+#[ignore = "slow"]
 fn every_redacted_document_says_so() {
     for input in ["samples/topics.pcap", "samples/delete-topics-request.hex"] {
         for format in ["html", "markdown", "svg"] {

@@ -115,6 +115,7 @@ fn extreme_and_hostile_values_round_trip() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn selected_columns_are_typed() {
     let columns = "n,request.time,request,latency,body.Topics[].Name,body.ThrottleTimeMs,\
                    response.body.Topics[0].ErrorCode,body.ValidateOnly,body.GenerationId,\

@@ -165,6 +165,7 @@ fn fact<'p>(page: &'p str, name: &str) -> Vec<&'p str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn figures_match_the_layout_command() {
     let pages = reference();
     for (api, versions) in [("DeleteTopics", 0..=6), ("Fetch", 15..=18), ("ApiVersions", 0..=5)] {
@@ -479,6 +480,7 @@ fn search_has_every_section_of_the_page_on_types() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_field_of_the_search_has_a_row_or_a_box_on_its_page() {
     let pages = reference();
     let all = parsed(&pages["index.html"]);

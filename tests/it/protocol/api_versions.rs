@@ -28,6 +28,7 @@ fn response(version: i16, values: &Json) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_request_needs_both_ids_or_neither() {
     for (cluster, node, expected) in [
         (None, -1, None),

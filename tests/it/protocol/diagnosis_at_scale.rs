@@ -94,6 +94,7 @@ fn a_byte_that_one_partition_lacks_is_inserted_there() {
 
 /// If all were multiples of 256, a shifted reading would be a true rival.
 #[test]
+#[ignore = "slow"]
 fn sparse_partitions_are_not_taken_for_shifted_ones() {
     for partitions in [&[0, 256, 300][..], &[1, 257], &[3, 1024, 1101], &[255, 256], &[9, 2, 511]] {
         let correct = flexible_commit(partitions, None);

@@ -262,6 +262,7 @@ fn an_unset_last_offset_delta_is_no_missing_field_of_the_records() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cut_batch_is_encoded_as_it_was_or_refused() {
     let batch = |offset| Batch::new(offset, TIME).record(0, None, Some(b"order"), &[]).bytes();
     for len in [0, 1, 7, 8, 9, 11, 12, 13, 17, 60, 61, 65] {

@@ -45,6 +45,7 @@ impl Score {
 
 /// A sample of the slow tests.
 #[test]
+#[ignore = "slow"]
 fn a_repair_of_each_mistake_keeps_the_values() {
     let (messages, mut random, mut score) = (real_messages(), Random(4), Score::default());
     for (mistake, rewrite, _) in MISTAKES {

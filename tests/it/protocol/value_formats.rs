@@ -349,6 +349,7 @@ fn filters_see_fields_in_embedded_and_hex_in_the_body() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn redaction_leaves_no_fields() {
     let batch = batch_of(&["protobuf", "json", "avro"]).bytes();
     for input in [produce(&["orders"], &batch).file(), hex(&batch).into_bytes()] {

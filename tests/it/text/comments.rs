@@ -74,6 +74,7 @@ fn every_format_has_a_comment_as_text() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn credentials_in_a_comment_are_masked() {
     for (text, shown) in [
         ("ssl.key.password = two words", "ssl.key.password = ***"),

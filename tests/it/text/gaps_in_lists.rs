@@ -48,7 +48,7 @@ fn a_variable_reads_like_an_ellipsis(n_rounds: usize) {
         assert_eq!(decode(variables[random.below(variables.len())]), decode("..."));
     }
 }
-sweep::property!(a_variable_reads_like_an_ellipsis, quick: 12, slow: 150);
+sweep::property!(a_variable_reads_like_an_ellipsis, quick: 4, slow: 150);
 
 #[test]
 fn casts_characters_and_trailing_arguments_are_no_gaps() {

@@ -40,7 +40,7 @@ fn only_a_distant_version_is_a_fault(n_rounds: usize) {
         );
     }
 }
-sweep::property!(only_a_distant_version_is_a_fault, quick: 6, slow: 100);
+sweep::property!(only_a_distant_version_is_a_fault, quick: 2, slow: 100);
 
 /// Heartbeat version 5, with a UUID in tag 0 of its header.
 const NEXT_HEARTBEAT: &str = "0000002a000c00050000001f0003617070010010 7c41d09a52be4f6381aa0e5d39c7f214 0267 00000004 026d 00 00";

@@ -149,9 +149,10 @@ fn a_lone_response_reads_back_in_any_width(n_rounds: usize) {
         }
     }
 }
-sweep::property!(a_lone_response_reads_back_in_any_width, quick: 12, slow: 200);
+sweep::property!(a_lone_response_reads_back_in_any_width, quick: 4, slow: 200);
 
 #[test]
+#[ignore = "slow"]
 fn every_sample_reads_back_with_its_type_and_its_doubt() {
     for args in [
         &["samples/two-faults.txt"][..],

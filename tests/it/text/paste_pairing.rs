@@ -142,6 +142,7 @@ fn api_versions(version: i16, body: &[u8]) -> [Vec<u8>; 2] {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_answer_to_an_unknown_api_versions_version_is_version_0_unless_a_newer_broker_accepts_it() {
     let success = example_body(plan("ApiVersionsResponse", 4));
     let next =

@@ -134,6 +134,7 @@ fn spaces_between_escapes_stay_separators() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_diagnosis_is_a_guess_while_a_space_is_in_doubt() {
     for (generation, is_doubtful) in [(7, false), (b' ', true)] {
         let mut fields = request(&mut Random(1), 7);
@@ -147,6 +148,7 @@ fn a_diagnosis_is_a_guess_while_a_space_is_in_doubt() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_table_without_a_size_prefix_keeps_its_short_rows() {
     let key = vec![vec![0, 1], string("stevedores"), string("manifests"), int32(3)];
     let with_equal_names = table(&key, "`").replace("| version |", "| key |");

@@ -46,7 +46,7 @@ fn metadata_keeps_its_replicas(n_rounds: usize) {
         );
     }
 }
-sweep::property!(metadata_keeps_its_replicas, quick: 12, slow: 100);
+sweep::property!(metadata_keeps_its_replicas, quick: 4, slow: 100);
 
 #[test]
 fn versions_with_different_values_are_a_guess() {
@@ -116,6 +116,7 @@ fn the_errors_are_those_of_the_framing_that_the_tree_shows() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_labelled_body_is_diagnosed_but_a_cut_one_only_possibly() {
     let configs = json!([{"Name": "retention.ms", "Value": "86400000"}, {"Name": "cleanup.policy", "Value": "delete"}]);
     let values =

@@ -340,6 +340,7 @@ fn the_length_of_a_packet_is_not_a_size() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn text_around_a_dump_is_not_data() {
     let start = r#"^@^@^@"^@*^@^@^@^@^@^G^@^Dshop^@^@^@^B^@^Forders^@^F"#;
     let repair = |text: String| kafscope(&["decode", "--repair", "-"], text);

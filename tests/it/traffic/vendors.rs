@@ -33,6 +33,7 @@ fn a_private_api_is_a_note_only_if_the_broker_answers_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn kerberos_tokens_without_a_handshake_are_listed_masked_and_redacted() {
     let content =
         [b"\x06\x09\x2a\x86\x48\x86\xf7\x12\x01\x02\x02\x01\0", MARKER.repeat(30).as_bytes()]

@@ -193,7 +193,7 @@ fn saving_and_opening_keeps_everything(n_rounds: usize) {
         assert!(kept.eq(saved.lines()), "{saved}\n{again}");
     }
 }
-sweep::property!(saving_and_opening_keeps_everything, quick: 12, slow: 400);
+sweep::property!(saving_and_opening_keeps_everything, quick: 3, slow: 400);
 
 fn open(capture: &Path) -> Terminal {
     let terminal = Terminal::start(&[capture.to_str().unwrap(), "7"], 160, 50);

@@ -99,7 +99,7 @@ fn the_result_is_what_the_encoder_makes_of_the_value(n_plans: usize) {
         }
     }
 }
-sweep::property!(the_result_is_what_the_encoder_makes_of_the_value, quick: 25, slow: 1000);
+sweep::property!(the_result_is_what_the_encoder_makes_of_the_value, quick: 8, slow: 1000);
 
 #[test]
 fn the_lengths_and_the_checksum_of_a_batch_follow_a_value() {

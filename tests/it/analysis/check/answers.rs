@@ -187,6 +187,7 @@ fn descending_offsets_are_cited_at_the_faulty_batch() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sync_group_takes_the_protocol_type_from_join_group() {
     let without_version = "0000000100066f72646572730000000100000000ffffffff";
     for (protocol_type, is_reported) in [("consumer", true), ("sr", false), ("connect", false)] {

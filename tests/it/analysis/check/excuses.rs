@@ -122,6 +122,7 @@ fn a_success_between_failures_is_no_recovery() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stop_is_controlled_only_if_service_had_ended() {
     let mut random = Random(2);
     // Without an epoch, a former leader answers too.

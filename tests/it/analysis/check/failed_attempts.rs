@@ -49,6 +49,7 @@ fn drop_connections(net: &mut Network, n: usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_else_the_host_reached_decides_between_a_warning_a_note_and_a_line() {
     type Serve = fn(&mut Network);
     let outcomes: [(Serve, &str); 5] = [

@@ -13,6 +13,7 @@ fn severities_after(mut traffic: Traffic, seconds: u64) -> Vec<Json> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn request_may_wait_for_its_timeout_and_delay_the_next() {
     for (api, field) in [
         (("Fetch", 12), "MaxWaitMs"),

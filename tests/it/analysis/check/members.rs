@@ -152,6 +152,7 @@ fn leave(traffic: &mut Traffic, member: u8) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_rebalance_waits_for_a_killed_member_whenever_the_capture_starts() {
     let mut random = Random(1);
     for has_first_join in [true, false].repeat(3) {

@@ -285,6 +285,7 @@ fn the_last_member_may_leave_only_after_committing_what_was_waiting() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_job_is_unfinished_exactly_if_it_leaves_records_that_waited_before_it_joined() {
     let mut random = Random(56);
     // The log ends at offset 200 long before the job joins. Offset 199 may be a transaction marker.

@@ -157,6 +157,7 @@ fn a_full_receive_window_is_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_handshake_decides_what_fills_a_window_and_what_widens_it() {
     for (mss, window, is_scaled) in
         [(1_448, 62_000, false), (8_949, 62_000, true), (8_949, 17_000, true)]

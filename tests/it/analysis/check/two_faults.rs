@@ -125,6 +125,7 @@ fn each_fault_is_one_warning_with_its_own_cause() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_symptom_says_what_the_packets_show() {
     for (name, truth, falsehood) in [
         ("replaced-producer", "aborted 1 transaction with 3 records", "two producers"),

@@ -255,6 +255,7 @@ fn a_blocked_host_makes_no_broker_unavailable(n_rounds: usize) {
 property!(a_blocked_host_makes_no_broker_unavailable, quick: 2, slow: 24);
 
 #[test]
+#[ignore = "slow"]
 fn one_close_is_no_shutdown_while_other_connections_stay_open() {
     let mut random = Random(17);
     for _ in 0..16 {

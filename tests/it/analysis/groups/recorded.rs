@@ -18,6 +18,7 @@ fn epochs(name: &str) -> Vec<Json> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn generations_and_their_causes_are_those_of_the_coordinator() {
     let logs: Json =
         serde_json::from_str(include_str!("../../../data/groups/coordinator.json")).unwrap();

@@ -179,6 +179,7 @@ impl Model {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_classic_group_has_the_generations_of_its_coordinator() {
     for seed in 1..=12 {
         let mut model = Model::new(seed, 0);

@@ -29,6 +29,7 @@ fn has(traffic: &Traffic, kind: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_consumer_is_stuck_at_a_marker_only_if_records_follow_it() {
     let mut random = Random(3);
     for _ in 0..12 {

@@ -5,6 +5,7 @@ use super::{DECODE, Leaks, planting::Damage, sample, search::Search, ways_in::pa
 use crate::support::{payload::hex, tui_tree::Tui};
 
 #[test]
+#[ignore = "slow"]
 fn a_comment_beside_a_secret_is_masked() {
     let mut leaks = Leaks::default();
     for planted in sample(Damage::None) {

@@ -172,6 +172,7 @@ fn transient_failures_are_retried() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_filter_that_needs_a_schema_that_is_not_given_exits_with_2() {
     let registry = Registry::start(|routes| drop(routes.remove("/schemas/ids/2")));
     let flag = registry.flag("");

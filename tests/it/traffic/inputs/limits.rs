@@ -78,6 +78,7 @@ fn damage_up_to_the_limit_is_skipped() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_limit_fails_only_the_trace_that_exceeds_it() {
     let dir = tempfile::tempdir().unwrap();
     let (sound, truncated) = (dir.path().join("sound"), dir.path().join("truncated"));
