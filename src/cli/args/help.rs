@@ -1,7 +1,7 @@
 //! Arranges the help pages: examples first, then a command's own options, then those that commands
 //! share, under headings. `-h` omits the shared options and gives the first clause of the others.
 
-use clap::{Arg, Args, Command};
+use clap::{Arg, Args, Command, builder::StyledStr};
 
 use super::{
     examples,
@@ -35,7 +35,7 @@ pub(super) fn arrange(root: Command) -> Command {
 fn without_proxy_options(command: Command) -> Command {
     command.mut_args(|arg| {
         if arg.get_id() == "proxy" {
-            let help = arg.get_help().map_or_default(ToString::to_string);
+            let help = arg.get_help().map_or_default(text);
             return arg.long_help(format!("{help}. `kafscope --help` lists its options"));
         }
         if arg.get_help_heading() == Some(proxy::HEADING) { arg.hide_long_help(true) } else { arg }
@@ -44,10 +44,9 @@ fn without_proxy_options(command: Command) -> Command {
 
 /// `root` for `kafscope --help`, which has one line for each option, the shared ones too.
 pub(super) fn main_page(root: Command) -> Command {
-    let examples = root.get_after_long_help().map(|text| text.ansi().to_string());
-    let examples = examples.unwrap_or_default().replace("\n\n", "\n");
+    let examples = root.get_after_long_help().map_or_default(text).replace("\n\n", "\n");
     let mut root = root.after_help(examples).mut_args(|arg| {
-        let help = arg.get_help().map_or_default(ToString::to_string);
+        let help = arg.get_help().map_or_default(text);
         arg.help(first_clause(&help).to_owned()).hide_short_help(false)
     });
     root.build();
@@ -105,11 +104,16 @@ fn arrange_option(arg: Arg, shared: &[(String, &'static str)]) -> Arg {
             None => arg.help_heading(heading),
         };
     }
-    let Some(help) = arg.get_help().map(ToString::to_string) else {
+    let Some(help) = arg.get_help().map(text) else {
         return arg;
     };
-    let long = arg.get_long_help().map_or(help.clone(), ToString::to_string);
+    let long = arg.get_long_help().map_or(help.clone(), text);
     arg.help(first_clause(&help).to_owned()).long_help(long)
+}
+
+/// `help` with its styles. `Display` would scan it for them, which slows every start.
+fn text(help: &StyledStr) -> String {
+    help.ansi().to_string()
 }
 
 /// `help` up to its first full stop, semicolon, example or default.
