@@ -15,7 +15,8 @@ pub(crate) fn without_comments(text: &str) -> String {
             [b'\\', b'\\' | b'"', ..] => 2,
             // The parser reports a comment that does not end.
             [b'/', b'*', ..] if !is_quoted => rest.len(),
-            _ => c.len_utf8(),
+            [b'/' | b'\\' | b'"', ..] => 1,
+            bytes => memchr::memchr3(b'/', b'\\', b'"', bytes).unwrap_or(bytes.len()),
         });
         let (token, after) = rest.split_at_checked(len).unwrap_or((rest, ""));
         match comment_len {
@@ -25,4 +26,30 @@ pub(crate) fn without_comments(text: &str) -> String {
         (rest, is_quoted) = (after, is_quoted != (c == '"'));
     }
     plain
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::{collection::vec, prelude::*, sample::select};
+
+    use super::*;
+
+    /// Pieces of a schema, and what remains of each.
+    const PIECES: &[(&str, &str)] = &[
+        ("größe: 1, ", "größe: 1, "),
+        ("a / b ", "a / b "),
+        (r#""https://host/*""#, r#""https://host/*""#),
+        (r#""\" // é \\""#, r#""\" // é \\""#),
+        (r#""\n\é""#, r#""\n\é""#),
+        ("// \"é\n", "     \n"),
+        ("/* \"\n// */", "    \n     "),
+    ];
+
+    proptest! {
+        #[test]
+        fn only_comments_are_blanked(pieces in vec(select(PIECES), 0..8)) {
+            let (text, plain): (String, String) = pieces.into_iter().unzip();
+            prop_assert_eq!(without_comments(&text), plain);
+        }
+    }
 }
