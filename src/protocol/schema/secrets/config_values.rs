@@ -3,10 +3,12 @@
 
 use std::{ops::Range, sync::LazyLock};
 
-use memchr::memchr3;
 use regex::bytes::Regex;
 
-use super::{CREDENTIAL_WORDS, is_credential_config, regex, urls};
+use super::{CREDENTIAL_WORDS, regex, urls};
+
+/// Connection strings and headers have these names for a credential, besides those of configs.
+const OTHER_WORDS: [&str; 5] = ["authorization", "key", "passwd", "pwd", "token"];
 
 /// The syntaxes of Kafka's configs that resemble a credential.
 static HARMLESS: LazyLock<Regex> = LazyLock::new(|| {
@@ -15,8 +17,8 @@ static HARMLESS: LazyLock<Regex> = LazyLock::new(|| {
         r"(?:\d+@[^\s,@]+:\d+(?::[\w-]{22})?[\s,\]]*)+",
         // Rules that map principals: RULE:[1:$1@$0](.*),DEFAULT
         r"(?:DEFAULT[\s,]*)?RULE:.*",
-        // Principals: User:kafka/host@REALM;User:CN=admin
-        r"User:[^;]*(?:;\s*\w+:[^;]*)*;?",
+        // Principals: User:kafka/host@REALM;Group:CN=admins
+        r"(?:User|Group):[^\s;][^;]*(?:;\s*\w+:[^;]*)*;?",
         // Nothing but the variables of config providers: ${ssm::/kafka/url?ttl=300000}
         // A URL or a login in one is a default value: ${URL:https://user:password@host}
         r"(?:\$\{(?:/?[^}@/])*/?\}[\s,]*)+",
@@ -28,20 +30,19 @@ static HARMLESS: LazyLock<Regex> = LazyLock::new(|| {
 
 /// The forms of a credential. The group of each is one byte of the secret.
 static FORMS: LazyLock<[Regex; 4]> = LazyLock::new(|| {
-    let words = CREDENTIAL_WORDS.join("|");
+    let words = Vec::from_iter(credential_words()).join("|");
     let user_information = r"[:/].*?(.)@";
-    // A token in place of a login. A long word of a mail address rarely has an early digit or capital.
-    let token = r"[[:alnum:]]([0-9A-Z])[[:alnum:]]{14,}=*@";
-    let parameter = r"[?&;#][\w.%-]+=([^\s&;])";
-    let assignment = &format!(r#"(?i:{words}|pwd)(?:[^=,]*=|[\w.-]*(?:["']\s*:|:\s))\s*(.?)"#);
+    // A token in place of a login. Nothing tells it from the name in a mail address.
+    let token = r"([[:graph:]])@[[:alnum:]]";
+    let parameter = r"(?:[?&#]|;\s*)[\w.%-]+=([^\s&;])";
+    let assignment = &format!(r#"(?i:{words})(?:[^=,]*=|[\w.-]*(?:["']\s*:|:\s))\s*(.?)"#);
     [user_information, token, parameter, assignment].map(regex)
 });
 
 /// The secret parts of the URLs in `value`, or all of it if it has a credential in another form, such as
 /// `user/password@host`.
 pub(crate) fn secret_ranges(value: &[u8]) -> Vec<Range<usize>> {
-    let has_sign = memchr3(b'@', b'=', b'?', value).is_some() || is_credential_config(value);
-    if !has_sign || is_harmless(value) {
+    if !has_sign(value) || is_harmless(value) {
         return Vec::new();
     }
     let in_urls = urls::secret_ranges(value);
@@ -60,6 +61,16 @@ pub(crate) fn secret_ranges(value: &[u8]) -> Vec<Range<usize>> {
         return Vec::from_iter(std::iter::once(0..value.len()));
     }
     in_urls
+}
+
+/// Spares most values the compiling of the patterns.
+fn has_sign(value: &[u8]) -> bool {
+    let lowercase = String::from_utf8_lossy(value).to_lowercase();
+    lowercase.contains(['@', '=', '?']) || credential_words().any(|word| lowercase.contains(word))
+}
+
+fn credential_words() -> impl Iterator<Item = &'static str> {
+    CREDENTIAL_WORDS.into_iter().chain(OTHER_WORDS)
 }
 
 pub(super) fn is_harmless(value: &[u8]) -> bool {
