@@ -110,6 +110,16 @@ fn the_single_offsets_of_a_legend_are_no_message() {
     assert_reads_back("layout", "BrokerRegistration", 0);
 }
 
+#[test]
+fn a_remark_on_a_legend_adds_no_message() {
+    let text = printed(&["layout", "Metadata", "9"]);
+    for remark in [".", "  <-- should be 00", " (Kafka 4.0 sends 0x01 here)"] {
+        let edited = text.replace(" 0046 004b\n", &format!(" 0046 004b{remark}\n"));
+        assert_ne!(edited, text);
+        assert_eq!(messages(&edited), messages(&text), "{remark}");
+    }
+}
+
 fn assert_reads_back(command: &str, api: &str, version: i16) {
     let text = printed(&[command, api, &version.to_string()]);
     let items = decoded_items(&["--show-secrets"], &text);
@@ -245,6 +255,9 @@ fn a_message_on_a_line_that_looks_like_ours_is_read() {
         format!("{shown}\nerror [broker-1] cannot parse: {answer}\n"),
         format!("{shown}\npossibly the reply is the problem:\n{answer}\n"),
         format!("{shown}  {answer}\n"),
+        format!("{} mine: 0000 0006 0000 0007 001b\n", shown.trim_end()),
+        format!("{} mine: 00000006 00000007 001b\n", shown.trim_end()),
+        format!("{shown}\nbytes 0000-0009 of mine: 00 00 00 06 00 00 00 07 00 1b\n"),
         format!("{tree}{HEARTBEAT}\n{answer}\n"),
         format!("Request\n+-- RequestHeader\n+-- Body\n{HEARTBEAT}\n{answer}\n"),
     ] {

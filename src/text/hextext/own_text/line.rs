@@ -7,6 +7,9 @@ const MIN_OFFSET_DIGITS: usize = 4;
 /// The hex digits of the shortest message with a size prefix.
 const MIN_MESSAGE_DIGITS: usize = 16;
 
+/// The same without a size prefix: a correlation id and an error code.
+const MIN_UNFRAMED_DIGITS: usize = 12;
+
 /// A word and its offset in the text.
 pub(super) type Word<'t> = (usize, &'t [u8]);
 
@@ -98,11 +101,16 @@ impl<'t> Line<'t> {
             let ends = Vec::from_iter(word.split(|&byte| byte == b'-').map(offset));
             matches!(ends[..], [Some(first), Some(last)] if first < last)
         };
-        // A sentence may mention a range before some bytes.
-        let is_data =
-            |word: &[u8]| word.contains(&b'0') && offset(word).is_none() && !is_range(word);
+        let is_data = |word: &&[u8]| {
+            (word.iter().any(u8::is_ascii_digit) || word.iter().all(u8::is_ascii_hexdigit))
+                && offset(word).is_none()
+                && !is_range(word)
+        };
         let mut from_range = self.words().map(|(_, word)| word).skip_while(|word| !is_range(word));
-        self.has_words(&["■"]) || from_range.next().is_some() && !from_range.any(is_data)
+        // A sentence may mention a range before a message, and a remark on a legend may quote a value.
+        self.has_words(&["■"])
+            || from_range.next().is_some()
+                && from_range.filter(is_data).flatten().count() < MIN_UNFRAMED_DIGITS
     }
 }
 

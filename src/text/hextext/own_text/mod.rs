@@ -102,7 +102,7 @@ impl Blocks {
             let n_printed = found.read(rest)?;
             let is_grid = n_printed > 0 && grid::may_start(first);
             for (nth, line) in rest.iter().take(n_printed.max(1)).enumerate() {
-                if !is_grid && line.has_message() {
+                if (!is_grid || line.is_legend()) && line.has_message() {
                     found.other_message.get_or_insert(line.start());
                 } else if n_printed > 0 {
                     found.printed.push(idx + nth..idx + nth + 1);
