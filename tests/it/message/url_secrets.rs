@@ -81,7 +81,8 @@ fn a_value_with_a_credential_in_another_form_is_masked_whole() {
         "0123456789abcdef***@ingest.example.com",
         "dGhpc2lzYXNlY3JldD***==@ingest.example.com",
         "glpat-***@git.example.com",
-        "***%3D@ingest",
+        "***%3D@[2001:db8::1]:8088",
+        "***@${env:HOST}",
         "jdbc:sqlserver://db:1433; UID=sa; PWD=***",
         "jdbc:sqlserver://db:1433; user=sa; accessToken=***",
         "Endpoint=sb://ns/; SharedAccessSignature=***",
@@ -122,6 +123,22 @@ fn the_default_value_of_a_variable_is_searched_too() {
 }
 
 #[test]
+fn the_length_of_a_value_is_no_sign_of_a_credential_in_a_malformed_message() {
+    let shown = |value: &str| {
+        let config = json!({"Name": "ssl.keystore.location", "Value": value});
+        let values = json!({"Topics": [{"Name": "t", "Configs": [config]}]});
+        let bytes = encoded("CreateTopicsRequest", 7, &values);
+        let (_, line) = decoded("CreateTopicsRequest", 7, &bytes[..bytes.len() - 2]);
+        line["value"].pointer("/Topics/0/Configs/0/Value").unwrap().clone()
+    };
+    for len in 1..150 {
+        let word = "x".repeat(len);
+        assert_eq!(shown(&word), word);
+        assert_eq!(shown(&format!("{word}@host")), "***", "{len}");
+    }
+}
+
+#[test]
 fn values_that_resemble_credentials_stay_readable() {
     for value in [
         "PLAINTEXT://:9092,SSL://broker-1:9093,CONTROLLER://[::1]:9094",
@@ -130,6 +147,7 @@ fn values_that_resemble_credentials_stay_readable() {
         "/opt/homebrew/var/kafka@3/data,/mnt/disk@2",
         "/opt/kafka@3/core/*:/opt/s3/*",
         "./certs/al@corp.jks",
+        "/etc/kafka/keys/CN=broker1.jks",
         "org.apache.kafka.common.security.oauthbearer.DefaultJwtTokenValidator",
         "https://keycloak:8443/realms/kafka/protocol/openid-connect/token",
         "client_id=token-service,client_instance_id=b69cc35a",

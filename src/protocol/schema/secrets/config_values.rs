@@ -33,9 +33,9 @@ static FORMS: LazyLock<[Regex; 4]> = LazyLock::new(|| {
     let words = Vec::from_iter(credential_words()).join("|");
     let user_information = r"[:/].*?(.)@";
     // A token in place of a login. Nothing tells it from the name in a mail address.
-    let token = r"([[:graph:]])@[[:alnum:]]";
+    let token = r"([[:graph:]])@[[:graph:]]";
     let parameter = r"(?:[?&#]|;\s*)[\w.%-]+=([^\s&;])";
-    let assignment = &format!(r#"(?i:{words})(?:[^=,]*=|[\w.-]*(?:["']\s*:|:\s))\s*(.?)"#);
+    let assignment = &format!(r#"(?i:{words})(?:[^=,/]*=|[\w.-]*(?:["']\s*:|:\s))\s*(.?)"#);
     [user_information, token, parameter, assignment].map(regex)
 });
 

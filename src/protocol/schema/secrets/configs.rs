@@ -36,16 +36,21 @@ pub(crate) fn has_configs(bytes: &[u8]) -> bool {
 
 /// Whether bytes hold the compact name of a config that Kafka defines, even if a long value joins it.
 pub(crate) fn has_public_name(bytes: &[u8]) -> bool {
-    runs(bytes).any(|run| run.is_dotted() && run.starts_with_public_name())
+    runs(bytes).any(|run| run.is_dotted() && run.after_public_name().is_some())
 }
 
 /// The credentials in any text that may be the value of a config.
 pub(crate) fn in_values(bytes: &[u8]) -> impl Iterator<Item = Range<usize>> {
     let is_harmless =
         |run: &Run<'_>| run.after_own_length().is_some_and(config_values::is_harmless);
-    runs(bytes).filter(move |run| !is_harmless(run)).flat_map(|run| {
-        let (ranges, at) = (config_values::secret_ranges(run.text()), run.range.start);
-        ranges.into_iter().map(move |range| at + range.start..at + range.end)
+    // With the length of its value, a name could read as `name@value` or `name=value`.
+    let values = runs(bytes).map(|run| run.after_public_name().unwrap_or(run));
+    values.filter(move |run| !is_harmless(run)).flat_map(|run| {
+        // A length can also make a value look harmless, as `/` makes it a path.
+        [Some(run.text()), run.after_own_length()].into_iter().flatten().flat_map(move |text| {
+            let (ranges, at) = (config_values::secret_ranges(text), run.range.end - text.len());
+            ranges.into_iter().map(move |range| at + range.start..at + range.end)
+        })
     })
 }
 
@@ -81,14 +86,14 @@ impl<'a> Run<'a> {
         is_public_config(self.text()) || self.text().get(1..).is_some_and(is_public_config)
     }
 
-    /// Whether a compact string at the start is a name that Kafka defines.
-    fn starts_with_public_name(&self) -> bool {
-        let name_after = |at: usize| {
-            let (&prefix, rest) = self.bytes.get(at..)?.split_first()?;
-            rest.get(..usize::from(prefix).checked_sub(1)?)
+    /// The rest of the text, if a compact string at its start is a name that Kafka defines.
+    fn after_public_name(&self) -> Option<Run<'a>> {
+        let rest_after = |at: usize| {
+            let end = at + usize::from(*self.bytes.get(at)?);
+            let rest = Run { bytes: self.bytes, range: end.min(self.range.end)..self.range.end };
+            is_public_config(self.bytes.get(at + 1..end)?).then_some(rest)
         };
-        let prefixes = [self.range.start.saturating_sub(1), self.range.start];
-        prefixes.into_iter().filter_map(name_after).any(is_public_config)
+        [self.range.start.saturating_sub(1), self.range.start].into_iter().find_map(rest_after)
     }
 
     fn is_credential(&self) -> bool {
