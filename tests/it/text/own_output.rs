@@ -113,7 +113,9 @@ fn the_single_offsets_of_a_legend_are_no_message() {
 #[test]
 fn a_remark_on_a_legend_adds_no_message() {
     let text = printed(&["layout", "Metadata", "9"]);
-    for remark in [".", "  <-- should be 00", " (Kafka 4.0 sends 0x01 here)"] {
+    for remark in
+        [".", "  <-- should be 00", " (Kafka 4.0 sends 0x01; see KAFKA-17431 and KIP-482)"]
+    {
         let edited = text.replace(" 0046 004b\n", &format!(" 0046 004b{remark}\n"));
         assert_ne!(edited, text);
         assert_eq!(messages(&edited), messages(&text), "{remark}");
@@ -255,6 +257,8 @@ fn a_message_on_a_line_that_looks_like_ours_is_read() {
         format!("{shown}\nerror [broker-1] cannot parse: {answer}\n"),
         format!("{shown}\npossibly the reply is the problem:\n{answer}\n"),
         format!("{shown}  {answer}\n"),
+        format!("{shown}\nports 9092-9094:\n  00000000  00 00 00 06 00 00 00 07  00 1b\n"),
+        format!("{shown}\nports 9092-9094:\n  0x00,0x00,0x00,0x06,0x00,0x00,0x00,0x07,0x00,0x1b\n"),
         format!("{} mine: 0000 0006 0000 0007 001b\n", shown.trim_end()),
         format!("{} mine: 00000006 00000007 001b\n", shown.trim_end()),
         format!("{shown}\nbytes 0000-0009 of mine: 00 00 00 06 00 00 00 07 00 1b\n"),

@@ -7,8 +7,8 @@ const MIN_OFFSET_DIGITS: usize = 4;
 /// The hex digits of the shortest message with a size prefix.
 const MIN_MESSAGE_DIGITS: usize = 16;
 
-/// The same without a size prefix: a correlation id and an error code.
-const MIN_UNFRAMED_DIGITS: usize = 12;
+/// So many single offsets in a row could pass for a message.
+const MIN_LISTED_OFFSETS: usize = 3;
 
 /// A word and its offset in the text.
 pub(super) type Word<'t> = (usize, &'t [u8]);
@@ -95,23 +95,32 @@ impl<'t> Line<'t> {
         self.words().last().is_some_and(|(_, word)| word.iter().all(|&byte| byte == b'^'))
     }
 
-    /// Whether it names sections with their colours, or with ranges such as `frame 0000-0003`.
+    /// Whether it names sections with their colours, or with ranges such as `frame 0000-0003`. A sentence may
+    /// mention a range before some bytes, but unlike a legend with a remark, it lists no single offsets.
     pub(super) fn is_legend(&self) -> bool {
-        let is_range = |word: &[u8]| {
-            let ends = Vec::from_iter(word.split(|&byte| byte == b'-').map(offset));
-            matches!(ends[..], [Some(first), Some(last)] if first < last)
-        };
-        let is_data = |word: &&[u8]| {
-            (word.iter().any(u8::is_ascii_digit) || word.iter().all(u8::is_ascii_hexdigit))
-                && offset(word).is_none()
-                && !is_range(word)
-        };
-        let mut from_range = self.words().map(|(_, word)| word).skip_while(|word| !is_range(word));
-        // A sentence may mention a range before a message, and a remark on a legend may quote a value.
+        let words = self.words().map(|(_, word)| word);
+        let from_range = Vec::from_iter(words.skip_while(|word| !is_range(word)));
+        let has_data = from_range.iter().any(|word| is_data(word));
         self.has_words(&["■"])
-            || from_range.next().is_some()
-                && from_range.filter(is_data).flatten().count() < MIN_UNFRAMED_DIGITS
+            || !from_range.is_empty() && !has_data
+            || from_range.windows(MIN_LISTED_OFFSETS).any(are_ascending_offsets)
     }
+
+    /// Whether it may be the rest of a legend that a narrow terminal has wrapped.
+    pub(super) fn continues_legend(&self) -> bool {
+        self.words().any(|(_, word)| offset(word).is_some())
+            && !self.words().any(|(_, word)| is_data(word))
+            && !self.has_message()
+    }
+}
+
+fn is_range(word: &[u8]) -> bool {
+    let ends = Vec::from_iter(word.split(|&byte| byte == b'-').map(offset));
+    matches!(ends[..], [Some(first), Some(last)] if first < last)
+}
+
+fn is_data(word: &[u8]) -> bool {
+    word.contains(&b'0') && offset(word).is_none() && !is_range(word)
 }
 
 /// A group of eight digits is data, because no legend has offsets that large.

@@ -166,7 +166,8 @@ fn legend_len(lines: &[Line<'_>]) -> usize {
     match lines {
         [first, rest @ ..] if first.is_legend() => {
             let continues = |line: &&Line<'_>| {
-                line.start_column() > first.start_column() && !line.has_message()
+                line.start_column() > first.start_column()
+                    && (line.is_legend() || line.continues_legend())
             };
             1 + rest.iter().take_while(continues).count()
         }
