@@ -48,7 +48,8 @@ pub const SHAPES: [Shape; 10] = [
         n: 1_000,
         write: evicted_groups,
     },
-    Shape { name: "long-names", operation: Operation::ShortNames, n: 2_500, write: long_names },
+    // The benchmark waits for a count of whole thousands.
+    Shape { name: "long-names", operation: Operation::ShortNames, n: 2_000, write: long_names },
 ];
 
 impl Shape {
