@@ -30,6 +30,8 @@ fn the_user_information_and_the_values_of_parameters_are_masked() {
     for url in [
         "https://***@idp.example.com:8443/token",
         "redis://***@cache",
+        "Group:ops,https://***@idp",
+        "User:svc,https://***@idp",
         "${env:SCHEME}://***@idp/token",
         "${env:URL}?secret=***",
         "${file:/etc/idp.properties:url}/token?id=***&secret=***",
@@ -151,6 +153,7 @@ fn values_that_resemble_credentials_stay_readable() {
         "org.apache.kafka.common.security.oauthbearer.DefaultJwtTokenValidator",
         "https://keycloak:8443/realms/kafka/protocol/openid-connect/token",
         "client_id=token-service,client_instance_id=b69cc35a",
+        "User:spiffe://cluster.local/ns/kafka/sa/admin;User:CN=admin",
         "Group:admins;User:kafka/host@EXAMPLE.COM",
         "file:/home/al@corp.com/k.jks",
         "client_id=secret-service,client_software_name=java",

@@ -12,13 +12,15 @@ const OTHER_WORDS: [&str; 5] = ["authorization", "key", "passwd", "pwd", "token"
 
 /// The syntaxes of Kafka's configs that resemble a credential.
 static HARMLESS: LazyLock<Regex> = LazyLock::new(|| {
+    // A principal's name may have `//`, as a SPIFFE ID does, but then no login or query.
+    let name = r"(?:[^;@?]*|(?:/?[^;/])*/?)";
     let syntaxes = [
         // Voters: 1@c1:9093,2@c2:9093
         r"(?:\d+@[^\s,@]+:\d+(?::[\w-]{22})?[\s,\]]*)+",
         // Rules that map principals: RULE:[1:$1@$0](.*),DEFAULT
         r"(?:DEFAULT[\s,]*)?RULE:.*",
         // Principals: User:kafka/host@REALM;Group:CN=admins
-        r"(?:User|Group):[^\s;][^;]*(?:;\s*\w+:[^;]*)*;?",
+        &format!(r"(?:User|Group):[^\s;]{name}(?:;\s*\w+:{name})*;?"),
         // Nothing but the variables of config providers: ${ssm::/kafka/url?ttl=300000}
         // A URL or a login in one is a default value: ${URL:https://user:password@host}
         r"(?:\$\{(?:/?[^}@/])*/?\}[\s,]*)+",

@@ -7,7 +7,7 @@ const MIN_OFFSET_DIGITS: usize = 4;
 /// The hex digits of the shortest message with a size prefix.
 const MIN_MESSAGE_DIGITS: usize = 16;
 
-/// So many single offsets in a row could pass for a message.
+/// The fewest single offsets in a row that could pass for a message.
 const MIN_LISTED_OFFSETS: usize = 3;
 
 /// A word and its offset in the text.
